@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.access;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -69,6 +70,10 @@ public final class SecuredCluster implements AutoCloseable {
 
   public SecuredCluster(Path dir, UnaryOperator<SecurityConfig> security)
       throws IOException, InterruptedException {
+this(dir, security, Set.of());
+}
+
+SecuredCluster(Path dir, UnaryOperator<SecurityConfig> security, Set<Region> withScram) throws IOException, InterruptedException {
     SortedMap<Region, List<Zone>> regions =
         new TreeMap<>(Map.of(EU, List.of(new Zone("a")), US, List.of(new Zone("a"))));
     InProcessClusterConfig config =
@@ -93,7 +98,7 @@ public final class SecuredCluster implements AutoCloseable {
 
               @Override
               public ZoneNodeConfig settings(ZoneNodeConfig node) {
-                return node.with(draft -> draft.security = security.apply(node.security()));
+                return node.with(draft -> {draft.security = security.apply(node.security()); draft.usesScram = withScram.contains(node.region());});
               }
             },
             (id, failure) -> failures.add(failure));

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.access;
 
+import java.util.Set;
 import static dev.isochrone.chaos.access.SecuredCluster.DEADLINE;
 import static dev.isochrone.chaos.access.SecuredCluster.EU;
 import static dev.isochrone.chaos.access.SecuredCluster.LOCAL;
@@ -45,7 +46,7 @@ class SqlLoginsTest {
   @BeforeAll
   void start(@TempDir Path scratch) throws Exception {
     dir = scratch;
-    cluster = new SecuredCluster(dir.resolve("cluster"), security -> security);
+    cluster = new SecuredCluster(dir.resolve("cluster"), security -> security, /* withScram= */ Set.of(US));
     cluster.createOrders();
     assertThat(userOf(connect(EU, "anyone", certificate()))).isEqualTo("anyone");
     assertFails(() -> connect(EU, "anyone", ""), "28000");
@@ -53,7 +54,7 @@ class SqlLoginsTest {
     cluster.administer(
         "user create alice" + password,
         "user create bob" + password,
-        "user create isochrone" + password,
+        
         "grant reader to alice",
         "grant admin to cert:local",
         "auth enable");
@@ -136,23 +137,27 @@ class SqlLoginsTest {
     String token = Files.readString(dir.resolve("token")).strip();
 
     assertThat(userOf(connect(EU, LOCAL, certificate()))).isEqualTo("cert:local");
-    assertThat(userOf(connect(EU, "isochrone", password(PASSWORD) + "&requireAuth=password")))
-        .isEqualTo("isochrone");
     assertThat(userOf(connect(EU, "alice", password(PASSWORD)))).isEqualTo("alice");
     assertThat(userOf(connect(EU, "alice", certificate() + "&" + password(PASSWORD))))
         .isEqualTo("alice");
-    assertThat(userOf(connect(EU, "token", password(token) + "&sslNegotiation=direct")))
+    assertThat(userOf(connect(EU, "bob", password(token) + "&sslNegotiation=direct")))
         .isEqualTo("alice");
   }
 
   @Test
-  void login_byScram_worksWithAndWithoutChannelBinding() throws Exception {
-    Address node = cluster.servers().sqlAddress(cluster.node(EU).id());
-    for (String binding : List.of("require", "disable")) {
-      assertThat(
-              userOf(
-                  connect(
-                      EU,
+  void login_byScram_hidesWhichUsersExistAndLeavesANameForTokens() throws Exception {
+for (String user : List.of("alice", "nobody", "no name")) {
+assertFails(() -> connect(US, user, password("incorrect horse") + "&requireAuth=scram-sha-256"), "28P01");
+}
+String token = Files.readString(dir.resolve("token")).strip();
+assertThat(userOf(connect(US, "isochrone", password(token)))).isEqualTo("alice");
+}
+
+@Test
+void login_byScram_worksWithAndWithoutChannelBinding() throws Exception {
+Address node = cluster.servers().sqlAddress(cluster.node(US).id());
+for (String binding : List.of("require", "disable")) {
+assertThat(userOf(connect(US,
                       "alice",
                       password(PASSWORD) + "&requireAuth=scram-sha-256&channelBinding=" + binding)))
           .isEqualTo("alice");
@@ -172,7 +177,7 @@ class SqlLoginsTest {
   void login_withWrongCredentialsOrWithoutTls_isRefusedAndAudited() {
     assertFails(() -> connect(EU, "alice", password("incorrect horse")), "28P01");
     assertFails(() -> connect(EU, LOCAL, password(PASSWORD)), "28P01");
-    assertFails(() -> connect(EU, "token", password("eyJa.b.c")), "28000");
+    assertFails(() -> connect(EU, "alice", password("eyJa.b.c")), "28000");
     assertFails(() -> connect(EU, "alice", password(PASSWORD) + "&sslmode=disable"), "28000");
 
     await()

@@ -189,7 +189,7 @@ public final class Logins implements AutoCloseable {
   /** Counts and records a login by SCRAM. */
   CompletableFuture<Outcome<Proof>> conclude(
       String user, PasswordKey key, boolean isProved, String address) {
-    Guesser guesser = new Guesser(address, Optional.of(Principal.local(user)));
+    Guesser guesser = new Guesser(address, Principal.ifValid(Principal.Kind.LOCAL, user));
     return recordLogin(
         user, address, CompletableFuture.completedFuture(decide(guesser, key, isProved)));
   }

@@ -1,5 +1,8 @@
 package dev.isochrone.server.access;
 
+import java.util.Arrays;
+import com.google.common.hash.Hashing;
+import dev.isochrone.model.access.AccessPolicy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.crypto.tink.subtle.Random;
@@ -65,7 +68,19 @@ public final class ScramExchange {
         Bytes.wrap(ScramFunctions.serverKey(PLAIN, salted)));
   }
 
-  /** Returns the server's last message; empty unless the client has proved the password. */
+  /**
+ * The key of a user. An unknown name gets one that no password opens. Its salt is the same at all nodes, and follows from a secret one, so that the challenge looks like a user's.
+ */
+public static PasswordKey keyOf(AccessPolicy policy, String user) {
+Bytes secret = policy.users().values().stream().findFirst().orElse(Passwords.NONE).salt();
+byte[] hash = Hashing.hmacSha256(secret.shared()).hashString(user, UTF_8).asBytes();
+Bytes salt = Bytes.wrap(Arrays.copyOf(hash, PasswordKey.SALT_BYTES));
+Bytes none = Bytes.wrap(new byte[hash.length]);
+PasswordKey decoy = Passwords.NONE.with(new PasswordKey.Scram(ITERATIONS, salt, none, none));
+return policy.users().getOrDefault(user, decoy);
+}
+
+/** Returns the server's last message; empty unless the client has proved the password. */
   public static Optional<String> run(
       PasswordKey.Scram verifier, Optional<SSLSession> tls, Client client) {
     Optional<byte[]> binding = tls.flatMap(ScramExchange::bindingOf);

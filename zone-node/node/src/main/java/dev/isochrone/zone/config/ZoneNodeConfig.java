@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * @param tls for all ports and calls; if empty, the node uses plaintext and binds loopback only
  * @param observability settings for slow-request logging and diagnostics
  * @param sql the address for PostgreSQL's clients; if empty, the node has no such port
+ * @param usesScram whether that port asks for SCRAM instead of passwords
  */
 public record ZoneNodeConfig(
     NodeId node,
@@ -44,7 +45,7 @@ public record ZoneNodeConfig(
     Optional<TlsConfig> tls,
     Observability observability,
     SecurityConfig security,
-    Optional<Address> sql) {
+    Optional<Address> sql, boolean usesScram) {
   private static final Logger LOG = LoggerFactory.getLogger(ZoneNodeConfig.class);
 
   /**
@@ -110,7 +111,7 @@ public record ZoneNodeConfig(
         Optional.empty(),
         Observability.DEFAULT,
         SecurityConfig.DEFAULT,
-        Optional.empty());
+        Optional.empty(), /* usesScram= */ false);
   }
 
   public ZoneNodeConfig {
@@ -178,7 +179,7 @@ public record ZoneNodeConfig(
         draft.tls,
         draft.observability,
         draft.security,
-        draft.sql);
+        draft.sql, draft.usesScram);
   }
 
   /** The settings that {@link #with} can change. */
@@ -191,7 +192,7 @@ public record ZoneNodeConfig(
     public Optional<TlsConfig> tls = tls();
     public Observability observability = observability();
     public SecurityConfig security = security();
-    public Optional<Address> sql = sql();
+    public Optional<Address> sql = sql(); public boolean usesScram = usesScram();
 
     private Draft() {}
   }

@@ -56,7 +56,7 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
   SqlFeature(NodeParts node, AccessControl access, StoreFeature stores) {
     this.node = node;
     this.engine = stores.engine();
-    this.logins = new SqlLogins(access, stores::storeOf);
+    this.logins = new SqlLogins(access, stores::storeOf, node.config().usesScram());
     this.pids = CancelKey.pidsOf(node.self().id().name(), node.random().getAsLong());
     this.moves = new TenantMoves(stores.nodeStores(), engine, access, this::nextPid);
   }
