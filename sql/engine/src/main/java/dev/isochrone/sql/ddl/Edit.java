@@ -227,14 +227,9 @@ final class Edit {
       GeneratedColumns.check(spec, table);
       body = isCopy ? withoutLinks(table) : table;
     }
-    Collation collation =
-        (definition.id() == 0
-                && body instanceof TableDefinition
-                && store().isOn(FormatFeature.SQL_OBJECTS))
-            ? draft.basis().around(spec.name()).collation()
-            : definition.defaultCollation();
-    draft.put(
-        spec, definition.withCollation(collation).withId(id).named(spec.name(), name).with(body));
+    ObjectDefinition collated = (definition.id() == 0 && definition.hasDefaultCollation() && store().isOn(FormatFeature.SQL_OBJECTS))
+? definition.withCollation(draft.basis().around(spec.name()).collation()) : definition;
+draft.put(spec, collated.withId(id).named(spec.name(), name).with(body));
   }
 
   /** The indexes and foreign keys in a copied definition belong to the original. */

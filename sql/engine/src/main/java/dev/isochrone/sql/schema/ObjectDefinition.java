@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *     {@link Dependencies}. Definitions of 0.3.0 have none
  * @param severed the foreign keys that the drops of their parents have removed, for an undrop
  * @param droppedColumns those that can be undropped, the oldest drop first
- * @param collation the default of a database, or that under which a table was made; empty for C
+ * @param collation the default of a database, or that under which a table was made; empty for C. Its derivation is not {@code DEFAULT} if it has arrived in a database with another default
  */
 public record ObjectDefinition(
     long id,
@@ -245,7 +245,11 @@ public record ObjectDefinition(
         id, storedName, name, comments, body, namedIds, severed, other, collation, protection);
   }
 
-  public Collation defaultCollation() {
+  public boolean hasDefaultCollation() {
+return body instanceof TableDefinition || body instanceof DatabaseState;
+}
+
+public Collation defaultCollation() {
     return collation.orElse(Collation.C).asDefault();
   }
 
@@ -259,7 +263,7 @@ public record ObjectDefinition(
         namedIds,
         severed,
         droppedColumns,
-        Optional.of(other).filter(any -> !other.isAscii()),
+        Optional.of(other).filter(any -> !other.equals(Collation.C.asDefault())),
         protection);
   }
 

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.Streams;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.Delta;
@@ -60,7 +61,7 @@ public final class Schema {
   private final Map<Integer, List<Reference>> children = new ConcurrentHashMap<>();
 
   private final Supplier<List<Relation>> allRelations = Suppliers.memoize(this::listRelations);
-  private final Supplier<Collation> collation = Suppliers.memoize(this::findCollation);
+  private final Supplier<Optional<Collation>> collation = Suppliers.memoize(this::findCollation);
 
   /** A schema for work on definitions alone. Its indexes can't compute their expressions. */
   public static Schema of(StoredTables stored) {
@@ -235,25 +236,24 @@ public final class Schema {
 
   /** The default collation of the database, once the cluster has collations. */
   public Collation collation() {
-    return collation.get();
-  }
+    return collation.get().orElseGet(Collation.UNICODE::asDefault);
+}
 
-  /** The default database has no definition. It is C if all its tables are, as those of 0.3.0. */
-  private Collation findCollation() {
-    if (database().object().isPresent()) {
-      return database().object().orElseThrow().definition().defaultCollation();
-    }
-    Collation found = Collation.UNICODE;
-    for (SqlObject table : definitions.ofKind(TableDefinition.class)) {
-      if (table.id() != 0 && isInDatabase(table)) {
-        if (table.definition().collation().isPresent()) {
-          return Collation.UNICODE.asDefault();
-        }
-        found = Collation.C;
-      }
-    }
-    return found.asDefault();
-  }
+/** The default database needs no definition, so its own tables speak for it. Empty while it has neither. */
+private Optional<Collation> findCollation() {
+return Streams.concat(database().object().stream(), definitions.ofKind(ObjectDefinition.DatabaseState.class).stream(), definitions.ofKind(TableDefinition.class).stream())
+.filter(each -> each.id() != 0 && isInDatabase(each))
+.map(each -> each.definition().collation().orElse(Collation.C.asDefault()))
+.filter(each -> each.derivation() == Collation.Derivation.DEFAULT)
+.findFirst();
+}
+
+/** A definition from a backup or a drop keeps its default collation, without changing that of the database. */
+ObjectDefinition admit(ObjectDefinition arriving) {
+Collation own = arriving.defaultCollation();
+return (arriving.hasDefaultCollation() && !collation.get().orElse(own).equals(own))
+? arriving.withCollation(own.with(Collation.Derivation.IMPLICIT)) : arriving;
+}
 
   private boolean isInDatabase(SqlObject object) {
     return scope.orElse("").equals(prefixOf(object.spec().name().namespace()));

@@ -156,7 +156,22 @@ class UndropTest {
         .containsExactly("2|{2}|3");
   }
 
-  private void dropTableOfDomain() {
+  @Test
+void run_tableOfAnotherDefaultCollation_leavesThatOfTheDatabase() {
+session.run("CREATE TABLE t (a text CHECK (a = lower(a)))");
+session.run("SELECT tablename FROM pg_tables WHERE schemaname = 'public'").forEach(table -> session.run("DROP TABLE " + table + " CASCADE"));
+store.setFormatLevel(3);
+session.run("CREATE TABLE old (a int)");
+store.setFormatLevel(4);
+
+undrop("t");
+session.run("ALTER TABLE t ADD b int");
+
+assertThat(session.run("SELECT lower('Ä')")).containsExactly("Ä");
+assertThat(session.stateOf("INSERT INTO t VALUES ('Ä')")).isEqualTo("23514");
+}
+
+private void dropTableOfDomain() {
     session.run(
         """
         CREATE DOMAIN d int CHECK (VALUE > 0);
