@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import dev.isochrone.sql.write.RowChecks;
 import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
@@ -267,7 +268,7 @@ public final class ColumnUndrop {
               : defaults.of(table, at);
       nulls += row[at] == null ? 1 : 0;
       if (!StoredValues.encode(row[at]).equals(StoredValues.encode(rows.get(i)[at]))) {
-        before.add(rows.get(i));
+        RowChecks.of(backfill.library(), context, table).checkType(at, row[at], context); before.add(rows.get(i));
         after.add(row);
       }
     }

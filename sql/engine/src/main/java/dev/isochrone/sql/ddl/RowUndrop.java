@@ -240,7 +240,7 @@ public final class RowUndrop {
       }
     }
 
-    rows.forEach(row -> checks.checkExisting(row, context));
+    rows.forEach(row -> checks.checkExisting(row, context)); rows.forEach(row -> checks.checkTypes(row, context));
     return rows;
   }
 

@@ -171,6 +171,25 @@ assertThat(session.run("SELECT lower('Ä')")).containsExactly("Ä");
 assertThat(session.stateOf("INSERT INTO t VALUES ('Ä')")).isEqualTo("23514");
 }
 
+@Test
+void run_domainHasGainedACheck_reportsTheRows() {
+session.run("CREATE DOMAIN d int; CREATE TABLE t (a d[]); INSERT INTO t VALUES ('{0}')");
+session.run("DROP TABLE t; ALTER DOMAIN d ADD CHECK (VALUE > 0)");
+
+assertThat(undrop("t")).singleElement().asString().contains("d[] does not allow");
+}
+
+@Test
+void run_labelIsRenamed_reportsTheRowsWhichAFurtherRenameMends() {
+session.run("CREATE TYPE e AS ENUM ('a'); CREATE TABLE t (e e DEFAULT 'a'); INSERT INTO t DEFAULT VALUES");
+session.run("DROP TABLE t; ALTER TYPE e RENAME VALUE 'a' TO 'b'");
+
+assertThat(undrop("t")).singleElement().asString().contains("e does not allow");
+session.run("ALTER TYPE e RENAME VALUE 'b' TO 'a'; ALTER TYPE e RENAME VALUE 'a' TO 'b'");
+session.run("INSERT INTO t DEFAULT VALUES");
+assertThat(session.run("TABLE t")).containsExactly("b", "b");
+}
+
 private void dropTableOfDomain() {
     session.run(
         """

@@ -35,7 +35,7 @@ public final class Undrops implements DefinedUndrops, AutoCloseable {
   private static final long VALIDATION_WAIT_SECONDS = 3;
 
   private static final String UNFINISHED =
-      "the foreign keys hold for new rows, and the older rows are still being checked; see convalidated in pg_constraint";
+      "the foreign keys and types hold for new rows, and the older rows are still being checked; see convalidated in pg_constraint, and the log of this node";
 
   private final NodeStores stores;
   private final Engine engine;
