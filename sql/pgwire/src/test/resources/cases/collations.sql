@@ -287,3 +287,12 @@ CREATE TABLE typed (word german DEFAULT 'ä', big text GENERATED ALWAYS AS (uppe
 INSERT INTO typed DEFAULT VALUES RETURNING big, word < 'B';
 --> big text | ?column? bool
 --> ÄSS | t
+CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+--> CREATE COLLATION
+CREATE FUNCTION same(x text, y text) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN x = y; END';
+--> CREATE FUNCTION
+CREATE FUNCTION small(x text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower(x)';
+--> CREATE FUNCTION
+SELECT same('a', 'A'), same(a, 'A'), small(a) = 'A', small('Ä'), small('Ä' COLLATE "C") FROM (SELECT 'a' COLLATE caseless AS a) s;
+--> same bool | same bool | ?column? bool | small text | small text
+--> f | t | t | ä | Ä

@@ -218,3 +218,12 @@ SELECT * FROM child;
 --> 1 | 2
 DROP SCHEMA public CASCADE;
 --> DROP SCHEMA
+CREATE SCHEMA later;
+CREATE DOMAIN later.nonzero AS int CHECK (VALUE <> 0);
+--> ERROR 3F000
+PREPARE successor (later.nonzero) AS SELECT $1 + 1;
+--> ERROR 42704
+EXECUTE successor (0);
+--> ERROR 26000
+EXECUTE successor (1);
+--> ERROR 26000

@@ -129,3 +129,24 @@ CREATE VIEW grouped AS SELECT author / 10 AS tens FROM posts GROUP BY tens;
 ALTER TABLE posts RENAME author TO tens;
 --> ALTER TABLE
 --! ERROR 0A000
+CREATE TABLE near AS SELECT 7 AS a;
+--> SELECT 1
+CREATE VIEW shadowed AS SELECT (SELECT a FROM (near CROSS JOIN (SELECT 1) one) j) FROM (SELECT 1 AS a) far;
+--> ERROR 42P07
+ALTER TABLE near RENAME a TO b;
+--> ALTER TABLE
+--! ERROR 0A000
+TABLE shadowed;
+--> to_json json | name varchar
+--> {"name":"ann","both":"(1,ann)"} | ann
+--> {"name":"bob","both":"(2,bob)"} | bob
+--> {"name":"cy","both":"(3,cy)"} | cy
+CREATE TYPE sign AS ENUM ('plus');
+--> CREATE TYPE
+CREATE TABLE signed (n int);
+--> CREATE TABLE
+CREATE INDEX ON signed ((CASE WHEN n > 0 THEN 'plus'::sign END));
+--> CREATE INDEX
+ALTER TYPE sign RENAME VALUE 'plus' TO 'positive';
+--> ALTER TYPE
+--! ERROR 0A000

@@ -1,5 +1,8 @@
 package dev.isochrone.sql.bind;
 
+import java.util.function.UnaryOperator;
+import dev.isochrone.sql.type.Collation;
+
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
@@ -102,10 +105,9 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
         operands.add(exprs.coercions().implicit(values.get(given), type));
       }
     }
-    return new UserCall(
-        choice.function(),
-        definition.parameters().stream().map(each -> choice.types().apply(each.type())).toList(),
-        definition.result(choice.types()),
+    Optional<Collation> common = Collation.common(Coercions.types(operands));
+UnaryOperator<Type> collated = type -> type.withCollation(common.or(type::collation));
+return new UserCall(choice.function(), definition.parameters().stream().map(each -> collated.apply(choice.types().apply(each.type())).asColumn()).toList(), collated.apply(definition.result(choice.types())),
         operands,
         defaulted,
         exprs.binding().site());

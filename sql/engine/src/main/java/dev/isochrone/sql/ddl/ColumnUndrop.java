@@ -221,17 +221,20 @@ public final class ColumnUndrop {
     Edit view = editor.view();
     Table table = view.current(original);
     SqlColumn successor = successorIn(table);
-    int at = table.position(successor.number());
+    int at = table.position(successor.number()); RowChecks checks = RowChecks.of(backfill.library(), view.context(), table);
     new PastRows(backfill.store(), table.spec(), presentMoment(backfill.store(), table.spec()))
         .forEachBatch(
             rows -> {
-              List<Key> keys =
-                  rows.stream()
-                      .filter(
-                          row -> mayLackValue(table.codec().decode(row.key(), row.document())[at]))
-                      .map(Row::key)
-                      .filter(key -> HomeKeys.isFirstReplica(table, key))
-                      .toList();
+              List<Key> keys = new ArrayList<>();
+for (Row row : rows) {
+Object value = table.codec().decode(row.key(), row.document())[at];
+if (value != null) {
+checks.checkType(at, value, view.context());
+}
+if (mayLackValue(value) && HomeKeys.isFirstReplica(table, row.key())) {
+keys.add(row.key());
+}
+}
               hasNulls |=
                   backfill.write(
                           view.schema(), keys, (context, some) -> fill(context, table, at, some))

@@ -162,13 +162,18 @@ final class Views {
       if (!next.name().equals(old.name())) {
         throw SqlState.INVALID_TABLE_DEFINITION.error(
             "cannot change name of view column \"%s\" to \"%s\"", old.name(), next.name());
-      } else if (!next.type().equals(old.type())) {
+      } else if (!next.type().equals(old.type()) && !isOldC(old.type(), next.type())) {
         throw SqlState.INVALID_TABLE_DEFINITION.error(
             "cannot change data type of view column \"%s\" from %s to %s",
             old.name(), old.type().displayName(), next.type().displayName());
       }
     }
   }
+
+/** Release 0.3.0 did not store {@code COLLATE "C"}. */
+private static boolean isOldC(Type stored, Type next) {
+return next.rules().isAscii() && next.withoutCollation().equals(stored);
+}
 
   private static boolean reaches(Schema schema, Set<Integer> oids, View target) {
     return oids.contains(target.oid())

@@ -87,7 +87,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
           "%s %s %s (%s)"
               .formatted(
                   print(each.left(), Level.SUM),
-                  symbol(each.operator().name(), each.left()),
+                  each.operator().name(),
                   each.isAll() ? "ALL" : "ANY",
                   print(each.array(), Level.OR));
       return enclose(text, Level.OR, around);
@@ -152,7 +152,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
         };
     String left = print(operands.get(0), own == Level.OPERATOR ? Level.ATOM : own);
     String right = print(operands.get(1), own == Level.SUM ? Level.PRODUCT : Level.ATOM);
-    return enclose(left + " " + symbol(name, operands.get(0)) + " " + right, own, around);
+    return enclose(left + " " + name + " " + right, own, around);
   }
 
   /** The routine of an extension begins with the extension's name and a dot. */
@@ -164,16 +164,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
         .orElse(Names.quote(routine));
   }
 
-  /**
-   * A restore has no search path, and without the schema PostgreSQL would compare citext as text.
-   */
-  private String symbol(String operator, Scalar left) {
-    return (left.type().is(Types.CITEXT) && !operator.equals("||"))
-        ? schemaOf(Extension.CITEXT)
-            .map(schema -> "OPERATOR(%s.%s)".formatted(Names.quote(schema), operator))
-            .orElse(operator)
-        : operator;
-  }
+  
 
   private Optional<String> schemaOf(Extension extension) {
     return environment instanceof Context context

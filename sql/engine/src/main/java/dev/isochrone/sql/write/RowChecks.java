@@ -1,8 +1,8 @@
 package dev.isochrone.sql.write;
 
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.error.SqlException;
 import java.util.Optional;
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.bind.DomainChecks;
@@ -137,7 +137,7 @@ Object unused = type.parse(type.format(value, context), context);
 Optional.ofNullable(domains.get(position)).ifPresent(domain -> domain.check(value, context));
 } catch (SqlException e) {
 // The cause may quote the value, and undrops log their errors.
-throw e.state().error("%s has values that the type %s does not allow any more", table.name(), type);
+throw !e.state().code().matches("2[23]...") ? e : SqlState.CHECK_VIOLATION.error("%s has values that the type %s does not allow any more", table.name(), type);
 }
 }
 

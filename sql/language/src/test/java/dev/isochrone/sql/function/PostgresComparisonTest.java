@@ -77,7 +77,7 @@ class PostgresComparisonTest {
               "\"char\"::(bpchar|character\\()",
               // PostgreSQL skips stray punctuation.
               "[\\[{(].*::interval.*ours: +ERROR 22007",
-              "::macaddr.*ours: +ERROR 22P02",
+              "\\d{4}-\\d\\d-.*::macaddr.*ours: +ERROR 22P02",
               "::oidvector.*ours: +ERROR 22P02",
               // We treat vectors as plain arrays.
               "vector::.*\\[]|\\(.*vector")

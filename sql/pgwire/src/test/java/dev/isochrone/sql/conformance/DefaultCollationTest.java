@@ -1,6 +1,5 @@
 package dev.isochrone.sql.conformance;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import dev.isochrone.sql.type.Type;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
@@ -155,7 +154,7 @@ String text = Character.toString(c);
 all.putBytes(type.sortKey(text).shared()).putUnencodedChars(type.rules().lower(text) + type.rules().upper(text));
 }
 }
-assertThat(all.hash()).hasToString("HASH");
+assertThat(all.hash()).hasToString("d28ac05bcaeef6fa9983c952cc78d991");
 }
 
   private String run(String sql) throws SQLException {
