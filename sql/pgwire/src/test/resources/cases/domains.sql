@@ -219,11 +219,13 @@ SELECT * FROM child;
 DROP SCHEMA public CASCADE;
 --> DROP SCHEMA
 CREATE SCHEMA later;
+--> CREATE SCHEMA
 CREATE DOMAIN later.nonzero AS int CHECK (VALUE <> 0);
---> ERROR 3F000
+--> CREATE DOMAIN
 PREPARE successor (later.nonzero) AS SELECT $1 + 1;
---> ERROR 42704
+--> PREPARE
 EXECUTE successor (0);
---> ERROR 26000
+--> ERROR 23514
 EXECUTE successor (1);
---> ERROR 26000
+--> ?column? int4
+--> 2

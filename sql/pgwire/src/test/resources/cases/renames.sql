@@ -132,15 +132,13 @@ ALTER TABLE posts RENAME author TO tens;
 CREATE TABLE near AS SELECT 7 AS a;
 --> SELECT 1
 CREATE VIEW shadowed AS SELECT (SELECT a FROM (near CROSS JOIN (SELECT 1) one) j) FROM (SELECT 1 AS a) far;
---> ERROR 42P07
+--> CREATE VIEW
 ALTER TABLE near RENAME a TO b;
 --> ALTER TABLE
 --! ERROR 0A000
 TABLE shadowed;
---> to_json json | name varchar
---> {"name":"ann","both":"(1,ann)"} | ann
---> {"name":"bob","both":"(2,bob)"} | bob
---> {"name":"cy","both":"(3,cy)"} | cy
+--> a int4
+--> 7
 CREATE TYPE sign AS ENUM ('plus');
 --> CREATE TYPE
 CREATE TABLE signed (n int);

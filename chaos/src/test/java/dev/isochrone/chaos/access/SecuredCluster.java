@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.access;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -44,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -70,10 +70,11 @@ public final class SecuredCluster implements AutoCloseable {
 
   public SecuredCluster(Path dir, UnaryOperator<SecurityConfig> security)
       throws IOException, InterruptedException {
-this(dir, security, Set.of());
-}
+    this(dir, security, Set.of());
+  }
 
-SecuredCluster(Path dir, UnaryOperator<SecurityConfig> security, Set<Region> withScram) throws IOException, InterruptedException {
+  SecuredCluster(Path dir, UnaryOperator<SecurityConfig> security, Set<Region> withScram)
+      throws IOException, InterruptedException {
     SortedMap<Region, List<Zone>> regions =
         new TreeMap<>(Map.of(EU, List.of(new Zone("a")), US, List.of(new Zone("a"))));
     InProcessClusterConfig config =
@@ -98,7 +99,11 @@ SecuredCluster(Path dir, UnaryOperator<SecurityConfig> security, Set<Region> wit
 
               @Override
               public ZoneNodeConfig settings(ZoneNodeConfig node) {
-                return node.with(draft -> {draft.security = security.apply(node.security()); draft.usesScram = withScram.contains(node.region());});
+                return node.with(
+                    draft -> {
+                      draft.security = security.apply(node.security());
+                      draft.usesScram = withScram.contains(node.region());
+                    });
               }
             },
             (id, failure) -> failures.add(failure));

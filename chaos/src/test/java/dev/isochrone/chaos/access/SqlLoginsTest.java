@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.access;
 
-import java.util.Set;
 import static dev.isochrone.chaos.access.SecuredCluster.DEADLINE;
 import static dev.isochrone.chaos.access.SecuredCluster.EU;
 import static dev.isochrone.chaos.access.SecuredCluster.LOCAL;
@@ -25,6 +24,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,7 +46,9 @@ class SqlLoginsTest {
   @BeforeAll
   void start(@TempDir Path scratch) throws Exception {
     dir = scratch;
-    cluster = new SecuredCluster(dir.resolve("cluster"), security -> security, /* withScram= */ Set.of(US));
+    cluster =
+        new SecuredCluster(
+            dir.resolve("cluster"), security -> security, /* withScram= */ Set.of(US));
     cluster.createOrders();
     assertThat(userOf(connect(EU, "anyone", certificate()))).isEqualTo("anyone");
     assertFails(() -> connect(EU, "anyone", ""), "28000");
@@ -54,7 +56,6 @@ class SqlLoginsTest {
     cluster.administer(
         "user create alice" + password,
         "user create bob" + password,
-        
         "grant reader to alice",
         "grant admin to cert:local",
         "auth enable");
@@ -146,18 +147,23 @@ class SqlLoginsTest {
 
   @Test
   void login_byScram_hidesWhichUsersExistAndLeavesANameForTokens() throws Exception {
-for (String user : List.of("alice", "nobody", "no name")) {
-assertFails(() -> connect(US, user, password("incorrect horse") + "&requireAuth=scram-sha-256"), "28P01");
-}
-String token = Files.readString(dir.resolve("token")).strip();
-assertThat(userOf(connect(US, "isochrone", password(token)))).isEqualTo("alice");
-}
+    for (String user : List.of("alice", "nobody", "no name")) {
+      assertFails(
+          () -> connect(US, user, password("incorrect horse") + "&requireAuth=scram-sha-256"),
+          "28P01");
+    }
+    String token = Files.readString(dir.resolve("token")).strip();
+    assertThat(userOf(connect(US, "isochrone", password(token)))).isEqualTo("alice");
+  }
 
-@Test
-void login_byScram_worksWithAndWithoutChannelBinding() throws Exception {
-Address node = cluster.servers().sqlAddress(cluster.node(US).id());
-for (String binding : List.of("require", "disable")) {
-assertThat(userOf(connect(US,
+  @Test
+  void login_byScram_worksWithAndWithoutChannelBinding() throws Exception {
+    Address node = cluster.servers().sqlAddress(cluster.node(US).id());
+    for (String binding : List.of("require", "disable")) {
+      assertThat(
+              userOf(
+                  connect(
+                      US,
                       "alice",
                       password(PASSWORD) + "&requireAuth=scram-sha-256&channelBinding=" + binding)))
           .isEqualTo("alice");

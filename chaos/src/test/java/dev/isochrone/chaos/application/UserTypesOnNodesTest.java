@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,46 @@ class UserTypesOnNodesTest {
       cluster.run(Cluster.EU, "restore --table app.t --from " + place, attempt -> {}).requireDone();
       assertThat(home.rows("SELECT pg_typeof(amount) FROM app.t WHERE ip = '::1'"))
           .containsExactly("app.positive_2");
+    }
+  }
+
+  @Test
+  void collationsAndDomains_inFragmentsDocumentsAndAChainOfBackups_hold(@TempDir Path dir)
+      throws Exception {
+    Path key =
+        Files.writeString(dir.resolve("key"), Base64.getEncoder().encodeToString(new byte[32]));
+    String place = dir.resolve("backup") + " --key file:" + key;
+    try (Cluster cluster = new Cluster(dir, Set.of(Cluster.EU), 4);
+        Sql sql = cluster.connectSql(Cluster.EU)) {
+      Function<String, Cluster.Result> cli =
+          command -> cluster.run(Cluster.EU, command, attempt -> {});
+      sql.run(
+          """
+          CREATE EXTENSION citext; CREATE SCHEMA old; CREATE DOMAIN positive int CHECK (VALUE > 0);
+          CREATE TABLE old.t (id serial PRIMARY KEY, mail citext UNIQUE, tag citext, word text COLLATE "de-x-icu");
+          CREATE TABLE old.m (id int PRIMARY KEY, n positive) WITH (policy = 'merge')
+          """,
+          "INSERT INTO old.t (mail, tag, word) SELECT 'm' || n, w, w FROM generate_series(1, 600) n, substr('äÄz', n % 3 + 1, 1) w");
+      assertThat(sql.rows("SELECT count(*) FROM old.t GROUP BY tag ORDER BY tag"))
+          .containsExactly("200", "400");
+      assertThat(sql.rows("SELECT word FROM old.t ORDER BY word LIMIT 1")).containsExactly("ä");
+      cli.apply("put old.t 900 {\"mail\":\"M1\"}").requireRefused("t_mail_key");
+      cli.apply("put old.m 1 {\"n\":0}").requireRefused("positive");
+      cli.apply("put old.m 1 {\"n\":1}").requireDone();
+
+      cli.apply("backup run --once --to " + place).requireDone();
+      sql.run(
+          "ALTER SCHEMA old RENAME TO app",
+          "INSERT INTO app.t (mail) VALUES ('late')",
+          "ALTER TABLE app.m SET SCHEMA public",
+          "UPDATE m SET n = 2");
+      cli.apply("backup run --once --to " + place).requireDone();
+      sql.run("ALTER DATABASE isochrone LOCALE 'C'", "DROP SCHEMA app CASCADE", "DROP TABLE m");
+      cli.apply("restore --table app.t --from " + place).requireDone();
+      assertThat(cli.apply("table undrop m").output()).doesNotContain("failed");
+
+      assertThat(sql.rows("SELECT lower('Ä') || n FROM app.t, m WHERE mail IN ('LATE', 'M1')"))
+          .containsExactly("Ä2", "Ä2");
     }
   }
 }

@@ -1,20 +1,20 @@
 package dev.isochrone.server.access;
 
-import java.util.Arrays;
-import com.google.common.hash.Hashing;
-import dev.isochrone.model.access.AccessPolicy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.hash.Hashing;
 import com.google.crypto.tink.subtle.Random;
 import com.ongres.scram.common.ScramFunctions;
 import com.ongres.scram.common.ScramMechanism;
 import com.ongres.scram.common.StringPreparation;
 import com.ongres.scram.common.util.TlsServerEndpoint;
+import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.access.PasswordKey;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -69,18 +69,19 @@ public final class ScramExchange {
   }
 
   /**
- * The key of a user. An unknown name gets one that no password opens. Its salt is the same at all nodes, and follows from a secret one, so that the challenge looks like a user's.
- */
-public static PasswordKey keyOf(AccessPolicy policy, String user) {
-Bytes secret = policy.users().values().stream().findFirst().orElse(Passwords.NONE).salt();
-byte[] hash = Hashing.hmacSha256(secret.shared()).hashString(user, UTF_8).asBytes();
-Bytes salt = Bytes.wrap(Arrays.copyOf(hash, PasswordKey.SALT_BYTES));
-Bytes none = Bytes.wrap(new byte[hash.length]);
-PasswordKey decoy = Passwords.NONE.with(new PasswordKey.Scram(ITERATIONS, salt, none, none));
-return policy.users().getOrDefault(user, decoy);
-}
+   * The key of a user. An unknown name gets one that no password opens. Its salt is the same at all
+   * nodes, and follows from a secret one, so that the challenge looks like a user's.
+   */
+  public static PasswordKey keyOf(AccessPolicy policy, String user) {
+    Bytes secret = policy.users().values().stream().findFirst().orElse(Passwords.NONE).salt();
+    byte[] hash = Hashing.hmacSha256(secret.shared()).hashString(user, UTF_8).asBytes();
+    Bytes salt = Bytes.wrap(Arrays.copyOf(hash, PasswordKey.SALT_BYTES));
+    Bytes none = Bytes.wrap(new byte[hash.length]);
+    PasswordKey decoy = Passwords.NONE.with(new PasswordKey.Scram(ITERATIONS, salt, none, none));
+    return policy.users().getOrDefault(user, decoy);
+  }
 
-/** Returns the server's last message; empty unless the client has proved the password. */
+  /** Returns the server's last message; empty unless the client has proved the password. */
   public static Optional<String> run(
       PasswordKey.Scram verifier, Optional<SSLSession> tls, Client client) {
     Optional<byte[]> binding = tls.flatMap(ScramExchange::bindingOf);

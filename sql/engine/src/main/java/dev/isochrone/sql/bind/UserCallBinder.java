@@ -1,8 +1,5 @@
 package dev.isochrone.sql.bind;
 
-import java.util.function.UnaryOperator;
-import dev.isochrone.sql.type.Collation;
-
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
@@ -19,12 +16,14 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** Binds calls of the functions and procedures of users. */
 record UserCallBinder(ExprBinder exprs, Expr.Call call) {
@@ -106,8 +105,13 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
       }
     }
     Optional<Collation> common = Collation.common(Coercions.types(operands));
-UnaryOperator<Type> collated = type -> type.withCollation(common.or(type::collation));
-return new UserCall(choice.function(), definition.parameters().stream().map(each -> collated.apply(choice.types().apply(each.type())).asColumn()).toList(), collated.apply(definition.result(choice.types())),
+    UnaryOperator<Type> collated = type -> type.withCollation(common.or(type::collation));
+    return new UserCall(
+        choice.function(),
+        definition.parameters().stream()
+            .map(each -> collated.apply(choice.types().apply(each.type())).asColumn())
+            .toList(),
+        collated.apply(definition.result(choice.types())),
         operands,
         defaulted,
         exprs.binding().site());

@@ -55,10 +55,15 @@ public record ViewRename(
     relations.apply(relation).ifPresent(name -> text.replace(named.name().at(), name + alias));
   }
 
-  /** Qualifies the names that the renamed column could capture or leave to an outer query, and drops their schemas. */
+  /**
+   * Qualifies the names that the renamed column could capture or leave to an outer query, and drops
+   * their schemas.
+   */
   @Override
   public void onColumn(Expr.Name name, NamedValue column, Scope scope) {
-    if (name.parts().size() > 2 || isNewName(column.name()) || (comesFromRenamed(column) && scope.rangeOf(column).isPresent())) {
+    if (name.parts().size() > 2
+        || isNewName(column.name())
+        || (comesFromRenamed(column) && scope.rangeOf(column).isPresent())) {
       Range range = scope.rangeOf(column).orElseThrow(() -> refusal(view));
       require(scope.range(List.of(range.name())).equals(range));
       text.replace(name.at(), spell(column, scope));
@@ -103,12 +108,22 @@ public record ViewRename(
 
   /** False if the column has come through a subquery, which keeps its old name. */
   private boolean isRenamed(NamedValue column, Scope scope) {
-return comesFromRenamed(column) && scope.rangeOf(column).filter(range -> range.scan().isPresent() || range.row().isPresent()).isPresent();
-}
+    return comesFromRenamed(column)
+        && scope
+            .rangeOf(column)
+            .filter(range -> range.scan().isPresent() || range.row().isPresent())
+            .isPresent();
+  }
 
-private boolean comesFromRenamed(NamedValue column) {
-return renamed.filter(own -> own.relation() == column.tableOid() && own.old().number() == column.columnNumber() && own.old().name().equals(column.name())).isPresent();
-}
+  private boolean comesFromRenamed(NamedValue column) {
+    return renamed
+        .filter(
+            own ->
+                own.relation() == column.tableOid()
+                    && own.old().number() == column.columnNumber()
+                    && own.old().name().equals(column.name()))
+        .isPresent();
+  }
 
   private void require(boolean condition) {
     if (!condition) {

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.ddl;
 
-import dev.isochrone.sql.write.RowChecks;
 import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
@@ -28,6 +27,7 @@ import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.syntax.Alteration;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.write.Defaults;
+import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.util.ArrayList;
@@ -221,20 +221,21 @@ public final class ColumnUndrop {
     Edit view = editor.view();
     Table table = view.current(original);
     SqlColumn successor = successorIn(table);
-    int at = table.position(successor.number()); RowChecks checks = RowChecks.of(backfill.library(), view.context(), table);
+    int at = table.position(successor.number());
+    RowChecks checks = RowChecks.of(backfill.library(), view.context(), table);
     new PastRows(backfill.store(), table.spec(), presentMoment(backfill.store(), table.spec()))
         .forEachBatch(
             rows -> {
               List<Key> keys = new ArrayList<>();
-for (Row row : rows) {
-Object value = table.codec().decode(row.key(), row.document())[at];
-if (value != null) {
-checks.checkType(at, value, view.context());
-}
-if (mayLackValue(value) && HomeKeys.isFirstReplica(table, row.key())) {
-keys.add(row.key());
-}
-}
+              for (Row row : rows) {
+                Object value = table.codec().decode(row.key(), row.document())[at];
+                if (value != null) {
+                  checks.checkType(at, value, view.context());
+                }
+                if (mayLackValue(value) && HomeKeys.isFirstReplica(table, row.key())) {
+                  keys.add(row.key());
+                }
+              }
               hasNulls |=
                   backfill.write(
                           view.schema(), keys, (context, some) -> fill(context, table, at, some))
@@ -271,7 +272,8 @@ keys.add(row.key());
               : defaults.of(table, at);
       nulls += row[at] == null ? 1 : 0;
       if (!StoredValues.encode(row[at]).equals(StoredValues.encode(rows.get(i)[at]))) {
-        RowChecks.of(backfill.library(), context, table).checkType(at, row[at], context); before.add(rows.get(i));
+        RowChecks.of(backfill.library(), context, table).checkType(at, row[at], context);
+        before.add(rows.get(i));
         after.add(row);
       }
     }

@@ -208,7 +208,8 @@ final class Columns {
               DefaultNames.ofConstraint(edit.schema(), table, List.of(name), "not_null"),
               List.of(column.number()),
               /* isValid= */ false,
-              (column.type().isRow() ? "(ROW(%s) IS NOT NULL)" : "(%s IS NOT NULL)").formatted(Names.quote(name)));
+              (column.type().isRow() ? "(ROW(%s) IS NOT NULL)" : "(%s IS NOT NULL)")
+                  .formatted(Names.quote(name)));
       edit.then(
           new Validation(edit.change(table, each -> each.with(check)), check, Optional.of(column)));
     }

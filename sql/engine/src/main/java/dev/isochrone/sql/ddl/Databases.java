@@ -90,11 +90,13 @@ public final class Databases {
       checkAlone.accept("DROP DATABASE");
       databases.editor.run(edit -> databases.drop(edit, drop));
       return "DROP DATABASE";
-    } else if (statement instanceof Definition.AlterDatabase alter && alter.options().size() == 1 && alter.options().get(0).name().equals("locale")) {
-Collation wanted = DatabaseOptions.ofNew(alter.options(), context).collation().orElseThrow();
-databases.editor.run(edit -> LocaleChange.run(edit, alter.name(), wanted.asDefault()));
-return "ALTER DATABASE";
-}
+    } else if (statement instanceof Definition.AlterDatabase alter
+        && alter.options().size() == 1
+        && alter.options().get(0).name().equals("locale")) {
+      Collation wanted = DatabaseOptions.ofNew(alter.options(), context).collation().orElseThrow();
+      databases.editor.run(edit -> LocaleChange.run(edit, alter.name(), wanted.asDefault()));
+      return "ALTER DATABASE";
+    }
     databases.editor.run(
         edit ->
             databases.alter(

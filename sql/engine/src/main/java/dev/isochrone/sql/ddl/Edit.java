@@ -26,7 +26,6 @@ import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Definition.Kind;
 import dev.isochrone.sql.syntax.QualifiedName;
-import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.write.StoredContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -227,9 +226,13 @@ final class Edit {
       GeneratedColumns.check(spec, table);
       body = isCopy ? withoutLinks(table) : table;
     }
-    ObjectDefinition collated = (definition.id() == 0 && definition.hasDefaultCollation() && store().isOn(FormatFeature.SQL_OBJECTS))
-? definition.withCollation(draft.basis().around(spec.name()).collation()) : definition;
-draft.put(spec, collated.withId(id).named(spec.name(), name).with(body));
+    ObjectDefinition collated =
+        (definition.id() == 0
+                && definition.hasDefaultCollation()
+                && store().isOn(FormatFeature.SQL_OBJECTS))
+            ? definition.withCollation(draft.basis().around(spec.name()).collation())
+            : definition;
+    draft.put(spec, collated.withId(id).named(spec.name(), name).with(body));
   }
 
   /** The indexes and foreign keys in a copied definition belong to the original. */

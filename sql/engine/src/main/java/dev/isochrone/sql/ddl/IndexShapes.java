@@ -125,9 +125,18 @@ final class IndexShapes {
         StoredTexts.bind(
             edit, table, table.fields(), key.expr(), Types.UNKNOWN, "index expressions");
     // A column that sorts by code points stays a plain key, which foreign keys can refer to.
-boolean isNeedlessC = key.expr() instanceof Expr.Collate collate && collate.operand() instanceof Expr.Name && bound.type().rules().isAscii()
-&& table.columns().get(bound.columns().first()).type().sortedBy(table.object().definition().defaultCollation()).sortsLike(bound.type());
-Optional<String> expression = (isNeedlessC || bound.scalar() instanceof ValueSlot)
+    boolean isNeedlessC =
+        key.expr() instanceof Expr.Collate collate
+            && collate.operand() instanceof Expr.Name
+            && bound.type().rules().isAscii()
+            && table
+                .columns()
+                .get(bound.columns().first())
+                .type()
+                .sortedBy(table.object().definition().defaultCollation())
+                .sortsLike(bound.type());
+    Optional<String> expression =
+        (isNeedlessC || bound.scalar() instanceof ValueSlot)
             ? Optional.empty()
             : Optional.of(textOf(bound, "expression"));
     checkKey(edit, method, bound.type(), key.operatorClass());

@@ -1,8 +1,7 @@
 package dev.isochrone.sql.ddl;
 
-import com.google.common.collect.Iterables;
-
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.graph.Traverser;
 import dev.isochrone.sql.bind.Expressions;
@@ -67,12 +66,13 @@ record LabelRename(SqlObject type, String label, String newLabel) {
                     used -> Lists.transform(graph.on(used.oid()), Dependency::dependent))
                 .breadthFirst(type));
     List<Integer> rewritten = Lists.transform(UserTypes.tablesOf(edit.schema(), type), Table::oid);
-for (Dependency edge : Iterables.concat(Lists.transform(users, used -> graph.on(used.oid())))) {
-if (edge.kind() == Dependency.Kind.INDEX && !rewritten.contains(edge.dependent().oid())) {
-throw SqlException.notSupported("renaming a label that an index of " + edge.dependent().name() + " may store");
-}
-}
-edit.put(current.object(), new ObjectDefinition.Labels(labels));
+    for (Dependency edge : Iterables.concat(Lists.transform(users, used -> graph.on(used.oid())))) {
+      if (edge.kind() == Dependency.Kind.INDEX && !rewritten.contains(edge.dependent().oid())) {
+        throw SqlException.notSupported(
+            "renaming a label that an index of " + edge.dependent().name() + " may store");
+      }
+    }
+    edit.put(current.object(), new ObjectDefinition.Labels(labels));
     users.forEach(user -> StoredTexts.change(edit, user, this::respell));
     RenamedViews.checkIntact(
         edit, users.stream().flatMap(user -> graph.queryOf(user).stream()).toList());

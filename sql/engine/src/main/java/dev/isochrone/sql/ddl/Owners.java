@@ -91,13 +91,22 @@ final class Owners {
     }
     AccessStatements.requireLevel(edit.store());
     SqlObject holder = holderOf(edit, object);
-edit.put(holder.spec(), holder.definition().with(protection));
-}
+    edit.put(holder.spec(), holder.definition().with(protection));
+  }
 
-/** Creates it if it is missing. */
-static SqlObject holderOf(Edit edit, Guarded object) {
-return object.holder().orElseGet(() -> edit.createWithoutRows(object.stored(), object.name(), object.kind() == Securable.SCHEMA ? new ObjectDefinition.Namespace() : Database.DEFAULT.state()));
-}
+  /** Creates it if it is missing. */
+  static SqlObject holderOf(Edit edit, Guarded object) {
+    return object
+        .holder()
+        .orElseGet(
+            () ->
+                edit.createWithoutRows(
+                    object.stored(),
+                    object.name(),
+                    object.kind() == Securable.SCHEMA
+                        ? new ObjectDefinition.Namespace()
+                        : Database.DEFAULT.state()));
+  }
 
   /**
    * Runs {@code OWNER TO}. Earlier releases accepted any name, so it only warns until the cluster

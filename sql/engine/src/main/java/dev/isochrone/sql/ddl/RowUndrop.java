@@ -240,7 +240,8 @@ public final class RowUndrop {
       }
     }
 
-    rows.forEach(row -> checks.checkExisting(row, context)); rows.forEach(row -> checks.checkTypes(row, context));
+    rows.forEach(row -> checks.checkExisting(row, context));
+    rows.forEach(row -> checks.checkTypes(row, context));
     return rows;
   }
 

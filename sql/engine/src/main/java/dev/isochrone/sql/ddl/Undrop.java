@@ -1,6 +1,5 @@
 package dev.isochrone.sql.ddl;
 
-import dev.isochrone.sql.write.RowChecks;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.graph.Traverser;
@@ -25,6 +24,7 @@ import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.view.Refresh;
+import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.StoredContext;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -99,29 +99,35 @@ public final class Undrop {
   }
 
   /** Checks the rows against foreign keys, domains and enums. Returns a note on each failure. */
-public List<String> validate() {
-List<String> failures = validate(edit.editor(), validations);
-for (Table table : edit.schema().tables()) {
-if (wasDropped(table) && table.materialization().isEmpty() && table.columns().stream().anyMatch(column -> column.type().isUserDefined())) {
-checkTypes(table).ifPresent(failures::add);
-}
-}
-return failures;
-}
+  public List<String> validate() {
+    List<String> failures = validate(edit.editor(), validations);
+    for (Table table : edit.schema().tables()) {
+      if (wasDropped(table)
+          && table.materialization().isEmpty()
+          && table.columns().stream().anyMatch(column -> column.type().isUserDefined())) {
+        checkTypes(table).ifPresent(failures::add);
+      }
+    }
+    return failures;
+  }
 
-/** The table has missed the changes of its types. */
-private Optional<String> checkTypes(Table undropped) {
-try {
-Edit view = edit.editor().view();
-Table table = view.current(undropped);
-Context context = new StoredContext(view.context(), view.schema().around(table.spec().name()), List.of());
-RowChecks checks = RowChecks.of(edit.library(), context, table);
-RowBatches.forEach(context, table, (rows, reader) -> rows.forEach(row -> checks.checkTypes(row, context)));
-return Optional.empty();
-} catch (SqlException e) {
-return Optional.of("the check of %s against its types has failed: %s. If a label was renamed since the drop, rename it back and again; if a domain has changed, update the rows".formatted(undropped.name(), e.getMessage()));
-}
-}
+  /** The table has missed the changes of its types. */
+  private Optional<String> checkTypes(Table undropped) {
+    try {
+      Edit view = edit.editor().view();
+      Table table = view.current(undropped);
+      Context context =
+          new StoredContext(view.context(), view.schema().around(table.spec().name()), List.of());
+      RowChecks checks = RowChecks.of(edit.library(), context, table);
+      RowBatches.forEach(
+          context, table, (rows, reader) -> rows.forEach(row -> checks.checkTypes(row, context)));
+      return Optional.empty();
+    } catch (SqlException e) {
+      return Optional.of(
+          "the check of %s against its types has failed: %s. If a label was renamed since the drop, rename it back and again; if a domain has changed, update the rows"
+              .formatted(undropped.name(), e.getMessage()));
+    }
+  }
 
   static List<String> validate(Editor editor, List<Validation> validations) {
     List<String> failures = new ArrayList<>();

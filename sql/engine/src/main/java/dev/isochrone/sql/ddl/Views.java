@@ -170,10 +170,10 @@ final class Views {
     }
   }
 
-/** Release 0.3.0 did not store {@code COLLATE "C"}. */
-private static boolean isOldC(Type stored, Type next) {
-return next.rules().isAscii() && next.withoutCollation().equals(stored);
-}
+  /** Release 0.3.0 did not store {@code COLLATE "C"}. */
+  private static boolean isOldC(Type stored, Type next) {
+    return next.rules().isAscii() && next.withoutCollation().equals(stored);
+  }
 
   private static boolean reaches(Schema schema, Set<Integer> oids, View target) {
     return oids.contains(target.oid())

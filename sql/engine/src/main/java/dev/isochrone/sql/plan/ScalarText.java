@@ -164,8 +164,6 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
         .orElse(Names.quote(routine));
   }
 
-  
-
   private Optional<String> schemaOf(Extension extension) {
     return environment instanceof Context context
         ? context.schema().extension(extension).map(SqlObject::schema)

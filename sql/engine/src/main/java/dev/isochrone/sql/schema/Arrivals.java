@@ -346,9 +346,9 @@ public final class Arrivals {
         definition = definition.withShape(fitTexts(object, type.shape()));
       }
       if (saved.databaseOf(object.spec().name()).object().isEmpty()) {
-definition = live.in(Database.DEFAULT).admit(definition);
-}
-if (object.isCopy()) { // The name of its original marks it as a copy.
+        definition = live.in(Database.DEFAULT).admit(definition);
+      }
+      if (object.isCopy()) { // The name of its original marks it as a copy.
         definition = definition.named(object.definition().storedName(), object.definition().name());
       }
       return table.with(table.attributes().withDefinition(saved.encode(definition, this::newId)));

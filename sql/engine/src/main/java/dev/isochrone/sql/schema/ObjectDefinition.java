@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  *     {@link Dependencies}. Definitions of 0.3.0 have none
  * @param severed the foreign keys that the drops of their parents have removed, for an undrop
  * @param droppedColumns those that can be undropped, the oldest drop first
- * @param collation the default of a database, or that under which a table was made; empty for C. Its derivation is not {@code DEFAULT} if it has arrived in a database with another default
+ * @param collation the default of a database, or that under which a table was made; empty for C.
+ *     Its derivation is not {@code DEFAULT} if it has arrived in a database with another default
  */
 public record ObjectDefinition(
     long id,
@@ -246,10 +247,10 @@ public record ObjectDefinition(
   }
 
   public boolean hasDefaultCollation() {
-return body instanceof TableDefinition || body instanceof DatabaseState;
-}
+    return body instanceof TableDefinition || body instanceof DatabaseState;
+  }
 
-public Collation defaultCollation() {
+  public Collation defaultCollation() {
     return collation.orElse(Collation.C).asDefault();
   }
 

@@ -1,8 +1,8 @@
 package dev.isochrone.sql.schema;
 
-import com.google.common.collect.Streams;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import dev.isochrone.model.Delta;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.TableName;
@@ -237,23 +237,33 @@ public final class Schema {
   /** The default collation of the database, once the cluster has collations. */
   public Collation collation() {
     return collation.get().orElseGet(Collation.UNICODE::asDefault);
-}
+  }
 
-/** The default database needs no definition, so its own tables speak for it. Empty while it has neither. */
-private Optional<Collation> findCollation() {
-return Streams.concat(database().object().stream(), definitions.ofKind(ObjectDefinition.DatabaseState.class).stream(), definitions.ofKind(TableDefinition.class).stream())
-.filter(each -> each.id() != 0 && isInDatabase(each))
-.map(each -> each.definition().collation().orElse(Collation.C.asDefault()))
-.filter(each -> each.derivation() == Collation.Derivation.DEFAULT)
-.findFirst();
-}
+  /**
+   * The default database needs no definition, so its own tables speak for it. Empty while it has
+   * neither.
+   */
+  private Optional<Collation> findCollation() {
+    return Streams.concat(
+            database().object().stream(),
+            definitions.ofKind(ObjectDefinition.DatabaseState.class).stream(),
+            definitions.ofKind(TableDefinition.class).stream())
+        .filter(each -> each.id() != 0 && isInDatabase(each))
+        .map(each -> each.definition().collation().orElse(Collation.C.asDefault()))
+        .filter(each -> each.derivation() == Collation.Derivation.DEFAULT)
+        .findFirst();
+  }
 
-/** A definition from a backup or a drop keeps its default collation, without changing that of the database. */
-ObjectDefinition admit(ObjectDefinition arriving) {
-Collation own = arriving.defaultCollation();
-return (arriving.hasDefaultCollation() && !collation.get().orElse(own).equals(own))
-? arriving.withCollation(own.with(Collation.Derivation.IMPLICIT)) : arriving;
-}
+  /**
+   * A definition from a backup or a drop keeps its default collation, without changing that of the
+   * database.
+   */
+  ObjectDefinition admit(ObjectDefinition arriving) {
+    Collation own = arriving.defaultCollation();
+    return (arriving.hasDefaultCollation() && !collation.get().orElse(own).equals(own))
+        ? arriving.withCollation(own.with(Collation.Derivation.IMPLICIT))
+        : arriving;
+  }
 
   private boolean isInDatabase(SqlObject object) {
     return scope.orElse("").equals(prefixOf(object.spec().name().namespace()));

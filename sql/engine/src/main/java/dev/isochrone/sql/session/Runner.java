@@ -276,7 +276,8 @@ record Runner(
     if (control instanceof Control.Prepare prepare) {
       List<Type> types =
           prepare.parameterTypes().stream()
-              .map(resolver::type).map(type -> type.hasDomains() ? type : type.withoutModifier())
+              .map(resolver::type)
+              .map(type -> type.hasDomains() ? type : type.withoutModifier())
               .toList();
       statements.add(
           prepare.name(),

@@ -1,12 +1,10 @@
 package dev.isochrone.sql.write;
 
-import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.error.SqlException;
-import java.util.Optional;
-
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.bind.DomainChecks;
 import dev.isochrone.sql.bind.Expressions;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.RowExpression;
@@ -21,6 +19,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -122,26 +121,29 @@ public final class RowChecks {
   }
 
   /** Refuses a row from the past with a value that its domain or enum has ceased to allow. */
-public void checkTypes(@Nullable Object[] row, Context context) {
-for (int i = 0; i < table.columns().size(); i++) {
-checkType(i, row[i], context);
-}
-}
+  public void checkTypes(@Nullable Object[] row, Context context) {
+    for (int i = 0; i < table.columns().size(); i++) {
+      checkType(i, row[i], context);
+    }
+  }
 
-public void checkType(int position, @Nullable Object value, Context context) {
-Type type = table.columns().get(position).type();
-try {
-if (value != null && type.contains(part -> !part.labels().isEmpty())) {
-Object unused = type.parse(type.format(value, context), context);
-}
-Optional.ofNullable(domains.get(position)).ifPresent(domain -> domain.check(value, context));
-} catch (SqlException e) {
-// The cause may quote the value, and undrops log their errors.
-throw !e.state().code().matches("2[23]...") ? e : SqlState.CHECK_VIOLATION.error("%s has values that the type %s does not allow any more", table.name(), type);
-}
-}
+  public void checkType(int position, @Nullable Object value, Context context) {
+    Type type = table.columns().get(position).type();
+    try {
+      if (value != null && type.contains(part -> !part.labels().isEmpty())) {
+        Object unused = type.parse(type.format(value, context), context);
+      }
+      Optional.ofNullable(domains.get(position)).ifPresent(domain -> domain.check(value, context));
+    } catch (SqlException e) {
+      // The cause may quote the value, and undrops log their errors.
+      throw !e.state().code().matches("2[23]...")
+          ? e
+          : SqlState.CHECK_VIOLATION.error(
+              "%s has values that the type %s does not allow any more", table.name(), type);
+    }
+  }
 
-/** Refuses a row that existed before the table was changed. */
+  /** Refuses a row that existed before the table was changed. */
   public void checkExisting(@Nullable Object[] row, Context context) {
     generate(row, context);
     for (int i = 0; i < table.columns().size(); i++) {

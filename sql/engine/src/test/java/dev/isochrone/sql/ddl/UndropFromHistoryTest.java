@@ -71,23 +71,24 @@ class UndropFromHistoryTest {
   }
 
   @Test
-void rowsAndColumn_typesHaveChangedSince_areRefused() {
-session.run("CREATE DOMAIN d int; CREATE TYPE e AS ENUM ('a'); ALTER TABLE orders ADD d d; ALTER TABLE users ADD e e");
-session.run("UPDATE orders SET d = 0; UPDATE users SET e = 'a'");
-moment = store.now();
-session.run("DELETE FROM orders");
-session.run("ALTER TABLE users DROP e");
-session.run("ALTER DOMAIN d ADD CHECK (VALUE > 0); ALTER TYPE e RENAME VALUE 'a' TO 'b'");
+  void rowsAndColumn_typesHaveChangedSince_areRefused() {
+    session.run(
+        "CREATE DOMAIN d int; CREATE TYPE e AS ENUM ('a'); ALTER TABLE orders ADD d d; ALTER TABLE users ADD e e");
+    session.run("UPDATE orders SET d = 0; UPDATE users SET e = 'a'");
+    moment = store.now();
+    session.run("DELETE FROM orders");
+    session.run("ALTER TABLE users DROP e");
+    session.run("ALTER DOMAIN d ADD CHECK (VALUE > 0); ALTER TYPE e RENAME VALUE 'a' TO 'b'");
 
-assertThatThrownBy(() -> undropRows("orders")).hasMessageContaining("d does not allow");
-assertThatThrownBy(() -> undropColumn("e")).hasMessageContaining("e does not allow");
+    assertThatThrownBy(() -> undropRows("orders")).hasMessageContaining("d does not allow");
+    assertThatThrownBy(() -> undropColumn("e")).hasMessageContaining("e does not allow");
 
-session.run("ALTER TYPE e RENAME VALUE 'b' TO 'a'");
-undropColumn("e");
-assertThat(session.run("SELECT e FROM users")).containsExactly("a", "a");
-}
+    session.run("ALTER TYPE e RENAME VALUE 'b' TO 'a'");
+    undropColumn("e");
+    assertThat(session.run("SELECT e FROM users")).containsExactly("a", "a");
+  }
 
-@Test
+  @Test
   void column_rowHasMovedSince_getsItsValue() {
     session.run("ALTER TABLE users SET (locality = 'by-row')");
     session.run("ALTER TABLE users DROP mail");

@@ -157,40 +157,43 @@ class UndropTest {
   }
 
   @Test
-void run_tableOfAnotherDefaultCollation_leavesThatOfTheDatabase() {
-session.run("CREATE TABLE t (a text CHECK (a = lower(a)))");
-session.run("SELECT tablename FROM pg_tables WHERE schemaname = 'public'").forEach(table -> session.run("DROP TABLE " + table + " CASCADE"));
-store.setFormatLevel(3);
-session.run("CREATE TABLE old (a int)");
-store.setFormatLevel(4);
+  void run_tableOfAnotherDefaultCollation_leavesThatOfTheDatabase() {
+    session.run("CREATE TABLE t (a text CHECK (a = lower(a)))");
+    session
+        .run("SELECT tablename FROM pg_tables WHERE schemaname = 'public'")
+        .forEach(table -> session.run("DROP TABLE " + table + " CASCADE"));
+    store.setFormatLevel(3);
+    session.run("CREATE TABLE old (a int)");
+    store.setFormatLevel(4);
 
-undrop("t");
-session.run("ALTER TABLE t ADD b int");
+    undrop("t");
+    session.run("ALTER TABLE t ADD b int");
 
-assertThat(session.run("SELECT lower('Ä')")).containsExactly("Ä");
-assertThat(session.stateOf("INSERT INTO t VALUES ('Ä')")).isEqualTo("23514");
-}
+    assertThat(session.run("SELECT lower('Ä')")).containsExactly("Ä");
+    assertThat(session.stateOf("INSERT INTO t VALUES ('Ä')")).isEqualTo("23514");
+  }
 
-@Test
-void run_domainHasGainedACheck_reportsTheRows() {
-session.run("CREATE DOMAIN d int; CREATE TABLE t (a d[]); INSERT INTO t VALUES ('{0}')");
-session.run("DROP TABLE t; ALTER DOMAIN d ADD CHECK (VALUE > 0)");
+  @Test
+  void run_domainHasGainedACheck_reportsTheRows() {
+    session.run("CREATE DOMAIN d int; CREATE TABLE t (a d[]); INSERT INTO t VALUES ('{0}')");
+    session.run("DROP TABLE t; ALTER DOMAIN d ADD CHECK (VALUE > 0)");
 
-assertThat(undrop("t")).singleElement().asString().contains("d[] does not allow");
-}
+    assertThat(undrop("t")).singleElement().asString().contains("d[] does not allow");
+  }
 
-@Test
-void run_labelIsRenamed_reportsTheRowsWhichAFurtherRenameMends() {
-session.run("CREATE TYPE e AS ENUM ('a'); CREATE TABLE t (e e DEFAULT 'a'); INSERT INTO t DEFAULT VALUES");
-session.run("DROP TABLE t; ALTER TYPE e RENAME VALUE 'a' TO 'b'");
+  @Test
+  void run_labelIsRenamed_reportsTheRowsWhichAFurtherRenameMends() {
+    session.run(
+        "CREATE TYPE e AS ENUM ('a'); CREATE TABLE t (e e DEFAULT 'a'); INSERT INTO t DEFAULT VALUES");
+    session.run("DROP TABLE t; ALTER TYPE e RENAME VALUE 'a' TO 'b'");
 
-assertThat(undrop("t")).singleElement().asString().contains("e does not allow");
-session.run("ALTER TYPE e RENAME VALUE 'b' TO 'a'; ALTER TYPE e RENAME VALUE 'a' TO 'b'");
-session.run("INSERT INTO t DEFAULT VALUES");
-assertThat(session.run("TABLE t")).containsExactly("b", "b");
-}
+    assertThat(undrop("t")).singleElement().asString().contains("e does not allow");
+    session.run("ALTER TYPE e RENAME VALUE 'b' TO 'a'; ALTER TYPE e RENAME VALUE 'a' TO 'b'");
+    session.run("INSERT INTO t DEFAULT VALUES");
+    assertThat(session.run("TABLE t")).containsExactly("b", "b");
+  }
 
-private void dropTableOfDomain() {
+  private void dropTableOfDomain() {
     session.run(
         """
         CREATE DOMAIN d int CHECK (VALUE > 0);

@@ -1,15 +1,15 @@
 package dev.isochrone.sql.conformance;
 
-import dev.isochrone.sql.type.Type;
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
-import dev.isochrone.sql.schema.Schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import dev.isochrone.sql.pgwire.TestServer;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.type.Collations;
+import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -70,57 +70,63 @@ class DefaultCollationTest {
   }
 
   @Test
-void alterLocale_oldDatabase_getsUnicodeUnlessRowsDependOnCases() throws SQLException {
-store.setFormatLevel(3);
-run("CREATE TABLE t (a text CONSTRAINT low CHECK (a = lower(a)) CHECK (a LIKE '_'))");
-run("CREATE MATERIALIZED VIEW v WITH (refresh = 'continuous') AS SELECT upper(a) FROM t GROUP BY 1");
-run("INSERT INTO t VALUES ('Ä')");
-String alter = "ALTER DATABASE isochrone LOCALE 'C.UTF-8'";
-assertThatThrownBy(() -> run(alter)).hasMessageContaining("upgrade");
-store.setFormatLevel(4);
+  void alterLocale_oldDatabase_getsUnicodeUnlessRowsDependOnCases() throws SQLException {
+    store.setFormatLevel(3);
+    run("CREATE TABLE t (a text CONSTRAINT low CHECK (a = lower(a)) CHECK (a LIKE '_'))");
+    run(
+        "CREATE MATERIALIZED VIEW v WITH (refresh = 'continuous') AS SELECT upper(a) FROM t GROUP BY 1");
+    run("INSERT INTO t VALUES ('Ä')");
+    String alter = "ALTER DATABASE isochrone LOCALE 'C.UTF-8'";
+    assertThatThrownBy(() -> run(alter)).hasMessageContaining("upgrade");
+    store.setFormatLevel(4);
 
-assertThatThrownBy(() -> run("DROP MATERIALIZED VIEW v; " + alter)).hasMessageContaining("lower(a)");
-run("ALTER TABLE t DROP CONSTRAINT low");
-assertThatThrownBy(() -> run(alter)).hasMessageContaining("upper(a)");
-assertThatThrownBy(() -> run("ALTER DATABASE isochrone LOCALE 'de_DE'")).hasMessageContaining("not supported");
-run("DROP MATERIALIZED VIEW v; " + alter + "; CREATE UNIQUE INDEX low ON t (lower(a))");
+    assertThatThrownBy(() -> run("DROP MATERIALIZED VIEW v; " + alter))
+        .hasMessageContaining("lower(a)");
+    run("ALTER TABLE t DROP CONSTRAINT low");
+    assertThatThrownBy(() -> run(alter)).hasMessageContaining("upper(a)");
+    assertThatThrownBy(() -> run("ALTER DATABASE isochrone LOCALE 'de_DE'"))
+        .hasMessageContaining("not supported");
+    run("DROP MATERIALIZED VIEW v; " + alter + "; CREATE UNIQUE INDEX low ON t (lower(a))");
 
-assertThat(run("SELECT a FROM t WHERE lower(a) = 'ä'")).isEqualTo("Ä");
-assertThatThrownBy(() -> run("INSERT INTO t VALUES ('ä')")).hasMessageContaining("duplicate");
-}
+    assertThat(run("SELECT a FROM t WHERE lower(a) = 'ä'")).isEqualTo("Ä");
+    assertThatThrownBy(() -> run("INSERT INTO t VALUES ('ä')")).hasMessageContaining("duplicate");
+  }
 
-@Test
-void alterLocale_outlastsTheTablesAndSparesOtherDatabases() throws SQLException {
-run("CREATE DATABASE other");
-run("CREATE TABLE t (a text); ALTER DATABASE isochrone LOCALE 'C'; DROP TABLE t");
-assertThat(run("SELECT lower('Ä')")).isEqualTo("Ä");
-database = "other";
-assertThat(run("SELECT lower('Ä')")).isEqualTo("ä");
-run("ALTER DATABASE other LOCALE 'C'");
-assertThat(run("SELECT lower('Ä')")).isEqualTo("Ä");
-}
+  @Test
+  void alterLocale_outlastsTheTablesAndSparesOtherDatabases() throws SQLException {
+    run("CREATE DATABASE other");
+    run("CREATE TABLE t (a text); ALTER DATABASE isochrone LOCALE 'C'; DROP TABLE t");
+    assertThat(run("SELECT lower('Ä')")).isEqualTo("Ä");
+    database = "other";
+    assertThat(run("SELECT lower('Ä')")).isEqualTo("ä");
+    run("ALTER DATABASE other LOCALE 'C'");
+    assertThat(run("SELECT lower('Ä')")).isEqualTo("Ä");
+  }
 
-@ParameterizedTest
-@ValueSource(strings = {
-"CREATE UNIQUE INDEX ON t (a COLLATE \"C\")|CREATE TABLE u (a text REFERENCES t (a))",
-"CREATE VIEW v AS SELECT a COLLATE \"C\" FROM t|CREATE OR REPLACE VIEW v AS SELECT a COLLATE \"C\" FROM t",
-"CREATE VIEW v AS SELECT a COLLATE \"C\" FROM t|TABLE v",
-"CREATE MATERIALIZED VIEW v AS SELECT a COLLATE \"C\" FROM t|REFRESH MATERIALIZED VIEW v",
-"CREATE MATERIALIZED VIEW v WITH (refresh = 'continuous') AS SELECT a COLLATE \"C\", count(*) FROM t GROUP BY 1|REFRESH MATERIALIZED VIEW v",
-"ALTER TABLE t ADD CHECK (a COLLATE \"C\" > '')|ALTER TABLE t ALTER a TYPE varchar(9)"})
-void collateC_ofOldPrograms_worksDuringAndAfterAnUpgrade(String statements) throws SQLException {
-String[] steps = statements.split("\\|", -1);
-for (int level : List.of(3, 4)) {
-store.setFormatLevel(level);
-run("DROP TABLE IF EXISTS t, u CASCADE; CREATE TABLE t (a text); INSERT INTO t VALUES ('a')");
-run(steps[0]);
-assertThat(Schema.of(store.tables()).objects()).allMatch(each -> each.definition().formatLevel() <= level);
-store.setFormatLevel(4);
-run(steps[1]);
-}
-}
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "CREATE UNIQUE INDEX ON t (a COLLATE \"C\")|CREATE TABLE u (a text REFERENCES t (a))",
+        "CREATE VIEW v AS SELECT a COLLATE \"C\" FROM t|CREATE OR REPLACE VIEW v AS SELECT a COLLATE \"C\" FROM t",
+        "CREATE VIEW v AS SELECT a COLLATE \"C\" FROM t|TABLE v",
+        "CREATE MATERIALIZED VIEW v AS SELECT a COLLATE \"C\" FROM t|REFRESH MATERIALIZED VIEW v",
+        "CREATE MATERIALIZED VIEW v WITH (refresh = 'continuous') AS SELECT a COLLATE \"C\", count(*) FROM t GROUP BY 1|REFRESH MATERIALIZED VIEW v",
+        "ALTER TABLE t ADD CHECK (a COLLATE \"C\" > '')|ALTER TABLE t ALTER a TYPE varchar(9)"
+      })
+  void collateC_ofOldPrograms_worksDuringAndAfterAnUpgrade(String statements) throws SQLException {
+    String[] steps = statements.split("\\|", -1);
+    for (int level : List.of(3, 4)) {
+      store.setFormatLevel(level);
+      run("DROP TABLE IF EXISTS t, u CASCADE; CREATE TABLE t (a text); INSERT INTO t VALUES ('a')");
+      run(steps[0]);
+      assertThat(Schema.of(store.tables()).objects())
+          .allMatch(each -> each.definition().formatLevel() <= level);
+      store.setFormatLevel(4);
+      run(steps[1]);
+    }
+  }
 
-@ParameterizedTest
+  @ParameterizedTest
   @ValueSource(strings = {"LOCALE 'en_US.utf8'", "LOCALE_PROVIDER icu ICU_LOCALE 'de'"})
   void databaseWithALanguage_andItsCopy_sortByIt(String options) throws SQLException {
     run("CREATE DATABASE original " + options);
@@ -146,16 +152,17 @@ run(steps[1]);
   /** If this fails with another ICU, stored indexes need a new format: docs/adr/0182. */
   @Test
   void sortKeysAndCases_ofTwoPlanes_areTheStoredOnes() {
-Hasher all = Hashing.murmur3_128().newHasher();
-for (String language : List.of("und", "de", "sv", "tr", "ja", "zh")) {
-Type type = Types.TEXT.withCollation(Collations.named(language + "-x-icu"));
-for (int c = 1; c < 0x20000; c++) {
-String text = Character.toString(c);
-all.putBytes(type.sortKey(text).shared()).putUnencodedChars(type.rules().lower(text) + type.rules().upper(text));
-}
-}
-assertThat(all.hash()).hasToString("d28ac05bcaeef6fa9983c952cc78d991");
-}
+    Hasher all = Hashing.murmur3_128().newHasher();
+    for (String language : List.of("und", "de", "sv", "tr", "ja", "zh")) {
+      Type type = Types.TEXT.withCollation(Collations.named(language + "-x-icu"));
+      for (int c = 1; c < 0x20000; c++) {
+        String text = Character.toString(c);
+        all.putBytes(type.sortKey(text).shared())
+            .putUnencodedChars(type.rules().lower(text) + type.rules().upper(text));
+      }
+    }
+    assertThat(all.hash()).hasToString("d28ac05bcaeef6fa9983c952cc78d991");
+  }
 
   private String run(String sql) throws SQLException {
     try (Connection connection =

@@ -248,10 +248,10 @@ public record NodeFile(
   /**
    * The address for PostgreSQL's clients. It has no default, because any port may be that of
    * another node on the machine.
- *
- * @param scram whether passwords are proved by SCRAM; false if null
- */
- public record Sql(Address listen, @Nullable Boolean scram) {
+   *
+   * @param scram whether passwords are proved by SCRAM; false if null
+   */
+  public record Sql(Address listen, @Nullable Boolean scram) {
     /** By convention, the port is this far above the one for clients: 7404 for 7400. */
     public static final int PORT_OFFSET = 4;
 
@@ -493,7 +493,8 @@ public record NodeFile(
                 ZoneNodeConfig.Observability.DEFAULT.compareEvery()),
             ProcessDiagnostics.GUEST),
         Security.config(security, file),
-        Optional.ofNullable(sql).map(Sql::listen), sql != null && or(sql.scram, false));
+        Optional.ofNullable(sql).map(Sql::listen),
+        sql != null && or(sql.scram, false));
   }
 
   /** The hosts that the node binds. */

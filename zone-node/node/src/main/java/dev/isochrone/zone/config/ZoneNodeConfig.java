@@ -45,7 +45,8 @@ public record ZoneNodeConfig(
     Optional<TlsConfig> tls,
     Observability observability,
     SecurityConfig security,
-    Optional<Address> sql, boolean usesScram) {
+    Optional<Address> sql,
+    boolean usesScram) {
   private static final Logger LOG = LoggerFactory.getLogger(ZoneNodeConfig.class);
 
   /**
@@ -111,7 +112,8 @@ public record ZoneNodeConfig(
         Optional.empty(),
         Observability.DEFAULT,
         SecurityConfig.DEFAULT,
-        Optional.empty(), /* usesScram= */ false);
+        Optional.empty(),
+        /* usesScram= */ false);
   }
 
   public ZoneNodeConfig {
@@ -179,7 +181,8 @@ public record ZoneNodeConfig(
         draft.tls,
         draft.observability,
         draft.security,
-        draft.sql, draft.usesScram);
+        draft.sql,
+        draft.usesScram);
   }
 
   /** The settings that {@link #with} can change. */
@@ -192,7 +195,8 @@ public record ZoneNodeConfig(
     public Optional<TlsConfig> tls = tls();
     public Observability observability = observability();
     public SecurityConfig security = security();
-    public Optional<Address> sql = sql(); public boolean usesScram = usesScram();
+    public Optional<Address> sql = sql();
+    public boolean usesScram = usesScram();
 
     private Draft() {}
   }

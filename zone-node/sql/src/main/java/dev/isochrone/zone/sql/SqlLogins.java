@@ -20,7 +20,9 @@ import javax.net.ssl.SSLSession;
 
 /**
  * Identifies SQL connections as the callers of gRPC are. A client logs in by its certificate if its
- * user name is the certificate's name or {@code cert:}. Otherwise it proves its password by SCRAM, if the node uses that, or sends a password or token. Without access control, any user name is accepted.
+ * user name is the certificate's name or {@code cert:}. Otherwise it proves its password by SCRAM,
+ * if the node uses that, or sends a password or token. Without access control, any user name is
+ * accepted.
  */
 public record SqlLogins(AccessControl access, Function<Caller, Store> stores, boolean usesScram)
     implements Authenticator {
@@ -51,7 +53,7 @@ public record SqlLogins(AccessControl access, Function<Caller, Store> stores, bo
 
   private void ask(Caller caller, String user, Optional<SSLSession> tls, Prompt client) {
     PasswordKey key = ScramExchange.keyOf(access.policy(), user);
-if (usesScram && key.scram().isPresent() && !user.equals(TOKEN_USER)) {
+    if (usesScram && key.scram().isPresent() && !user.equals(TOKEN_USER)) {
       Optional<String> signature = ScramExchange.run(key.scram().get(), tls, client);
       require(
           caller.logInByScram(user, key, signature.isPresent()).join(), SqlState.INVALID_PASSWORD);
