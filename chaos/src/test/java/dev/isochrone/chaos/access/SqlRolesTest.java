@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.server.encryption.WrappingKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -31,17 +32,19 @@ class SqlRolesTest {
 
   private SecuredCluster cluster;
   private Sql root;
+  private Path password;
 
   @BeforeAll
   void start(@TempDir Path dir) throws Exception {
 
     cluster = new SecuredCluster(dir.resolve("cluster"), security -> security);
-    Path password = Files.writeString(dir.resolve("password"), PASSWORD);
+    password = Files.writeString(dir.resolve("password"), PASSWORD);
     var unused = cluster.issue("tool", Optional.empty());
     cluster.administer(
         "user create root --password-file " + password,
         "user create old --password-file " + password,
         "grant admin to root",
+        "grant schema to cert:tool",
         "grant admin to cert:local",
         "grant writer to old",
         "grant schema to old",
@@ -184,6 +187,115 @@ class SqlRolesTest {
     }
     cluster.administer("grant admin on docs to cert:tool");
     assertThat(cluster.runAs("tool", "get docs 1").output()).contains(HIDDEN);
+  }
+
+  @Test
+  void droppedUser_withPrivileges_leavesThemToNoNamesake() throws Exception {
+    String create = "user create ann --password-file " + password;
+    cluster.administer(create, "role create staff", "grant staff to ann");
+    root.run("GRANT SELECT ON orgs TO staff", "GRANT SELECT ON docs TO ann");
+    try (Sql ann = connect(EU, "ann")) {
+      assertThat(ann.rows("TABLE orgs")).hasSize(2);
+    }
+    cluster.administer("user drop ann");
+
+    assertThat(cluster.runAs(SecuredCluster.LOCAL, create).output())
+        .contains("SQL has a role or privileges");
+    assertThat(root.state("CREATE USER ann")).isEqualTo("42710");
+    root.run("DROP OWNED BY ann");
+    cluster.administer(create);
+  }
+
+  @Test
+  void view_inAnotherSchema_needsOnlyGrantsOnItsTables() throws Exception {
+    root.run("CREATE SCHEMA reports; CREATE VIEW reports.orgs AS TABLE public.orgs");
+    cluster.administer(
+        "user create narrow --password-file " + password, "grant reader on orgs to narrow");
+    try (Sql narrow = connect(EU, "narrow")) {
+      assertThat(narrow.rows("TABLE reports.orgs")).hasSize(2);
+    }
+  }
+
+  @Test
+  void function_thatANodeCalls_lacksItsRights() throws Exception {
+    try (Sql old = connect(EU, "old")) {
+      old.run(
+          """
+    CREATE FUNCTION peek() RETURNS bool LANGUAGE plpgsql AS $$ BEGIN RAISE '%', (SELECT max(body) FROM docs); END $$;
+    CREATE TABLE parent (id int PRIMARY KEY);
+    CREATE TABLE child (id int REFERENCES parent ON DELETE SET NULL CHECK (id IS NOT NULL OR peek()));
+    INSERT INTO parent VALUES (1);
+    INSERT INTO child VALUES (1)
+    """);
+      String erase = "SELECT * FROM erase_preview('parent', 1)";
+      assertRefused(old, erase);
+      old.run("ALTER FUNCTION peek SECURITY DEFINER");
+      assertThatThrownBy(() -> old.run(erase)).hasMessageContaining("<NULL>");
+      old.run("SET session_replication_role = replica", "INSERT INTO child VALUES (2)");
+    }
+  }
+
+  @Test
+  void grantOfSchema_lendsNoRights() throws Exception {
+    root.run(
+        "CREATE VIEW base AS SELECT 'a' AS body; CREATE VIEW front AS TABLE base; GRANT SELECT ON front TO old",
+        "CREATE ROLE gone SUPERUSER",
+        "DROP ROLE gone",
+        "CREATE TABLE later (id int PRIMARY KEY)",
+        "CREATE MATERIALIZED VIEW tally WITH (refresh = 'continuous') AS SELECT count(*) FROM later",
+        "DROP MATERIALIZED VIEW tally",
+        "ALTER TABLE later ENABLE ROW LEVEL SECURITY");
+    try (Sql old = connect(EU, "old")) {
+      assertRefused(old, "CREATE OR REPLACE VIEW base AS SELECT body FROM docs");
+    }
+    assertThat(cluster.runAs("tool", "table undrop sql_role_gone").output())
+        .contains("must be owner");
+    assertThat(List.of("table undrop tally", "table alter later --history 1h"))
+        .allSatisfy(
+            command ->
+                assertThat(cluster.runAs("tool", command).output()).contains("row security"));
+  }
+
+  @Test
+  void policy_onTheTenant_choosesItsHome() throws Exception {
+    root.run(
+        """
+    CREATE TABLE shops (id int PRIMARY KEY) WITH (locality = 'by-row');
+    CREATE TABLE sales (id int PRIMARY KEY, shop int NOT NULL REFERENCES shops) WITH (home_of = 'shop');
+    INSERT INTO shops VALUES (1), (2);
+    INSERT INTO sales VALUES (1, 1), (2, 2);
+    ALTER TABLE sales ENABLE ROW LEVEL SECURITY;
+    CREATE POLICY own ON sales USING (shop = current_setting('app.shop')::int)
+    """);
+    try (Sql old = connect(EU, "old")) {
+      old.run("SET app.shop = 1", "SET isochrone.regions = local");
+      assertThat(old.rows("SELECT id FROM sales")).containsExactly("1");
+      assertThat(old.rows("DELETE FROM sales RETURNING id")).containsExactly("1");
+    }
+  }
+
+  @Test
+  void copies_ofProtectedRows_showNoHiddenOne(@TempDir Path dir) throws Exception {
+    var unused = WrappingKeys.createFile(dir.resolve("key"));
+    String place = dir.resolve("backup") + " --key file:" + dir.resolve("key");
+    String restore = "restore --from " + place + " --table docs --as earlier";
+    cluster.administer("backup run --once --to " + place);
+    assertThat(cluster.runAs(SecuredCluster.LOCAL, restore).output())
+        .contains("no row security until");
+    cluster.administer(restore + " --waive access-control");
+    root.run("CREATE DATABASE model");
+    try (Sql model = cluster.connectSql(EU, "root", PASSWORD + "&PGDBNAME=model")) {
+      model.run(
+          "CREATE TABLE t (id int); ALTER TABLE t ENABLE ROW LEVEL SECURITY; GRANT SELECT ON t TO PUBLIC");
+    }
+    root.run("CREATE USER copier CREATEDB PASSWORD '" + PASSWORD + "'");
+
+    try (Sql old = connect(EU, "old");
+        Sql copier = connect(EU, "copier")) {
+      assertThat(old.rows("TABLE earlier")).isEmpty();
+      assertThatThrownBy(() -> copier.run("CREATE DATABASE mine TEMPLATE model"))
+          .hasMessageContaining("row-level security");
+    }
   }
 
   @Test

@@ -95,7 +95,7 @@ public final class RestoreCommand extends ClientCommand {
       names = "--waive",
       paramLabel = "PROTECTION",
       description =
-          "access-control: restore into a cluster without it. erasures: restore erased rows. changed-keys: only those that can't be found under their former key. foreign-keys: restore rows whose parents are erased. domain: give rows homes outside it. transit: run outside it.")
+          "access-control: restore into a cluster without it, or while grants can read rows that still lack their policies. erasures: restore erased rows. changed-keys: only those that can't be found under their former key. foreign-keys: restore rows whose parents are erased. domain: give rows homes outside it. transit: run outside it.")
   private List<String> waivers = List.of();
 
   @Mixin private KeyOptions keys = new KeyOptions();

@@ -43,7 +43,8 @@ public record Demand(
     if (target.isDropped() && actions.contains(Action.READ)) {
       actions = Set.of(Action.READ, Action.ADMIN);
     } else if (target.status() == Target.Status.UNFILTERED
-        && actions.stream().anyMatch(BuiltInRole.WRITER::includes)) {
+        && actions.stream()
+            .anyMatch(each -> each == Action.SCHEMA || BuiltInRole.WRITER.includes(each))) {
       actions = Sets.immutableEnumSet(Sets.union(actions, Set.of(Action.ADMIN)));
     }
   }

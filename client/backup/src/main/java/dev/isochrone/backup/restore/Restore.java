@@ -11,6 +11,12 @@ import dev.isochrone.client.Transit;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.access.AccessPolicy;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Grant;
+import dev.isochrone.model.access.Identity;
+import dev.isochrone.model.access.Rights;
+import dev.isochrone.model.access.Target;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.RestoreMark;
 import dev.isochrone.model.bytes.FormatException;
@@ -159,6 +165,10 @@ public final class Restore {
     List<Destination> destinations = new ArrayList<>();
     for (Selection.Part part : parts) {
       destinations.add(checkDestination(part, parts));
+      checkUnexposed(part, cluster.access());
+      if (order.isWhole() && !isSameCluster()) {
+        checkUnexposed(part, then.access());
+      }
     }
     if (!order.waives(Waiver.ERASURES)) {
       erasures.addAll(client);
@@ -220,6 +230,31 @@ public final class Restore {
         throw new BackupException(
             "the table %s has its constraints already, so it takes no further domain; drop it, and restore all its domains in one run"
                 .formatted(part.name()));
+      }
+    }
+  }
+
+  /** Policies arrive with the definitions, after the rows. */
+  private void checkUnexposed(Selection.Part part, AccessPolicy access) throws BackupException {
+    TableSpec saved = part.table().spec();
+    if (!access.isEnabled()
+        || order.waives(Waiver.ACCESS_CONTROL)
+        || selection
+            .schema()
+            .object(saved.visibleName())
+            .filter(table -> table.spec().attributes().hasRowSecurity())
+            .isEmpty()) {
+      return;
+    }
+    Target table = Target.ofUnknown(part.name());
+    for (Grant grant : access.grants()) {
+      Rights rights = access.rightsOf(Identity.of(grant.holder()));
+      if (!rights.permits(Action.ADMIN, table)
+          && (rights.permits(Action.READ, table)
+              || rights.unmetConditions(Action.READ, table).findAny().isPresent())) {
+        throw new BackupException(
+            "%s has no row security until the restore ends, and %s could read it; keep such callers away, and add --waive access-control"
+                .formatted(part.name(), grant.holder()));
       }
     }
   }

@@ -59,6 +59,14 @@ public final class Actor {
     return name.equals(roles.login()) && access.caller().isPresent();
   }
 
+  /**
+   * Whether it is a caller that {@code CREATE ROLE} has not made, for which grants work as outside
+   * SQL.
+   */
+  public boolean isPlainCaller() {
+    return isCaller() && !roles.definition(name).isDeclared();
+  }
+
   public boolean is(RoleAttribute attribute) {
     return isSuperuser || roles.definition(name).has(attribute);
   }
@@ -172,7 +180,7 @@ public final class Actor {
       }
     }
     Action action = actionOf(object, anyOf[0]);
-    if (isCaller() && !roles.definition(name).isDeclared()) {
+    if (isPlainCaller()) {
       access.explainRefusal(action, relation.spec());
     }
     throw refuse(object, action, "permission denied for");

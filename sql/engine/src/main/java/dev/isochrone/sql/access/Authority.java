@@ -1,6 +1,5 @@
 package dev.isochrone.sql.access;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -59,6 +58,7 @@ public final class Authority {
   private final Set<Integer> restrictedTables = new HashSet<>();
   private Optional<String> definer = Optional.empty();
   private boolean readsPast;
+  private boolean isConfined;
   private boolean isChecking = true;
 
   // These are kept while the schema and the grants stay the same.
@@ -102,8 +102,18 @@ public final class Authority {
 
   /** The value of {@code current_user}. */
   public String user() {
+    return definer.orElseGet(this::outerUser);
+  }
+
+  /** The same outside all functions. */
+  public String outerUser() {
     String role = settings.apply(ROLE);
-    return definer.orElseGet(() -> role.equals(NO_ROLE) ? sessionUser() : role);
+    return role.equals(NO_ROLE) ? sessionUser() : role;
+  }
+
+  /** Whether a node works by itself, although callers need rights. */
+  public boolean isNode() {
+    return store.access().policy().isEnabled() && login().isEmpty();
   }
 
   public String nameIn(RoleSpec role) {
@@ -209,47 +219,57 @@ public final class Authority {
     return SqlState.INSUFFICIENT_PRIVILEGE.error("%s", message);
   }
 
-  /** Runs work as the owner of a function or materialized view. */
-  public <T extends @Nullable Object> T runAs(SqlObject object, Supplier<T> work) {
-    return runAs(object.protection().owner(), work);
-  }
-
-  @CanIgnoreReturnValue
-  public <T extends @Nullable Object> T runAs(String role, Supplier<T> work) {
+  /** Runs work as another role, which it can't leave. */
+  public void runAs(String role, Runnable work) {
     Optional<String> before = definer;
     definer = Optional.of(role);
     try {
-      return work.get();
+      work.run();
     } finally {
       definer = before;
     }
   }
 
+  /**
+   * The same without writes of functions, whose deferred triggers would fire under the outer role.
+   */
+  public void runConfined(String role, Runnable work) {
+    boolean before = isConfined;
+    isConfined |= !role.equals(user());
+    try {
+      runAs(role, work);
+    } finally {
+      isConfined = before;
+    }
+  }
+
+  public boolean isConfined() {
+    return isConfined;
+  }
+
   /** Binds a query that will never run, without privileges and policies. */
   public <T> T unchecked(Supplier<T> binding) {
-    return withChecks(/* areOn= */ false, binding);
+    boolean before = isChecking;
+    isChecking = false;
+    try {
+      return binding.get();
+    } finally {
+      isChecking = before;
+    }
   }
 
   /** Runs the body of a function. Planning can call one, so it turns the checks on again. */
   public void call(UserFunction function, Runnable body) {
-    Supplier<UserFunction> work =
-        () -> {
-          body.run();
-          return function;
-        };
-    var unused =
-        withChecks(
-            /* areOn= */ true,
-            function.definition().isSecurityDefiner()
-                ? () -> runAs(function.object(), work)
-                : work);
-  }
-
-  private <T> T withChecks(boolean areOn, Supplier<T> work) {
     boolean before = isChecking;
-    isChecking = areOn;
+    isChecking = true;
     try {
-      return work.get();
+      if (function.definition().isSecurityDefiner()) {
+        runAs(function.object().protection().owner(), body);
+      } else if (definer.isEmpty() && isNode()) {
+        runConfined(Acl.PUBLIC, body); // No user's code gets the rights of a node.
+      } else {
+        body.run();
+      }
     } finally {
       isChecking = before;
     }

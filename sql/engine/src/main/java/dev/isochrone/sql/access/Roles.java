@@ -81,8 +81,23 @@ public record Roles(Schema schema, StoreAccess access, String login) {
   public boolean isTaken(String role) {
     return isBuiltIn(role)
         || role.equals(login)
-        || schema.role(role).isPresent()
-        || callers().anyMatch(role::equals);
+        || callers().anyMatch(role::equals)
+        || hasLegacy(schema, role);
+  }
+
+  /** Whether a new caller of this name would get rights or members. A nominal owner has none. */
+  public static boolean hasLegacy(Schema schema, String role) {
+    return schema.role(role).isPresent()
+        || schema.roles().stream()
+            .anyMatch(
+                each -> ((RoleDefinition) each.definition().body()).memberships().containsKey(role))
+        || schema.objectsNaming(role).stream()
+            .anyMatch(
+                each ->
+                    !each.protection().owner().equals(role)
+                        || each.protection().has(Flag.OWNED)
+                        || Guarded.of(each).acl().items().stream()
+                            .anyMatch(item -> item.grantee().equals(role)));
   }
 
   /** Certificates and tokens need no entry anywhere. */
@@ -111,20 +126,18 @@ public record Roles(Schema schema, StoreAccess access, String login) {
   public boolean isSuperuser(String role) {
     RoleDefinition definition = definition(role);
     return definition.has(RoleAttribute.SUPERUSER)
-        || (access.caller().isEmpty()
-            ? (!definition.isDeclared()
-                && (role.equals(login) || !(role.startsWith("pg_") || role.equals(Acl.PUBLIC))))
-            : rightsOf(role)
+        || (access.caller().isEmpty() && role.equals(login) && !definition.isDeclared())
+        || (access.policy().isEnabled()
+            ? rightsOf(role)
                 .filter(rights -> rights.permits(Action.ADMIN, Target.CLUSTER))
-                .isPresent());
+                .isPresent()
+            : !(definition.isDeclared() || role.startsWith("pg_") || role.equals(Acl.PUBLIC)));
   }
 
   /** The grants of the cluster. They count only while access control is on. */
   Optional<Rights> rightsOf(String role) {
-    return access
-        .caller()
-        .flatMap(
-            caller -> role.equals(login) ? Optional.of(caller) : principal(role).map(Identity::of))
+    return (role.equals(login) ? access.caller() : principal(role).map(Identity::of))
+        .filter(any -> access.policy().isEnabled())
         .map(access.policy()::rightsOf);
   }
 
@@ -170,6 +183,13 @@ public record Roles(Schema schema, StoreAccess access, String login) {
           .caller()
           .ifPresent(caller -> caller.groups().forEach(group -> parents.add(group.toString())));
     }
+    // The conditions of a grant would not limit a membership.
+    access.policy().grants().stream()
+        .filter(
+            grant ->
+                access.policy().roles().contains(grant.role())
+                    && grant.toString().equals(grant.role() + " to " + role))
+        .forEach(grant -> parents.add(grant.role()));
     return parents;
   }
 }

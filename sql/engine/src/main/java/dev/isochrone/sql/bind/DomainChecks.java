@@ -64,7 +64,12 @@ public final class DomainChecks implements Cast {
   public static RowExpression bind(Library library, Context context, Domain domain, String check) {
     return Expressions.over(
         library,
-        StoredContext.of(context),
+        new StoredContext(context, context.schema(), List.of(Schema.PUBLIC)) {
+          @Override
+          public boolean hasAuthority() {
+            return false; // Its names were checked for its author.
+          }
+        },
         "",
         List.of(new Type.Field(Domain.VALUE, domain.base())),
         Parser.expression(check),

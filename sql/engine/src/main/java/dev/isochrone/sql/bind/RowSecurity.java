@@ -110,7 +110,12 @@ public final class RowSecurity {
     if (!context.authority().isChecking()) {
       named.put(name, relation);
     }
-    if (!actor().isSuperuser()) {
+    // Grants on its tables suffice for a view that lends nothing.
+    boolean isOpen =
+        relation instanceof View view
+            && actor().isPlainCaller()
+            && !actor().holds(Guarded.of(view.object()), Privilege.SELECT);
+    if (!isOpen && !actor().isSuperuser()) {
       actor()
           .requireUsage(
               context.schema(), context.schema().object(relation.spec().name()).orElseThrow());
@@ -179,7 +184,7 @@ public final class RowSecurity {
     Optional<Actor> before = lender;
     Guarded object = Guarded.of(view.object());
     if (!actor().holds(object, Privilege.SELECT)) {
-      if (context.store().access().caller().isEmpty()
+      if (!context.store().access().policy().isEnabled()
           || context.authority().roles().definition(actor().name()).isDeclared()) {
         actor().require(object, Privilege.SELECT);
       }

@@ -1,5 +1,8 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.graph.Traverser;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.access.Actor;
@@ -9,8 +12,8 @@ import dev.isochrone.sql.schema.Draft;
 import dev.isochrone.sql.schema.FunctionDefinition;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
-import dev.isochrone.sql.schema.Protection;
 import dev.isochrone.sql.schema.Protection.Flag;
+import dev.isochrone.sql.schema.RoleDefinition;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.TableDefinition;
@@ -18,6 +21,7 @@ import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.RoleAttribute;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -45,8 +49,7 @@ record EditRights(Edit edit, Actor actor, Schema before) {
             : new EditRights(edit, actor, draft.basis()).findUnowned(former);
     // The store checks the caller's grants, unless it has been told that a privilege suffices.
     if (!unowned.isEmpty()
-        && actor.isCaller()
-        && !edit.authority().roles().definition(actor.name()).isDeclared()
+        && actor.isPlainCaller()
         && all.stream()
             .noneMatch(
                 object ->
@@ -65,7 +68,7 @@ record EditRights(Edit edit, Actor actor, Schema before) {
     Actor actor = edit.authority().current();
     if (actor.owns(Guarded.of(object))) {
       actor.vouchFor(object, /* isWritten= */ true);
-    } else if (isReserved(actor, object)) {
+    } else if (isReserved(actor, edit.schema(), object)) {
       actor.requireOwner(Guarded.of(object));
     } else if (!actor.isCaller() || edit.store().access().isVouchedFor(object.spec())) {
       requireGrant(edit, object);
@@ -88,14 +91,34 @@ record EditRights(Edit edit, Actor actor, Schema before) {
   /**
    * With a change of these objects, a mere grant would pass policies or borrow the owner's rights.
    */
-  private static boolean isReserved(Actor actor, SqlObject object) {
-    Protection protection = object.protection();
-    ObjectDefinition.Body body = object.definition().body();
-    boolean lends =
-        body instanceof FunctionDefinition
-            || (body instanceof ObjectDefinition.Query
-                && (protection.has(Flag.OWNED) || protection.acl().isPresent()));
-    return protection.has(Flag.ROW_SECURITY) || (lends && !actor.countsAs(protection.owner()));
+  private static boolean isReserved(Actor actor, Schema schema, SqlObject object) {
+    // A view runs with the rights of the views and policies that read it.
+    return Iterables.any(
+        Traverser.<SqlObject>forGraph(
+                each ->
+                    each.definition().body() instanceof ObjectDefinition.Query
+                        ? Lists.transform(
+                            schema.dependencies().on(each.oid()),
+                            edge -> subject(schema, edge.dependent()))
+                        : List.of())
+            .breadthFirst(object),
+        each ->
+            each.protection().has(Flag.ROW_SECURITY)
+                || each.definition().body() instanceof RoleDefinition
+                || (lends(schema, each) && !actor.countsAs(each.protection().owner())));
+  }
+
+  private static boolean lends(Schema schema, SqlObject object) {
+    return object.definition().body() instanceof FunctionDefinition
+        || (schema.dependencies().queryOf(object).isPresent()
+            && (object.protection().has(Flag.OWNED) || object.protection().acl().isPresent()));
+  }
+
+  /** Refuses those objects that only their owners may change or undrop. */
+  static void checkReserved(Actor actor, Schema schema, Collection<SqlObject> objects) {
+    objects.stream()
+        .filter(object -> isReserved(actor, schema, object))
+        .forEach(object -> actor.requireOwner(Guarded.of(object)));
   }
 
   /** Indexes and the sequences of columns count as their table. */
@@ -127,9 +150,7 @@ record EditRights(Edit edit, Actor actor, Schema before) {
         unowned.add(subject(edit.schema(), result));
       }
     }
-    unowned.stream()
-        .filter(object -> isReserved(actor, object))
-        .forEach(object -> actor.requireOwner(Guarded.of(object)));
+    checkReserved(actor, before, unowned);
     return unowned;
   }
 

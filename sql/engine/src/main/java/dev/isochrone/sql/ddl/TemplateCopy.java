@@ -73,7 +73,13 @@ final class TemplateCopy {
         || (template.state().isTemplate() && actor.is(RoleAttribute.CREATEDB))) {
       edit.store().access().vouchFor(original);
     } else {
-      actor.require(edit.schema().object(original.visibleName()).orElseThrow(), Privilege.SELECT);
+      SqlObject object = edit.schema().object(original.visibleName()).orElseThrow();
+      // In the copy, it could change the tables that policies read.
+      edit.schema()
+          .asTable(object)
+          .ifPresentOrElse(
+              table -> actor.requireAllRows(table, Privilege.SELECT),
+              () -> actor.require(object, Privilege.SELECT));
     }
   }
 

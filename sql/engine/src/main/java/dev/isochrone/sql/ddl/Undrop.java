@@ -89,6 +89,8 @@ public final class Undrop {
           undrop.bringTables();
           undrop.bringViews();
           undrop.bringForeignKeys();
+          Policies.follow(undrop.edit);
+          EditRights.checkReserved(context.authority().current(), draft.schema(), draft.results());
           return undrop;
         });
   }

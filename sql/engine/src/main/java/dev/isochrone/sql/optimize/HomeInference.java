@@ -3,6 +3,7 @@ package dev.isochrone.sql.optimize;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import dev.isochrone.sql.operator.CommonTable;
+import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.IndexPath;
 import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.ScanHomes;
@@ -50,6 +51,7 @@ final class HomeInference {
   }
 
   private final Context context;
+  private final Restrictions restrictions;
   private final Equalities equalities = new Equalities();
   private final SetMultimap<ValueSlot, Tie> ties = LinkedHashMultimap.create();
   private final Set<CommonTable> seen = new HashSet<>();
@@ -57,8 +59,13 @@ final class HomeInference {
   /** The scans of tables whose rows have homes by a column. */
   private final Set<TableScan> scans = new LinkedHashSet<>();
 
-  HomeInference(Context context) {
+  HomeInference(Context context, Restrictions restrictions) {
+    this.restrictions = restrictions;
     this.context = context;
+  }
+
+  Restrictions restrictions() {
+    return restrictions;
   }
 
   /** Takes an unplanned query, after its subqueries. It may also find the homes of those. */
@@ -89,6 +96,7 @@ final class HomeInference {
         && scan.table().homeColumn().isPresent()) {
       scans.add(scan);
       addTies(scan);
+      equalities.add(Filter.of(scan, restrictions.of(scan)));
     }
     if (!scans.isEmpty()) {
       equalities.add(node);

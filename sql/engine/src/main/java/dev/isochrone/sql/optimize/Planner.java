@@ -65,8 +65,7 @@ public final class Planner {
         context,
         new IndexChoice(distantTables),
         new Estimates(context),
-        new HomeInference(context),
-        new Restrictions(),
+        new HomeInference(context, new Restrictions()),
         Optional.empty());
   }
 
@@ -75,9 +74,8 @@ public final class Planner {
       IndexChoice indexes,
       Estimates estimates,
       HomeInference homes,
-      Restrictions restrictions,
       Optional<ValueSlot> leading) {
-    this.restrictions = restrictions;
+    this.restrictions = homes.restrictions();
     this.context = context;
     this.indexes = indexes;
     this.estimates = estimates;
@@ -154,8 +152,7 @@ public final class Planner {
     return leading.isPresent()
         ? Optional.empty()
         : Optional.of(
-            new Planner(context, indexes, estimates, homes, restrictions, Optional.of(column))
-                .planInputs(node));
+            new Planner(context, indexes, estimates, homes, Optional.of(column)).planInputs(node));
   }
 
   /** Like {@link #scan}, for a table with policies. */

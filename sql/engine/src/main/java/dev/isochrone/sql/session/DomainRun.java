@@ -101,10 +101,7 @@ public final class DomainRun {
             .authority()
             .runAs(
                 session == null ? context.authority().user() : session.<String>argument(0),
-                () -> {
-                  tasks.run(task, before);
-                  return task;
-                });
+                () -> tasks.run(task, before));
       } else {
         former = workspace.schema();
         workspace.repeat((DomainWork.Edited) step);

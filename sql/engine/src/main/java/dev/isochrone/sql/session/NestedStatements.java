@@ -193,6 +193,9 @@ final class NestedStatements implements Host {
       if (isAltering && prepared.mayLockRows()) {
         throw SqlException.notSupported("a function that writes during ALTER TABLE")
             .withHint("Fill the column with UPDATE.");
+      } else if (context.authority().isConfined() && prepared.mayLockRows()) {
+        throw SqlState.INSUFFICIENT_PRIVILEGE.error(
+            "a function cannot write within a security-restricted operation");
       }
       Variables variables =
           command().isPresent()

@@ -49,7 +49,12 @@ record Runner(
     statements.refresh(prepared);
     Statement statement = prepared.parsed().statement();
     lockTables(prepared);
-    if (statement instanceof Definition definition) {
+    if (statement instanceof Definition.Refresh refresh) {
+      Settings.Snapshot before = settings.snapshot();
+      String tag = define(refresh);
+      settings.restore(before); // The view's owner must not steer the session's later statements.
+      return Output.of(tag);
+    } else if (statement instanceof Definition definition) {
       return Output.of(
           definition instanceof Definition.Alter
               ? context.nested().alter(() -> define(definition))

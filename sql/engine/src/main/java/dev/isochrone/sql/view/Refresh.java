@@ -16,6 +16,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.schema.Materialization;
+import dev.isochrone.sql.schema.Protection;
 import dev.isochrone.sql.schema.Protection.Flag;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -54,9 +55,14 @@ public final class Refresh {
   public static long run(Library library, Context context, Table table) {
     authorize(context, table);
     Refresh refresh = new Refresh(library, context, table);
-    return table.object().protection().has(Flag.OWNED)
-        ? context.authority().runAs(table.object(), () -> refresh.run())
-        : refresh.run();
+    Protection protection = table.object().protection();
+    if (protection.has(Flag.OWNED)
+        && !(refresh.view.isContinuous() && context.authority().isNode())) {
+      context.authority().runConfined(protection.owner(), refresh::replaceRows);
+    } else {
+      refresh.replaceRows();
+    }
+    return refresh.count;
   }
 
   /** A refresh needs ownership, or the grant to write the view. */
@@ -68,7 +74,7 @@ public final class Refresh {
     }
   }
 
-  private long run() {
+  private void replaceRows() {
     checkSources(context, table);
     Optional<Progress> unused = Progress.read(transaction, view, Guard.LOCK);
     transaction.nextStatement();
@@ -95,7 +101,6 @@ public final class Refresh {
     HlcTimestamp moment =
         transaction.moment().orElseGet(() -> HlcTimestamp.of(context.now().toEpochMilli(), 0));
     fillState(List.of(new Progress(moment, Bytes.EMPTY, sourceId, lineage).toRow()));
-    return count;
   }
 
   /** The sources can change after the view's creation, when a view between them is replaced. */

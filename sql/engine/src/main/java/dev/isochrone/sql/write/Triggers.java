@@ -3,6 +3,8 @@ package dev.isochrone.sql.write;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.sql.access.Actor;
 import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
@@ -138,10 +140,12 @@ public final class Triggers {
   private boolean isReplica(Table table) {
     boolean isReplica = context.setting(ROLE).orElse("").equals("replica");
     if (isReplica) {
-      context
-          .authority()
-          .current()
-          .requireOwner(Guarded.of(table.object())); // Its owner could disable the triggers, too.
+      // Anyone can set it, so the owner of a function does not count.
+      Actor actor = context.authority().actor(context.authority().outerUser());
+      if (table.spec().attributes().hasRowSecurity()
+          || !actor.isGranted(table.object(), Action.SCHEMA)) {
+        actor.requireOwner(Guarded.of(table.object()));
+      }
     }
     return isReplica;
   }

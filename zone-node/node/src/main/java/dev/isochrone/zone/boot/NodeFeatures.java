@@ -65,6 +65,7 @@ import dev.isochrone.zone.scan.ScanFeature;
 import dev.isochrone.zone.scan.ScanLimits;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.security.grpc.AccessInterceptor;
+import dev.isochrone.zone.security.grpc.AccessService;
 import dev.isochrone.zone.security.grpc.Delegations;
 import dev.isochrone.zone.security.grpc.SecurityFeature;
 import dev.isochrone.zone.transaction.TransactionMeters;
@@ -131,6 +132,8 @@ final class NodeFeatures {
     this.features =
         List.of(
             security,
+            new AccessService(
+                security.access(), node.directory(), node.controllers(), sql::hasLegacy),
             data,
             participants,
             new TransactionsService(node, gateway, transactions, sql.statements()),

@@ -67,6 +67,9 @@ public interface SqlLayer {
   /** Refuses a table whose definition keeps its rows from moving to another domain. */
   Optional<Refusal> checkDomainExit(TableName table);
 
+  /** Whether a new user or role of this name would get rights or members in SQL. */
+  boolean hasLegacy(String name);
+
   DefinedReplays replays();
 
   /** The statements that the node has run since its start. */

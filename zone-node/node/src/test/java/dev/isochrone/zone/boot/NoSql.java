@@ -40,6 +40,11 @@ final class NoSql implements SqlLayer, NodeFeature {
   }
 
   @Override
+  public boolean hasLegacy(String name) {
+    return false;
+  }
+
+  @Override
   public DefinedReplays replays() {
     return caller ->
         (id, committedAt, how) -> {

@@ -5,6 +5,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Target;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.feed.FeedOrder;
 import dev.isochrone.model.feed.FeedPage;
@@ -125,7 +126,11 @@ final class NodeStore implements Store {
 
   @Override
   public boolean canDrop(TableSpec table) {
-    return grants.caller().meets(Demand.toInspect(Action.SCHEMA).on(grants.demands().table(table)));
+    return grants
+        .caller()
+        .meets(
+            Demand.toInspect(Action.SCHEMA)
+                .on(grants.demands().table(table).with(Target.Status.ORDINARY)));
   }
 
   @Override

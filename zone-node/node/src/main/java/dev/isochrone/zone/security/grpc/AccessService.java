@@ -1,5 +1,6 @@
 package dev.isochrone.zone.security.grpc;
 
+import com.google.common.base.Preconditions;
 import dev.isochrone.api.internal.v1.AccessDirectoryGrpc;
 import dev.isochrone.api.v1.AccessGrpc;
 import dev.isochrone.api.v1.BackupsGrpc;
@@ -25,6 +26,7 @@ import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.directory.AccessDirectoryClient;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.access.AccessWire;
+import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.grpc.ControllerLink;
 import dev.isochrone.zone.grpc.RowDemands;
 import io.grpc.MethodDescriptor;
@@ -32,16 +34,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * {@code isochrone.v1.Access}. Passwords are hashed here, so controllers and their logs never see
  * them.
  */
-record AccessService(
-    AccessControl control, Supplier<Directory> directory, ControllerLink controllers) {
-
-  void serve(Services clients) {
+public record AccessService(
+    AccessControl control,
+    Supplier<Directory> directory,
+    ControllerLink controllers,
+    Predicate<String> hasLegacy)
+    implements NodeFeature {
+  @Override
+  public void serve(Services clients, Services servers) {
     clients.add(
         AccessGrpc.getLoginMethod(),
         q -> control.logins().login(q.getUser(), q.getPassword(), caller().address()),
@@ -61,7 +68,7 @@ record AccessService(
         AccessService::changed);
     clients.add(
         AccessGrpc.getCreateUserMethod(),
-        q -> withNewKey(q, key -> new AccessChange.CreateUser(q.getUser(), key)),
+        q -> withNewKey(q, key -> new AccessChange.CreateUser(unclaimed(q.getUser()), key)),
         AccessService::changed);
     clients.add(
         AccessGrpc.getSetPasswordMethod(),
@@ -73,7 +80,10 @@ record AccessService(
         AccessService::changed);
     clients.add(AccessGrpc.getSetEnabledMethod(), this::setEnabled, AccessService::changed);
     add(clients, AccessGrpc.getDropUserMethod(), q -> new AccessChange.DropUser(q.getName()));
-    add(clients, AccessGrpc.getCreateRoleMethod(), q -> new AccessChange.CreateRole(q.getName()));
+    add(
+        clients,
+        AccessGrpc.getCreateRoleMethod(),
+        q -> new AccessChange.CreateRole(unclaimed(q.getName())));
     add(clients, AccessGrpc.getDropRoleMethod(), q -> new AccessChange.DropRole(q.getName()));
     add(
         clients,
@@ -83,6 +93,17 @@ record AccessService(
         clients,
         AccessGrpc.getRevokeMethod(),
         q -> new AccessChange.RemoveGrant(Grant.parse(q.getGrant())));
+  }
+
+  /** SQL knows roles by name. The controllers answer for a name that they have already. */
+  private String unclaimed(String name) {
+    Preconditions.checkArgument(
+        control.policy().users().containsKey(name)
+            || control.policy().roles().contains(name)
+            || !hasLegacy.test(name),
+        "SQL has a role or privileges for %s; keep them with ALTER ROLE ... PASSWORD, or first run REASSIGN OWNED, DROP OWNED and DROP ROLE",
+        name);
+    return name;
   }
 
   static Outcome<AccessChange.CreateUser> restoredUser(RestoreUserRequest request) {

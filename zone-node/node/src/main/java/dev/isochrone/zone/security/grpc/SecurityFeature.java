@@ -160,7 +160,7 @@ public record SecurityFeature(
   @Override
   public void serve(Services clients, Services servers) {
     clients.add(new AuditService(audit));
-    new AccessService(access, node.directory(), node.controllers()).serve(clients);
+
     clients.add(subjectCalls);
     clients.add(
         BackupsGrpc.getReadCatalogMethod(),

@@ -3,6 +3,7 @@ package dev.isochrone.zone.sql.grpc;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.CannotListenException;
+import dev.isochrone.sql.access.Roles;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.zone.admin.LoadSamples;
 import dev.isochrone.zone.admin.grpc.DefinedUndrops;
@@ -62,6 +63,11 @@ public final class NodeSql implements SqlLayer {
   @Override
   public Optional<Refusal> checkDomainExit(TableName table) {
     return DomainExits.check(stores.nodeStores(), stores.engine(), table);
+  }
+
+  @Override
+  public boolean hasLegacy(String name) {
+    return Roles.hasLegacy(stores.engine().schemaOf(stores.nodeStores().tables()), name);
   }
 
   @Override
