@@ -29,7 +29,16 @@ SELECT 'Äpfel' ~ '\ypfel', 'ein Äpfel.' ~* '\mäpfel\M', 'café' ~ 'caf\y';
 SELECT 'ä b' ~ 'ä\y b';
 --> ?column? bool
 --> t
---! ERROR 0A000
+SELECT p, replace(regexp_replace(E'Äpfel, café 😀𝒜b\nà a', p, '<\&>', 'g'), E'\n', '/')
+  FROM unnest(ARRAY['\y', '\Y', '\y.', '\y(caf|à)\y', '\m\w+\M', '(?n)^\y.', '.\Y.']) p;
+--> p text | replace text
+--> (?n)^\y. | <Ä>pfel, café 😀𝒜b/<à> a
+--> .\Y. | <Äp><fe>l<, ><ca><fé>< 😀><𝒜b>/à a
+--> \Y | Ä<>p<>f<>e<>l,<> c<>a<>f<>é <>😀𝒜<>b/à a
+--> \m\w+\M | <Äpfel>, <café> 😀<𝒜b>/<à> <a>
+--> \y | <>Äpfel<>, <>café<> 😀<>𝒜b<>/<>à<> <>a<>
+--> \y(caf|à)\y | Äpfel, café 😀𝒜b/<à> a
+--> \y. | <Ä>pfel<,> <c>afé< >😀<𝒜>b</><à>< ><a>
 CREATE TABLE words (id serial PRIMARY KEY, plain varchar(20), de text COLLATE "de-x-icu", sv varchar(20) NOT NULL COLLATE "sv-x-icu");
 --> CREATE TABLE
 INSERT INTO words (plain, de, sv) SELECT w, w, w FROM unnest(ARRAY['Äpfel', 'apfel', 'Zebra', 'zoo', 'Öl', 'ol', 'Bär', 'a b', 'Ab', '10', '9']) w;

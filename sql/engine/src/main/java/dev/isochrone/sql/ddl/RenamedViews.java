@@ -2,6 +2,7 @@ package dev.isochrone.sql.ddl;
 
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.bind.ViewRename;
+import dev.isochrone.sql.plan.StoredContext;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
@@ -10,7 +11,6 @@ import dev.isochrone.sql.schema.View;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.QueryText;
-import dev.isochrone.sql.write.StoredContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.isochrone.sql.view;
 
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.StoredContext;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.type.Styles;
-import dev.isochrone.sql.write.StoredContext;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import dev.isochrone.sql.bind.Expressions;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.RowExpression;
+import dev.isochrone.sql.plan.StoredContext;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Parser;

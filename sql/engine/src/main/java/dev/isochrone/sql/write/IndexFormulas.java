@@ -6,6 +6,7 @@ import dev.isochrone.sql.plan.FixedContext;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.StoredContext;
 import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;

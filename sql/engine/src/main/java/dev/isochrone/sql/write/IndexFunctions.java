@@ -11,6 +11,7 @@ import dev.isochrone.sql.plan.FixedContext;
 import dev.isochrone.sql.plan.Functions;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.RowExpression;
+import dev.isochrone.sql.plan.StoredContext;
 import dev.isochrone.sql.plan.Variables;
 import dev.isochrone.sql.routine.Frame;
 import dev.isochrone.sql.routine.FunctionRunner;

@@ -7,6 +7,7 @@ import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.StoredContext;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;

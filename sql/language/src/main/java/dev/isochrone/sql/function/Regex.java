@@ -17,7 +17,15 @@ final class Regex {
 
   private final boolean areGroupsExact;
 
-  Regex(String re2, boolean isLazy, Optional<String> inexactPart, boolean areGroupsExact) {
+  /** Whether the pattern is for a {@link FramedText}. */
+  private final boolean isFramed;
+
+  Regex(
+      String re2,
+      boolean isLazy,
+      Optional<String> inexactPart,
+      boolean areGroupsExact,
+      boolean isFramed) {
     try {
       this.pattern = Pattern.compile(re2, isLazy ? 0 : Pattern.LONGEST_MATCH);
     } catch (PatternSyntaxException e) {
@@ -25,6 +33,7 @@ final class Regex {
     }
     this.inexactPart = inexactPart;
     this.areGroupsExact = areGroupsExact;
+    this.isFramed = isFramed;
   }
 
   int size() {
@@ -37,7 +46,7 @@ final class Regex {
   }
 
   boolean isFoundIn(String text, Environment environment) {
-    return pattern.matcher(new Cancellable(text, environment)).find();
+    return new Search(text, 0, environment).next();
   }
 
   /** Searches from an index of the text. */
@@ -52,31 +61,35 @@ final class Regex {
   final class Search {
     private final String text;
     private final Matcher matcher;
+    private final int width = isFramed ? FramedText.WIDTH : 1;
     private int from;
 
     private Search(String text, int from, Environment environment) {
       this.text = text;
-      this.matcher = pattern.matcher(new Cancellable(text, environment));
+      this.matcher =
+          pattern.matcher(new Cancellable(isFramed ? new FramedText(text) : text, environment));
       this.from = from;
     }
 
     boolean next() {
-      if (from > text.length() || !matcher.find(from)) {
-        return false;
-      }
-      from = end();
-      if (start() == from) {
-        from += from < text.length() ? Character.charCount(text.codePointAt(from)) : 1;
-      }
+      do {
+        if (from > text.length() || !matcher.find(from * width)) {
+          return false;
+        }
+        from = end();
+        if (start() == from) {
+          from += from < text.length() ? Character.charCount(text.codePointAt(from)) : 1;
+        }
+      } while (matcher.start() % width != 0); // An empty match within a frame.
       return true;
     }
 
     int start() {
-      return matcher.start();
+      return matcher.start() / width;
     }
 
     int end() {
-      return matcher.end();
+      return matcher.end() / width;
     }
 
     /** Null if the group does not exist or has not matched. Group 0 is the whole match. */
@@ -87,12 +100,14 @@ final class Regex {
         throw SqlException.notSupported(
             "capturing in a regular expression with repeated groups or ambiguous alternatives");
       }
-      return matcher.group(number);
+      return matcher.start(number) < 0
+          ? null
+          : text.substring(matcher.start(number) / width, matcher.end(number) / width);
     }
   }
 
   /** Lets a statement end in the middle of a search, which RE2 itself has no means for. */
-  private record Cancellable(String text, Environment environment) implements CharSequence {
+  private record Cancellable(CharSequence text, Environment environment) implements CharSequence {
     @Override
     public char charAt(int index) {
       if (index % 256 == 0) {
@@ -108,12 +123,12 @@ final class Regex {
 
     @Override
     public CharSequence subSequence(int start, int end) {
-      return text.substring(start, end);
+      return text.subSequence(start, end);
     }
 
     @Override
     public String toString() {
-      return text;
+      return text.toString();
     }
   }
 }

@@ -55,15 +55,14 @@ final class RegexTranslator {
           "alnum", "alpha", "ascii", "blank", "cntrl", "digit", "graph", "lower", "print", "punct",
           "space", "upper", "word", "xdigit");
 
-  private static final String BOUNDARY =
-      "this use of word boundaries beyond ASCII without COLLATE \"C\"";
+  private static final Pattern BOUNDARY = Pattern.compile("\\\\[yYmM]");
 
   /** Bounds the expanded classes of Unicode, of which the largest have 15,000 characters. */
   private static final int TRANSLATION_LENGTH_MAX = 1 << 20;
 
   private final String source;
   private final boolean isUnicode;
-  private Optional<String> inexactPart = Optional.empty();
+  private boolean isFramed;
   private final StringBuilder out = new StringBuilder();
   private int position;
   private String options;
@@ -112,17 +111,16 @@ final class RegexTranslator {
           .codePoints()
           .forEach(c -> out.append('[').append(range(c, c)).append(']'));
     } else {
+      isFramed = isUnicode && BOUNDARY.matcher(source).find();
       alternatives(0);
       if (position < source.length()) {
         throw invalid("parentheses () not balanced");
       }
     }
-    if (hasLazy && hasGreedy) {
-      inexactPart =
-          Optional.of(
-              "lazy quantifiers together with greedy ones, quantified groups or alternatives");
-    }
-    return new Regex(out.toString(), hasLazy, inexactPart, areGroupsExact);
+    Optional<String> inexactPart =
+        Optional.of("lazy quantifiers together with greedy ones, quantified groups or alternatives")
+            .filter(any -> hasLazy && hasGreedy);
+    return new Regex(out.toString(), hasLazy, inexactPart, areGroupsExact, isFramed);
   }
 
   /** Like the other methods that translate a part, it returns the size of the part's program. */
@@ -225,10 +223,7 @@ final class RegexTranslator {
       return false;
     }
     boolean isBeforeWord = WORD_NEXT.matcher(source).region(position, source.length()).lookingAt();
-    if (isUnicode && CharMatcher.anyOf("yYmM").matchesAnyOf(anchor.get())) {
-      out.append(unicodeBoundary(anchor.get().charAt(1), isBeforeWord));
-      return true;
-    }
+
     out.append(
         switch (anchor.get()) {
           case "^", "$" -> isSet("nmw", "sp") ? "(?m:" + anchor.get() + ")" : anchor.get();
@@ -246,23 +241,9 @@ final class RegexTranslator {
     return true;
   }
 
-  /**
-   * RE2's boundaries know only ASCII. At an end of the pattern, matching the neighbor does the
-   * same.
-   */
-  private String unicodeBoundary(char kind, boolean isBeforeWord) {
-    boolean isStart = (kind == 'y' || kind == 'm') && out.isEmpty() && isBeforeWord;
-    boolean isEnd =
-        (kind == 'y' || kind == 'M') && position == source.length() && wordEnd == position - 2;
-    if (!isStart && !isEnd) {
-      throw unsupported(BOUNDARY);
-    }
-    inexactPart = Optional.of(BOUNDARY);
-    return "(?:" + (isStart ? "\\A" : "\\z") + "|[" + members("word", /* isNegated= */ true) + "])";
-  }
-
   /** Translates an atom that matches one character. */
   private int characters() {
+    int start = out.length();
     String newline = isSet("nmp", "sw") ? "\\n" : "";
     if (accept(".")) {
       out.append(newline.isEmpty() ? "(?s:.)" : ".");
@@ -274,6 +255,9 @@ final class RegexTranslator {
       out.append(']');
     } else {
       out.append('[').append(shorthand().orElseGet(this::single)).append(']');
+    }
+    if (isFramed) {
+      out.replace(start, out.length(), FramedText.frame(out.substring(start)));
     }
     return 1;
   }

@@ -1,4 +1,4 @@
-package dev.isochrone.sql.write;
+package dev.isochrone.sql.plan;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Multiset;
@@ -7,11 +7,6 @@ import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
-import dev.isochrone.sql.plan.Context;
-import dev.isochrone.sql.plan.Functions;
-import dev.isochrone.sql.plan.Memory;
-import dev.isochrone.sql.plan.Sample;
-import dev.isochrone.sql.plan.Variables;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
