@@ -132,3 +132,8 @@ UPDATE notes SET body = 'dogs' WHERE v @@ 'cat';
 SELECT * FROM notes WHERE v @@ 'dog';
 --> body text | v tsvector
 --> dogs | 'dog':1
+
+-- A host has any number of parts.
+SELECT length(to_tsvector('simple', repeat('a_', 100) || 'b.org'));
+--> length int4
+--> 1

@@ -137,10 +137,12 @@ public final class Headline {
       }
       return new Span(first, last);
     }
+    last = Math.max(last, forward(first, options.wordsMin(), tokens.size() - 1));
     while (last < tokens.size() - 1 && shouldGrow(first, last, last)) {
       last++;
     }
     if (count(words, first, last) < options.wordsMin()) {
+      first = backward(last, options.wordsMin());
       while (first > 0 && shouldGrow(first, last, first)) {
         first--;
       }
@@ -149,8 +151,7 @@ public final class Headline {
   }
 
   private boolean shouldGrow(int first, int last, int end) {
-    int length = count(words, first, last);
-    return length < options.wordsMin() || (length < options.wordsMax() && isPoorEnd(end));
+    return isPoorEnd(end) && count(words, first, last) < options.wordsMax();
   }
 
   /** Cuts the covers into fragments, and prefers those with many marks and few words. */
@@ -205,6 +206,14 @@ public final class Headline {
       length += words.get(++last) ? 1 : 0;
     }
     return last;
+  }
+
+  private int backward(int last, int wanted) {
+    int first = last + 1;
+    for (int length = 0; length < wanted && first > 0; ) {
+      length += words.get(--first) ? 1 : 0;
+    }
+    return first;
   }
 
   private int count(BitSet set, int first, int last) {

@@ -1,21 +1,30 @@
 package dev.isochrone.sql.search;
 
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Iterables;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.TsQuery;
 import dev.isochrone.sql.type.TsQuery.Lexeme;
+import java.math.BigInteger;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** An occurrence in a document, with the operands of a query that it satisfies. */
 record Hit(int position, int weight, List<Lexeme> operands) {
   /** How many of the first hits a query needs to match; 0 if it never does. */
   static int countUntilMatch(List<Hit> hits, TsQuery query, Environment environment) {
-    SetMultimap<Lexeme, Integer> seen = HashMultimap.create();
-    QueryMatch match = new QueryMatch(seen::get, environment);
+    if (hits.isEmpty()) {
+      return 0;
+    }
+    int origin = Math.min(hits.get(0).position, Iterables.getLast(hits).position) - 1;
+    Map<Lexeme, BigInteger> seen = new HashMap<>();
+    QueryMatch match =
+        new QueryMatch(operand -> seen.getOrDefault(operand, BigInteger.ZERO), environment);
     for (int i = 0; i < hits.size(); i++) {
       Hit hit = hits.get(i);
-      hit.operands.forEach(operand -> seen.put(operand, hit.position));
+      for (Lexeme operand : hit.operands) {
+        seen.put(operand, match.positions().apply(operand).setBit(hit.position - origin));
+      }
       if (!hit.operands.isEmpty() && match.test(query)) {
         return i + 1;
       }

@@ -1,72 +1,72 @@
 package dev.isochrone.sql.search;
 
-import com.google.common.collect.Sets;
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.ImmutableIntArray;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.TsQuery;
 import dev.isochrone.sql.type.TsQuery.Lexeme;
 import dev.isochrone.sql.type.TsQuery.Operator;
 import dev.isochrone.sql.type.TsVector;
-import java.util.Set;
+import java.math.BigInteger;
+import java.util.BitSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Tests a query against a document.
  *
- * @param positions where an operand occurs; 0 stands for an unknown position
+ * @param positions a bit for each place where an operand occurs; bit 0 stands for an unknown
+ *     position
  */
-public record QueryMatch(Function<Lexeme, Set<Integer>> positions, Environment environment) {
+public record QueryMatch(Function<Lexeme, BigInteger> positions, Environment environment) {
   /**
    * The matches of a part of a phrase.
    *
-   * @param ends where they end; if negated, where they don't
+   * @param ends a bit for each position where one ends. A negation has endless ones, and so is
+   *     negative
    * @param width from the first position of a match to its last
    */
-  private record Spans(Set<Integer> ends, boolean isNegated, int width) {
-    static final Spans NONE = new Spans(Set.of(), /* isNegated= */ false, 0);
+  private record Spans(BigInteger ends, int width) {
+    static final Spans NONE = new Spans(BigInteger.ZERO, 0);
 
     boolean isEmpty() {
-      return ends.isEmpty() && !isNegated;
+      return ends.signum() == 0;
     }
 
     boolean isUnknown() {
-      return ends.contains(0);
+      return ends.testBit(0) != (ends.signum() < 0);
     }
 
     Spans negate() {
-      return new Spans(ends, !isNegated, width);
+      return new Spans(ends.not(), width);
     }
 
     /** Keeps their starts. */
     Spans widen(int to) {
-      return new Spans(
-          ends.stream().map(end -> end + to - width).collect(Collectors.toSet()), isNegated, to);
+      return ends.signum() < 0
+          ? negate().widen(to).negate()
+          : new Spans(ends.shiftLeft(to - width), to);
     }
 
     Spans and(Spans other) {
-      Sets.SetView<Integer> both =
-          isNegated
-              ? (other.isNegated ? Sets.union(ends, other.ends) : Sets.difference(other.ends, ends))
-              : (other.isNegated
-                  ? Sets.difference(ends, other.ends)
-                  : Sets.intersection(ends, other.ends));
-      return new Spans(both.immutableCopy(), isNegated && other.isNegated, width);
+      return new Spans(ends.and(other.ends), width);
     }
   }
 
   public static QueryMatch of(TsVector vector, Environment environment) {
-    return new QueryMatch(
-        lexeme ->
-            vector.find(lexeme).stream()
-                .flatMapToInt(
-                    all ->
-                        all.isEmpty()
-                            ? IntStream.of(0)
-                            : all.stream().filter(lexeme::accepts).map(TsVector::position))
-                .boxed()
-                .collect(Collectors.toSet()),
-        environment);
+    return new QueryMatch(operand -> positionsIn(vector, operand), environment);
+  }
+
+  private static BigInteger positionsIn(TsVector vector, Lexeme operand) {
+    BitSet found = new BitSet();
+    for (ImmutableIntArray occurrences : vector.find(operand)) {
+      if (occurrences.isEmpty()) {
+        found.set(0);
+      }
+      occurrences.stream().filter(operand::accepts).map(TsVector::position).forEach(found::set);
+    }
+    byte[] magnitude = found.toByteArray();
+    Bytes.reverse(magnitude);
+    return new BigInteger(1, magnitude);
   }
 
   public boolean test(TsQuery query) {
@@ -84,7 +84,7 @@ public record QueryMatch(Function<Lexeme, Set<Integer>> positions, Environment e
   private Spans spans(TsQuery query) {
     environment.checkCancelled();
     if (query instanceof Lexeme lexeme) {
-      return new Spans(positions.apply(lexeme), /* isNegated= */ false, 0);
+      return new Spans(positions.apply(lexeme), 0);
     } else if (query instanceof TsQuery.Pair pair) {
       return join(spans(pair.left()), pair, spans(pair.right()));
     }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,9 +51,14 @@ final class Tokenizer {
 
   record Token(Kind kind, String text) {}
 
-  private record Rule(Kind kind, Pattern pattern) {
+  /** After a failure, a rule skips what {@code futile} matches, which keeps the time linear. */
+  private record Rule(Kind kind, Pattern pattern, Optional<Pattern> futile) {
     Rule(Kind kind, String regex) {
-      this(kind, Pattern.compile(regex, Pattern.DOTALL));
+      this(kind, Pattern.compile(regex, Pattern.DOTALL), Optional.empty());
+    }
+
+    Rule skipping(String regex) {
+      return new Rule(kind, pattern, Optional.of(Pattern.compile(regex, Pattern.DOTALL)));
     }
   }
 
@@ -60,14 +66,18 @@ final class Tokenizer {
   private static final char MARK = '¨';
   private static final char OTHER = '¤';
 
-  // Groups repeat possessively or with a bound, because the matcher recurses otherwise.
+  // Groups repeat possessively, because the matcher recurses otherwise.
   private static final String WORD = "(?:[a-zé]|\\d++[a-zé¨])[a-zé¨\\d]*+";
   private static final String WORD_WITH_DIGIT = "(?=[a-zé¨]*+\\d)" + WORD;
+  private static final String FILLER = "[^a-zé\\d<+&/-]";
   private static final String EXPONENT = "e[+-]?\\d++";
-  private static final String LABELS = "[a-z\\d]++(?:[._-][a-z\\d]++){0,64}";
-  private static final String HOST = LABELS + "\\.[a-z]{2,}+(?!\\d)(?::\\d++)?+";
+  private static final String LABEL = "[a-z\\d]++";
+  private static final String LEADING_LABELS = "(?:" + LABEL + "[._-](?=[a-z\\d]))*+";
+  private static final String TOP_LABEL = "\\.[a-z]{2,}+(?!\\d)";
+  private static final String HOST =
+      "%s(?:(?:(?!%s)[._-]%1$s)*+%2$s)++(?::\\d++)?+".formatted(LABEL, TOP_LABEL);
   private static final String MAILBOX =
-      "(?:%s|%s)@(?!\\d++%s)".formatted(LABELS, WORD_WITH_DIGIT, EXPONENT);
+      "(?:%s|%s)@(?!\\d++%s)".formatted(LEADING_LABELS + LABEL, WORD_WITH_DIGIT, EXPONENT);
   private static final String FILE = "\\w[\\w-]*+(?:\\.\\w[\\w-]*+)*+";
   private static final String PARENT = "\\.\\.(?=[/\\s]|\\z)";
   private static final String STEP = "(?:/(?:[.~]/)*+(?:[.~]?%s|%s))".formatted(FILE, PARENT);
@@ -78,27 +88,29 @@ final class Tokenizer {
   private static final List<Rule> RULES =
       List.of(
           new Rule(Kind.WORD, "[a-zé]++(?=[\\s,])"),
-          new Rule(Kind.BLANK, " (?=[a-zé])"),
+          new Rule(Kind.BLANK, "(?![.~])" + FILLER + "++"),
           new Rule(Kind.NUMBER, "\\d++" + EXPONENT),
-          new Rule(Kind.ADDRESS, MAILBOX + "(?!" + MAILBOX + HOST + ")" + HOST),
-          new Rule(Kind.URL, HOST + "/[!-~&&[^\"<>\\\\^`{|}]]++"),
-          new Rule(Kind.ADDRESS, HOST),
+          new Rule(Kind.ADDRESS, MAILBOX + "(?!" + MAILBOX + HOST + ")" + HOST)
+              .skipping(LEADING_LABELS),
+          new Rule(Kind.URL, HOST + "/[!-~&&[^\"<>\\\\^`{|}]]++").skipping(LEADING_LABELS),
+          new Rule(Kind.ADDRESS, HOST).skipping(LEADING_LABELS),
           new Rule(
               Kind.ADDRESS,
               "(?:[a-z]++|%s)(?:\\.%s|%s)%3$s*+".formatted(WORD_WITH_DIGIT, FILE, STEP)),
-          new Rule(
-              Kind.ADDRESS, "(?:(?:\\d++|[.~])?%s|~%s|%s)%1$s*+".formatted(STEP, FILE, PARENT)),
+          new Rule(Kind.ADDRESS, "(?:(?:\\d++|[.~])?%s|~%s|%s)%1$s*+".formatted(STEP, FILE, PARENT))
+              .skipping("/(?:[.~]/)*+"),
           new Rule(Kind.MARKUP, "[a-z]++://|&(?:#x[\\da-f]++|#\\d++|[a-z:_][\\wé:.-]*+);"),
           new Rule(Kind.COMPOUND, WORD + "(?:-" + WORD + ")++"),
           new Rule(Kind.WORD, WORD),
           new Rule(Kind.BLANK, "[+-](?=\\d++\\.\\d++\\.\\d)"),
           new Rule(
               Kind.NUMBER, "\\d++(?:\\.\\d++){2,}+|[+-]?\\d++(?:\\.\\d++)?(?:" + EXPONENT + ")?"),
+          new Rule(Kind.TAG, "<!--.*?-->").skipping("<!--.*"),
           new Rule(
               Kind.TAG,
-              "<(?:!--.*?-->|(?:!d|\\?x)%s|(?:/?[a-z]|[:_])[\\wé:.-]*+(?:/?>|\\s%1$s))"
+              "<(?:(?:!d|\\?x)%s|(?:/?[a-z]|[:_])[\\wé:.-]*+(?:/?>|\\s%1$s))"
                   .formatted(ATTRIBUTES)),
-          new Rule(Kind.BLANK, ".[^a-zé\\d<+&/-]*+"));
+          new Rule(Kind.BLANK, "." + FILLER + "*+"));
 
   private static final Pattern SCRIPT = Pattern.compile("</?(?:script|style)[\\s>]");
   private static final Pattern UNTIL_TAG = Pattern.compile("(?s).[^<]*+");
@@ -107,12 +119,14 @@ final class Tokenizer {
 
   private final String text;
   private final String shape;
+  private final Environment environment;
   private final Consumer<Token> out;
   private final Map<Pattern, Matcher> matchers = new HashMap<>();
+  private final int[] skippedUntil = new int[RULES.size()];
   private int at;
   private boolean isInScript;
 
-  private Tokenizer(String text, Consumer<Token> out) {
+  private Tokenizer(String text, Environment environment, Consumer<Token> out) {
     StringBuilder classes = new StringBuilder(text.length());
     text.codePoints()
         .forEach(
@@ -123,12 +137,14 @@ final class Tokenizer {
             });
     this.text = text;
     this.shape = classes.toString();
+    this.environment = environment;
     this.out = out;
   }
 
   static void split(String text, Environment environment, Consumer<Token> out) {
-    for (Tokenizer tokenizer = new Tokenizer(text, out); tokenizer.at < text.length(); ) {
-      environment.checkCancelled();
+    for (Tokenizer tokenizer = new Tokenizer(text, environment, out);
+        tokenizer.at < text.length(); ) {
+
       tokenizer.next();
     }
   }
@@ -152,10 +168,16 @@ final class Tokenizer {
     if (shape.charAt(at) == '<' && matcher(SCRIPT).lookingAt()) {
       isInScript = shape.charAt(at + 1) != '/';
     }
-    for (Rule rule : RULES) {
-      if ((!isInScript || rule.kind == Kind.TAG) && take(rule.kind, rule.pattern)) {
+    for (int i = 0; i < RULES.size(); i++) {
+      Rule rule = RULES.get(i);
+      if (at < skippedUntil[i] || (isInScript && rule.kind != Kind.TAG)) {
+        continue;
+      }
+      if (take(rule.kind, rule.pattern)) {
         return;
       }
+      skippedUntil[i] =
+          rule.futile.map(this::matcher).filter(Matcher::lookingAt).map(Matcher::end).orElse(0);
     }
     take(Kind.BLANK, UNTIL_TAG);
   }
@@ -191,6 +213,7 @@ final class Tokenizer {
   }
 
   private void emit(Kind kind, String token) {
+    environment.checkCancelled();
     Kind withDigits =
         kind == Kind.WORD
             ? Kind.WORD_WITH_DIGITS

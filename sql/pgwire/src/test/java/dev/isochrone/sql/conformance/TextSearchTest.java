@@ -1,6 +1,9 @@
 package dev.isochrone.sql.conformance;
 
+import dev.isochrone.sql.pgwire.TestServer;
 import dev.isochrone.sql.testing.Postgres;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Assertions;
@@ -100,6 +103,18 @@ class TextSearchTest {
                           5 + random.below(9),
                           random.below(3)));
       Assertions.assertAll(calls.stream().map(call -> () -> compare(pair, call)));
+    }
+  }
+
+  @Test
+  void toTsvector_manyUnfinishedTokens_takesLinearTime() throws Exception {
+    try (TestServer server = TestServer.start();
+        Connection connection = server.connect();
+        Statement statement = connection.createStatement()) {
+      statement.setQueryTimeout(60);
+      for (String piece : List.of("a_", "<!--", "/.")) {
+        statement.execute("SELECT to_tsvector(repeat('%s', 150000))".formatted(piece));
+      }
     }
   }
 
