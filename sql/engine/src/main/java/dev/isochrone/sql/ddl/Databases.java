@@ -90,22 +90,19 @@ public final class Databases {
       checkAlone.accept("DROP DATABASE");
       databases.editor.run(edit -> databases.drop(edit, drop));
       return "DROP DATABASE";
+
     } else if (statement instanceof Definition.AlterDatabase alter
         && alter.options().size() == 1
         && alter.options().get(0).name().equals("locale")) {
       Collation wanted = DatabaseOptions.ofNew(alter.options(), context).collation().orElseThrow();
       databases.editor.run(edit -> LocaleChange.run(edit, alter.name(), wanted.asDefault()));
-      return "ALTER DATABASE";
+
+    } else if (statement instanceof Definition.SetInDatabase set) {
+      databases.editor.run(
+          edit -> databases.configure(edit, old -> onSet.apply(old, set.change())));
+    } else {
+      databases.editor.run(edit -> databases.alter(edit, (Definition.AlterDatabase) statement));
     }
-    databases.editor.run(
-        edit ->
-            databases.alter(
-                edit,
-                state ->
-                    statement instanceof Definition.SetInDatabase set
-                        ? state.withSettings(onSet.apply(state.settings(), set.change()))
-                        : DatabaseOptions.alter(
-                            state, ((Definition.AlterDatabase) statement).options(), context)));
     return "ALTER DATABASE";
   }
 
@@ -163,9 +160,15 @@ public final class Databases {
     return edit.createWithoutRows(new TableName(namespace, table), name, state);
   }
 
-  private void alter(Edit edit, UnaryOperator<DatabaseState> change) {
+  private void configure(Edit edit, UnaryOperator<Map<String, String>> change) {
+    SqlObject holder = Owners.holderOf(edit, Guarded.ofDatabase(edit.schema(), name));
+    DatabaseState state = (DatabaseState) holder.definition().body();
+    edit.put(holder, state.withSettings(change.apply(state.settings())));
+  }
+
+  private void alter(Edit edit, Definition.AlterDatabase alter) {
     Database database = get(name);
-    DatabaseState state = change.apply(database.state());
+    DatabaseState state = DatabaseOptions.alter(database.state(), alter.options(), context);
     if (!state.allowsConnections() && isCurrent(database)) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "cannot disallow connections for current database");

@@ -33,12 +33,12 @@ public record Database(
       ImmutableSet.of(QualifiedName.DATABASE, "postgres", "template0", "template1");
 
   static Database of(SqlObject object) {
-    return new Database(
-        object.oid(),
-        object.definition().name(),
-        StoredNames.prefixIn(object.spec().name().namespace()),
-        (DatabaseState) object.definition().body(),
-        Optional.of(object));
+    String prefix = StoredNames.prefixIn(object.spec().name().namespace());
+    DatabaseState state = (DatabaseState) object.definition().body();
+    return prefix.isEmpty()
+        ? new Database(DEFAULT.oid, DEFAULT.name, prefix, state, Optional.empty())
+        : new Database(
+            object.oid(), object.definition().name(), prefix, state, Optional.of(object));
   }
 
   public static SqlException undefined(String name) {

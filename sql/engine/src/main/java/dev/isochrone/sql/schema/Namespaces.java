@@ -25,12 +25,12 @@ final class Namespaces {
    * @param founders the first object of each. An earlier one wins a name that two of them want
    */
   Namespaces(List<SqlObject> founders, List<SqlObject> databaseObjects) {
-    databases.put("", Database.DEFAULT);
     for (Database database : Lists.transform(databaseObjects, Database::of)) {
       // An undrop or a restore puts a database beside the record of its drop.
       databases.merge(
           database.prefix(), database, (older, newer) -> older.exists() ? older : newer);
     }
+    databases.putIfAbsent("", Database.DEFAULT);
     for (String prefix : databases.keySet()) {
       add(
           PUBLIC_OID,

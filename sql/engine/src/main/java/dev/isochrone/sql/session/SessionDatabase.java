@@ -24,7 +24,7 @@ final class SessionDatabase {
     this.name = name;
     this.database =
         all.database(name)
-            .or(() -> Optional.of(Database.DEFAULT).filter(any -> isAlias))
+            .or(() -> all.database(Database.DEFAULT.name()).filter(any -> isAlias))
             .filter(Database::exists)
             .orElseThrow(() -> Database.undefined(name));
     if (!database.state().allowsConnections()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.write.TestSession;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +62,22 @@ class DatabasesTest {
     admin.run("ALTER DATABASE shop RESET search_path");
     assertThat(connect("shop").run("SELECT setconfig FROM pg_db_role_setting"))
         .containsExactly("{app.n=1}");
+  }
+
+  @Test
+  void alterDatabase_setInTheDefaultOne_holdsUnderAllItsNames() {
+    admin.run(
+        "ALTER DATABASE postgres SET app.n = 1; ALTER DATABASE isochrone SET app.m = 2; CREATE DATABASE shop");
+
+    for (String name : List.of("isochrone", "postgres", "unknown")) {
+      assertThat(connect(name).run("SHOW app.n")).containsExactly("1");
+    }
+    assertThat(admin.run("TABLE pg_db_role_setting")).containsExactly("5|0|{app.n=1,app.m=2}");
+    assertThat(connect("shop").stateOf("SHOW app.n")).isEqualTo("42704");
+    admin.run("CREATE ROLE guest; SET ROLE guest");
+    assertThat(admin.stateOf("ALTER DATABASE isochrone RESET ALL")).isEqualTo("42501");
+    admin.run("RESET ROLE; DROP SCHEMA public CASCADE");
+    assertThat(connect("isochrone").run("SHOW app.m")).containsExactly("2");
   }
 
   @Test
