@@ -125,6 +125,29 @@ class DumpPlacementTest {
   }
 
   @Test
+  void dump_tablesThatWouldLoseSomething_needsConsent() throws Exception {
+    in(EU, "isochrone").script("CREATE DATABASE outside; CREATE DATABASE inside");
+    for (String table :
+        List.of("carts --policy vector", "scores --policy merge --columns best:max")) {
+      cluster
+          .run(EU, "table create outside__public." + table + " --key id", any -> {})
+          .requireDone();
+    }
+    try (IsochroneClient client = cluster.connect(EU)) {
+      client.table("outside__public.carts").put("1", Document.of(Map.of("a", 1L)));
+    }
+
+    Clients outside = in(EU, "outside");
+    assertThatThrownBy(() -> outside.tool("pg_dump", "", "--table=carts"))
+        .hasMessageContaining("lacks the siblings of its rows; the types within doc");
+    assertThatThrownBy(() -> outside.tool("pg_dump", "", "--exclude-table=carts"))
+        .hasMessageContaining("lacks the merge type of best");
+    outside.tool("pg_dump", "-c isochrone.dump_incomplete=on", "-Fc", "--file=outside");
+    in(EU, "inside").tool("pg_restore", "", "outside");
+    assertThat(in(EU, "inside").script("SELECT doc -> 'a' FROM carts")).isEqualTo("1\n");
+  }
+
+  @Test
   void put_valueForAGeneratedColumn_isReplaced() throws Exception {
     assertThat(in(EU, "isochrone").script("TABLE notes")).isEqualTo("1|1|2\n");
   }

@@ -6,6 +6,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.Set;
@@ -105,11 +106,21 @@ public final class Catalog {
     return new ObjectNames(new Visible(context)).nameOf(regTypeOid, oid);
   }
 
-  /** Whether a read-only transaction asks for all rows, and for names that need no search path. */
+  /**
+   * Whether a read-only transaction asks for all rows, in their stored order, and for names that
+   * need no search path. The order tells it from a hardened function, and from a session that has
+   * run a dump's script.
+   */
   public static boolean isDump(UnaryOperator<String> settings) {
     return settings.apply("row_security").equals("off")
+        && settings.apply("synchronize_seqscans").equals("off")
         && settings.apply("transaction_read_only").equals("on")
         && Set.of("", "\"\"").contains(settings.apply("search_path"));
+  }
+
+  /** Refuses a table that a dump locks, if the dump would lack a part of it. */
+  public static void checkDumpable(Context context, Table table) {
+    new DumpGaps(new Visible(context)).check(table);
   }
 
   /** The statement that would create an index in this session. */

@@ -7,7 +7,6 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Extension;
@@ -74,17 +73,6 @@ record DumpForm(Visible visible) {
     return Stream.concat(visible.path(withImplicit).stream(), unqualified.map(SqlObject::schema))
         .distinct()
         .toList();
-  }
-
-  /** PostgreSQL lists every table, so there a dump fails if it lacks a right. */
-  void warnIfPartial() {
-    if (isOn()
-        && visible.keys().isEmpty()
-        && visible.relations(Relation.class).size() < visible.schema().relations().size()) {
-      visible
-          .context()
-          .notice(SqlState.WARNING.error("relations to which you have no right are left out"));
-    }
   }
 
   boolean showsHome(Table table) {

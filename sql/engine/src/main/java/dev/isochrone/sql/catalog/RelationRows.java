@@ -17,7 +17,7 @@ final class RelationRows {
   private RelationRows() {}
 
   static void classes(Visible visible, Rows rows) {
-    new DumpForm(visible).warnIfPartial();
+    new DumpGaps(visible).addStandIns(rows);
     for (RelationEntry entry : visible.entries()) {
       char kind = entry.kind();
       Rows.Row row =

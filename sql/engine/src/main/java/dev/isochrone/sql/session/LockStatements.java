@@ -4,6 +4,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.access.Actor;
 import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.bind.Resolver;
+import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.FunctionCall;
@@ -108,6 +109,7 @@ final class LockStatements {
       NamedLock wanted = new NamedLock(LockName.ofTable(relation.spec().id()), lock.mode());
       authorize(context, ((Table) relation).object(), lock.mode());
       context.store().admit(wanted);
+      Catalog.checkDumpable(context, (Table) relation);
       if (lock.mode().excludesWriters() && !relation.spec().attributes().hasDefinition()) {
         throw SqlException.notSupported("this mode of LOCK for a table that SQL has not defined")
             .withDetail("Writes through gRPC would not wait for it.");

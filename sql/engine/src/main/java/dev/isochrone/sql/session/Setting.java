@@ -111,6 +111,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
                   Border.SETTING,
                   "",
                   value -> value.isEmpty() ? value : new DomainName(value).name()),
+              flag("isochrone.dump_incomplete", "off"),
               flag("isochrone.dump_placement", "on"),
               flag("isochrone.plain_keys", "off"),
               flag(PUSH_DOWN, "on"),

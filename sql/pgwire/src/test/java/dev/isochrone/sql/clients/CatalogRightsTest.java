@@ -1,6 +1,7 @@
 package dev.isochrone.sql.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.reflect.Reflection;
 import dev.isochrone.model.table.TableSpec;
@@ -10,12 +11,14 @@ import dev.isochrone.sql.pgwire.TestServer;
 import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.store.Store;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("ci")
 class CatalogRightsTest {
@@ -43,6 +46,24 @@ class CatalogRightsTest {
 
       assertThat(wholeCatalog(owner)).contains("everyones", "secret");
       assertThat(wholeCatalog(stranger)).contains("everyones").doesNotContain("secret");
+    }
+  }
+
+  @Test
+  void dump_schemaWithAHiddenTable_failsWithoutNamingIt(@TempDir Path directory) throws Exception {
+    Store all = new MemoryStore();
+    try (TestServer owner = TestServer.start(all);
+        TestServer stranger = TestServer.start(withoutSecrets(all))) {
+      new Clients(owner.url(), directory)
+          .script(
+              "CREATE TABLE secret (); CREATE TABLE a (); CREATE SCHEMA s; CREATE TABLE s.b ()");
+      Clients clients = new Clients(stranger.url(), directory);
+
+      assertThatThrownBy(() -> clients.tool("pg_dump", ""))
+          .hasMessageContaining("LOCK TABLE public.\"relations to which you have no right")
+          .hasMessageNotContaining("secret");
+      assertThat(clients.tool("pg_dump", "", "--table=a")).contains("CREATE TABLE public.a");
+      assertThat(clients.tool("pg_dump", "", "--schema=s")).contains("CREATE TABLE s.b");
     }
   }
 

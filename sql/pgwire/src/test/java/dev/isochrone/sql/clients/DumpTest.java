@@ -104,6 +104,16 @@ class DumpTest {
   }
 
   @Test
+  void catalog_withTheSettingsOfARestore_hasItsOrdinaryForm() throws Exception {
+    ours.script("CREATE TABLE t (a int PRIMARY KEY)");
+
+    assertThat(
+            ours.script(
+                "SET row_security = off; SET search_path = ''; BEGIN READ ONLY; SELECT contype FROM pg_constraint"))
+        .isEqualTo("p\n");
+  }
+
+  @Test
   void catalog_queryAboutOneTable_scansNoListOfRelations() throws Exception {
     String plan =
         ours.script(
