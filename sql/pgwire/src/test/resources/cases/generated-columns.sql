@@ -164,3 +164,16 @@ INSERT INTO bare VALUES (1) RETURNING *;
 --> 1 | x | NULL
 CREATE TABLE twice (LIKE model, LIKE model);
 --> ERROR 42701
+
+-- USING can read a column that the statement drops, but can't set a generated one.
+CREATE TABLE priced (net int, tax int, fee int, one int GENERATED ALWAYS AS (1) STORED);
+--> CREATE TABLE
+INSERT INTO priced VALUES (200, 10, 1);
+--> INSERT 0 1
+ALTER TABLE priced DROP tax, ALTER net TYPE numeric USING net + tax + priced.fee, DROP fee, ADD tax text;
+--> ALTER TABLE
+TABLE priced;
+--> net numeric | one int4 | tax text
+--> 211 | 1 | NULL
+ALTER TABLE priced ALTER one TYPE bigint USING 7;
+--> ERROR 42611

@@ -15,6 +15,7 @@ import dev.isochrone.sql.syntax.Alteration;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
+import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Option;
 import dev.isochrone.sql.syntax.RoleSpec;
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ final class Alterations {
     List<Alteration> actions =
         written.stream()
             .filter(action -> newTypes.indexOf(action) <= 0)
-            .sorted(Comparator.comparing(Alterations::pass))
+            .sorted(Comparator.comparing(this::pass))
             .toList();
     if (editor.tryAtOnce(
         actions.stream()
@@ -150,8 +151,10 @@ final class Alterations {
   }
 
   /** PostgreSQL's order: drops, changes of types, new columns, the rest, and foreign keys. */
-  private static int pass(Alteration action) {
-    if (action instanceof Alteration.DropColumn
+  private int pass(Alteration action) {
+    if (action instanceof Alteration.DropColumn drop && isReadByUsing(drop.column())) {
+      return 2;
+    } else if (action instanceof Alteration.DropColumn
         || action instanceof Alteration.DropConstraint
         || action instanceof Alteration.DropIdentity
         || action instanceof Alteration.DropExpression
@@ -159,14 +162,21 @@ final class Alterations {
         || (action instanceof Alteration.SetNotNull notNull && !notNull.isNotNull())) {
       return 0;
     } else if (addsForeignKey(action)) {
-      return 4;
+      return 5;
     } else if (action instanceof Alteration.SetOptions set
         && set.options().stream().anyMatch(option -> option.name().equals("home_of"))) {
-      return 5; // It needs its foreign key.
+      return 6; // It needs its foreign key.
     }
     return action instanceof Alteration.SetType
         ? 1
-        : action instanceof Alteration.AddColumn ? 2 : 3;
+        : action instanceof Alteration.AddColumn ? 3 : 4;
+  }
+
+  private boolean isReadByUsing(String column) {
+    return newTypes.stream()
+        .flatMap(set -> set.using().stream())
+        .flatMap(using -> Mention.in(using.text()).stream())
+        .anyMatch(used -> used.kind() == Mention.Kind.COLUMN && used.name().name().equals(column));
   }
 
   private void run(Alteration action) {

@@ -236,6 +236,9 @@ final class Columns {
     if (!old.type().equals(get(before, set.column()).type())) {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "cannot alter type of column \"%s\" twice", old.name());
+    } else if (old.isGenerated() && set.using().isPresent()) {
+      throw SqlState.INVALID_COLUMN_DEFINITION.error(
+          "the generated column \"%s\" takes no USING", old.name());
     }
     Type type = edit.resolver().type(set.type());
     checkStorable(old.name(), type);
@@ -251,7 +254,10 @@ final class Columns {
                   + "\".");
     }
     Context context = edit.context();
-    Expr source = set.using().orElse(new Expr.Name(set.type().name().at(), List.of(old.name())));
+    Expr source =
+        set.using()
+            .map(Definition.Source::expr)
+            .orElse(new Expr.Name(set.type().name().at(), List.of(old.name())));
     RowExpression value =
         Expressions.over(
             edit.library(),

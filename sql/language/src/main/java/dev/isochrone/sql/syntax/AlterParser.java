@@ -220,7 +220,8 @@ final class AlterParser {
       throw otherAction(in, "ALTER COLUMN");
     }
     TypeName type = TypeParser.type(in).collated(TableParser.collation(in));
-    return new Alteration.SetType(column, type, in.after("using", ExprParser::expression));
+    return new Alteration.SetType(
+        column, type, in.after("using", rest -> TableParser.source(rest, ExprParser::expression)));
   }
 
   private static boolean acceptStatistics(Tokens in) {

@@ -32,7 +32,8 @@ public sealed interface Alteration {
   /** Advice for PostgreSQL's {@code ANALYZE}. Our planner takes samples instead. */
   record TuneStatistics(String column) implements Alteration {}
 
-  record SetType(String column, TypeName type, Optional<Expr> using) implements Alteration {}
+  record SetType(String column, TypeName type, Optional<Definition.Source> using)
+      implements Alteration {}
 
   /** With {@code NOT VALID}, the existing rows are not checked. */
   record AddConstraint(Constraint constraint, boolean isValid) implements Alteration {}
