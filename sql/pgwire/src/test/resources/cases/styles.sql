@@ -101,3 +101,19 @@ SELECT convert_to('€', 'LATIN1');
 --> ERROR 22P05
 SELECT convert_from('\x95', 'SJIS');
 --> ERROR 22021
+
+-- A view means the same to all readers.
+SET datestyle = 'ISO, MDY';
+--> SET
+CREATE VIEW january AS SELECT '01/02/2024'::date AS first;
+--> CREATE VIEW
+SET datestyle = DMY;
+--> SET
+CREATE MATERIALIZED VIEW both_months AS SELECT *, date '2024-02-01' AS other FROM january;
+--> SELECT 1
+SELECT *, '01/02/2024'::date FROM january, both_months;
+--> first date | first date | other date | date date
+--> 2024-01-02 | 2024-01-02 | 2024-02-01 | 2024-02-01
+CREATE VIEW february AS SELECT '01/02/2024'::date;
+--> CREATE VIEW
+--! ERROR 0A000

@@ -24,12 +24,18 @@ import java.util.Optional;
  */
 public final class Coercions {
   private final Resolver resolver;
+  private final LiteralReader literals;
   private final List<Type> parameterTypes;
   private final Map<Type, DomainChecks> domains = new HashMap<>();
 
   Coercions(Resolver resolver, List<Type> parameterTypes) {
     this.resolver = resolver;
+    this.literals = new LiteralReader(resolver.context());
     this.parameterTypes = new ArrayList<>(parameterTypes);
+  }
+
+  LiteralReader literals() {
+    return literals;
   }
 
   Scalar parameter(int number) {
@@ -144,8 +150,7 @@ public final class Coercions {
     Type type = wanted.withoutModifier();
     if (value instanceof Scalar.Constant constant) {
       return new Scalar.Constant(
-          type,
-          constant.value() instanceof String text ? wanted.parse(text, resolver.context()) : null);
+          type, constant.value() instanceof String text ? literals.read(wanted, text) : null);
     } else if (value instanceof Scalar.Parameter parameter) {
       Type before = parameterTypes.set(parameter.index(), type);
       if (!before.equals(Types.UNKNOWN) && !before.equals(type)) {

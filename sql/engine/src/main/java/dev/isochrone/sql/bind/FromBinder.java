@@ -140,14 +140,7 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
           ? unpopulated(table, source)
           : source;
     } else if (relation instanceof View view) {
-      Rows rows =
-          binding
-              .security()
-              .inView(
-                  view,
-                  () ->
-                      new QueryBinder(binding, Scope.of(view))
-                          .bind((Query) Parser.parse(view.text()).get(0)));
+      Rows rows = binding.security().inView(view, () -> Queries.rowsOf(binding, view));
       if (rows.values().size() < view.columns().size()) {
         // Other sessions don't know a temporary view when they drop a column.
         throw SqlState.INVALID_OBJECT_DEFINITION.error(

@@ -42,6 +42,18 @@ public final class Queries {
         library, context, List.of(), binding -> finish(binding, bind(binding, view)));
   }
 
+  /** Plans the query that a new view or materialized view will store. */
+  public static PlannedQuery planNewView(Library library, Context context, Query query) {
+    return Binding.bind(
+        library,
+        context,
+        List.of(),
+        binding -> {
+          binding.coercions().literals().onNewView();
+          return plan(binding, query, QueryBinder.Writes.REFUSED);
+        });
+  }
+
   /** The nodes of a view's query as it is written. The first one is a projection. */
   public static Node nodes(Binding binding, View view) {
     return bind(binding, view).node();
@@ -66,8 +78,15 @@ public final class Queries {
         .schema()
         .asTable(view.object())
         .ifPresent(binding.site().targets()::add);
+    return rowsOf(binding, view).project(binding, "");
+  }
+
+  static Rows rowsOf(Binding binding, View view) {
     Query query = (Query) Parser.parse(view.text()).get(0);
-    return new QueryBinder(binding, Scope.of(view)).bind(query).project(binding, "");
+    return binding
+        .coercions()
+        .literals()
+        .inView(() -> new QueryBinder(binding, Scope.of(view)).bind(query));
   }
 
   private static PlannedQuery finish(Binding binding, Rows rows) {

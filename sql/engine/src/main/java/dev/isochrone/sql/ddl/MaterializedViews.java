@@ -68,7 +68,7 @@ final class MaterializedViews {
     TableOptions options = TableOptions.ofView(create.options(), context);
     PlannedQuery query =
         edit.authority()
-            .unchecked(() -> Queries.plan(edit.library(), context, create.query(), List.of()));
+            .unchecked(() -> Queries.planNewView(edit.library(), context, create.query()));
     if (query.isWrite()) {
       throw SqlException.notSupported("FOR UPDATE in a materialized view");
     }

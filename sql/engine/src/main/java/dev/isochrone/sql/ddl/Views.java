@@ -47,8 +47,7 @@ final class Views {
     String name = create.name().name();
     PlannedQuery query =
         edit.authority()
-            .unchecked(
-                () -> Queries.plan(edit.library(), edit.context(), create.query(), List.of()));
+            .unchecked(() -> Queries.planNewView(edit.library(), edit.context(), create.query()));
     String schema = schemaFor(edit, create.name(), query);
     List<SqlColumn> columns = new ArrayList<>();
     for (Type.Field field :

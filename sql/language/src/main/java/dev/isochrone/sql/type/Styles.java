@@ -69,13 +69,18 @@ public record Styles(Dates dates, Order order, boolean hasIsoIntervals, boolean 
 
   /** An environment for printing values that every session must read alike. */
   public static Environment withIsoDates(Environment session) {
-    return session.styles().dates == Dates.ISO ? session : new IsoDates(session);
+    return session.styles().dates == Dates.ISO ? session : new Restyled(session, "ISO");
   }
 
-  private record IsoDates(Environment session) implements Environment {
+  /** An environment that reads dates in the default order. */
+  public static Environment withMonthFirst(Environment session) {
+    return new Restyled(session, "MDY");
+  }
+
+  private record Restyled(Environment session, String dateStyle) implements Environment {
     @Override
     public Styles styles() {
-      return session.styles().withDateStyle("ISO");
+      return session.styles().withDateStyle(dateStyle);
     }
 
     @Override

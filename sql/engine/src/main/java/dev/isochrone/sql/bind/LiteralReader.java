@@ -1,0 +1,56 @@
+package dev.isochrone.sql.bind;
+
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Styles;
+import dev.isochrone.sql.type.Type;
+import java.util.function.Supplier;
+
+/**
+ * Reads the quoted literals of one statement. A view keeps its text, and must mean the same to all
+ * readers, so its dates always have the default order.
+ */
+final class LiteralReader {
+  private final Environment session;
+  private int viewDepth;
+  private boolean isDefiningView;
+
+  LiteralReader(Environment session) {
+    this.session = session;
+  }
+
+  /** Makes it refuse literals that the stored view would read differently. */
+  void onNewView() {
+    isDefiningView = true;
+  }
+
+  <T> T inView(Supplier<T> binder) {
+    viewDepth++;
+    try {
+      return binder.get();
+    } finally {
+      viewDepth--;
+    }
+  }
+
+  Object read(Type type, String text) {
+    if (session.styles().order() == Styles.Order.MDY) {
+      return type.parse(text, session);
+    }
+    Object value = type.parse(text, viewDepth > 0 ? Styles.withMonthFirst(session) : session);
+    if (isDefiningView && !isSameInView(type, text, value)) {
+      throw SqlException.notSupported("a date in a view that depends on DateStyle")
+          .withHint("Write it as YYYY-MM-DD.");
+    }
+    return value;
+  }
+
+  private boolean isSameInView(Type type, String text, Object value) {
+    try {
+      return type.format(type.parse(text, Styles.withMonthFirst(session)), session)
+          .equals(type.format(value, session));
+    } catch (SqlException e) {
+      return false;
+    }
+  }
+}
