@@ -1,6 +1,5 @@
 package dev.isochrone.sql.search;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.TsQuery;
 import dev.isochrone.sql.type.TsQuery.Lexeme;
@@ -16,7 +15,7 @@ record Hit(int position, int weight, List<Lexeme> operands) {
     if (hits.isEmpty()) {
       return 0;
     }
-    int origin = Math.min(hits.get(0).position, Iterables.getLast(hits).position) - 1;
+    int origin = Math.min(hits.get(0).position, hits.get(hits.size() - 1).position) - 1;
     Map<Lexeme, BigInteger> seen = new HashMap<>();
     QueryMatch match =
         new QueryMatch(operand -> seen.getOrDefault(operand, BigInteger.ZERO), environment);
