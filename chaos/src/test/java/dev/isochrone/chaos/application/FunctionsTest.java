@@ -76,6 +76,26 @@ class FunctionsTest {
   }
 
   @Test
+void conflict_inATriggerThatSetsAFlag_isRepeatedWithoutTheFlag() throws Exception {
+eu.run("""
+        CREATE TABLE totals (id int PRIMARY KEY, n int); INSERT INTO totals VALUES (1, 0); CREATE TABLE items (id int);
+        CREATE FUNCTION tally() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          IF current_setting('app.busy', true) IS DISTINCT FROM 'on' THEN
+            SET LOCAL app.busy = 'on'; UPDATE totals SET n = n + 1; SET LOCAL app.busy = 'off';
+          END IF;
+          RETURN NULL;
+        END $$;
+        CREATE TRIGGER tally AFTER INSERT ON items EXECUTE FUNCTION tally()""");
+eu.run("BEGIN; UPDATE totals SET id = 2");
+
+try (Sql other = cluster.connectSql(Cluster.EU)) {
+CompletableFuture<String> state = cluster.startBlocked(other, "INSERT INTO items VALUES (1)");
+eu.run("COMMIT"); state.join(); }
+
+assertThat(eu.rows("SELECT n FROM totals, items")).containsExactly("1");
+}
+
+@Test
   void function_withResidentValues_keepsThemInTheirDomain() throws Exception {
     run("residency create eu --regions eu-west").requireDone();
     us.run("CREATE TABLE far (name text PRIMARY KEY)");

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.dml;
 
+import dev.isochrone.sql.operator.Project;
 import com.google.common.collect.Iterators;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.error.SqlException;
@@ -48,7 +49,9 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
     return new Insert(source, table, /* isReadingTarget= */ true, onConflict);
   }
 
-  @Override
+  @Override public Stream<Scalar> computed() { return source.allNodes().filter(node -> node instanceof Project || node instanceof Values).flatMap(node -> node.scalars().stream()); }
+
+@Override
   public String verb() {
     return "INSERT 0";
   }

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.dml;
 
+import java.util.stream.Stream;
+import dev.isochrone.sql.plan.Scalar;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
@@ -13,6 +15,9 @@ interface Modification {
 
   /** Finds or makes the rows. */
   Node source();
+
+/** The expressions that give new rows their values. */
+Stream<Scalar> computed();
 
   /** Fires the BEFORE STATEMENT triggers, unless they have fired. */
   @CanIgnoreReturnValue

@@ -1,5 +1,8 @@
 package dev.isochrone.sql.dml;
 
+import dev.isochrone.sql.plan.UserCall;
+import java.util.stream.Stream;
+import dev.isochrone.sql.plan.Scalars;
 import com.google.common.collect.Lists;
 import dev.isochrone.sql.bind.NamedValue;
 import dev.isochrone.sql.operator.Scans;
@@ -58,7 +61,7 @@ record PlannedWrite(
     RowWriter writer = new RowWriter(library, context);
     ChangedRows changed;
     if (Triggers.runsStatements(context, target.table())) {
-      change.begin(writer);
+      chooseSteps(context, writer); change.begin(writer);
       changed = context.transaction().hideWrites(() -> apply(run, writer));
     } else {
       changed = apply(run, writer);
@@ -67,7 +70,15 @@ record PlannedWrite(
     return resultOf(changed);
   }
 
-  /** Writes all rows. The caller finishes the writer. */
+  /** A volatile function in a value, default or check must see the statement's earlier rows. */
+void chooseSteps(Context context, RowWriter writer) {
+if (change.computed().findAny().isPresent() && Stream.concat(change.computed(), RowChecks.of(library, context, target.table()).conditions())
+.distinct().flatMap(value -> Scalars.parts(DefaultValue.resolve(value, context)))
+.anyMatch(part -> part instanceof UserCall call && call.isVolatile() && context.functions().usesTables(call.function()))) {
+writer.triggers().stepThrough(target.table()); }
+}
+
+/** Writes all rows. The caller finishes the writer. */
   ChangedRows apply(Execution run, RowWriter writer) {
     ChangedRows changed =
         new ChangedRows(

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.dml;
 
+import java.util.stream.Stream;
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.TableScan;
@@ -33,7 +34,9 @@ record Update(
     Set<Integer> assigned,
     boolean isJoin)
     implements Modification {
-  @Override
+  @Override public Stream<Scalar> computed() { return values.orElse(List.of()).stream(); }
+
+@Override
   public String verb() {
     return values.isPresent() ? "UPDATE" : "DELETE";
   }

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.dml;
 
+import com.google.common.collect.Iterables;
+import dev.isochrone.sql.write.Triggers;
 import com.google.common.collect.ImmutableList;
 import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.operator.Cursors;
@@ -96,18 +98,22 @@ record WritesInWith(
   }
 
   @Override
-  public Result run(Context context, @Nullable Object[] parameters) {
+  public Result run(Context context, @Nullable Object[] parameters) { return run(context, parameters, Long.MAX_VALUE); }
+
+@Override public Result run(Context context, @Nullable Object[] parameters, long rowsMax) {
     Execution run = new Execution(context, parameters, slotCount);
     new Scans(parts().stream().flatMap(part -> scansOf(part).all().stream()).toList())
         .announce(run);
     RowWriter writer = new RowWriter(library, context);
+for (PlannedWrite write : Iterables.filter(parts(), PlannedWrite.class)) {
+if (callEffect == CallSite.Effect.WRITE || Triggers.runsStatements(context, write.target().table())) { write.chooseSteps(context, writer); } }
     Result result =
         context
             .transaction()
             .hideWrites(
                 () -> {
                   before.forEach(write -> runWrite(write, run, writer));
-                  Result ofMain = runMain(run, writer);
+                  Result ofMain = runMain(run, writer, rowsMax);
                   after.forEach(write -> runWrite(write, run, writer));
                   return ofMain;
                 });
@@ -123,13 +129,13 @@ record WritesInWith(
     RowSpool unused = run.once(write, () -> write.apply(run, writer).returned());
   }
 
-  private Result runMain(Execution run, RowWriter writer) {
+  private Result runMain(Execution run, RowWriter writer, long rowsMax) {
     if (main instanceof PlannedWrite write) {
       return write.resultOf(write.apply(run, writer));
     }
     Node query = ((PlannedQuery) main).node();
     RowSpool rows = new RowSpool(run.memory());
-    for (Node.Cursor cursor = query.open(run); cursor.next(); ) {
+    for (Node.Cursor cursor = query.open(run); rows.size() < rowsMax && cursor.next(); ) {
       rows.add(run.evaluate(query.outputs()));
     }
     return new Result(rows.iterator(), "SELECT", OptionalLong.empty());

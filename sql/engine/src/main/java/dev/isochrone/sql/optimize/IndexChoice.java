@@ -48,9 +48,9 @@ final class IndexChoice {
           .thenComparingInt(path -> path.equalities().size())
           .thenComparing(path -> !path.isSpread());
 
-  private final Set<Integer> distantTables;
+  private final Set<Integer> distantTables; private final boolean isInUtc;
 
-  IndexChoice(Set<Integer> distantTables) {
+  IndexChoice(Set<Integer> distantTables, boolean isInUtc) { this.isInUtc = isInUtc;
     this.distantTables = distantTables;
   }
 
@@ -154,7 +154,7 @@ final class IndexChoice {
   }
 
   IndexPaths paths(TableScan scan, List<Scalar> conditions) {
-    return new IndexPaths(scan, conditions, value -> maySend(scan.table(), value));
+    return new IndexPaths(scan, conditions, value -> maySend(scan.table(), value), isInUtc);
   }
 
   private static boolean narrows(IndexPath path) {

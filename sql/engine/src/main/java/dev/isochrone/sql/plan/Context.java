@@ -1,5 +1,6 @@
 package dev.isochrone.sql.plan;
 
+import java.time.ZoneOffset;
 import com.google.common.collect.Multiset;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
@@ -33,6 +34,8 @@ public interface Context extends Environment {
   Workspace workspace();
 
   Functions functions();
+
+default boolean isInUtc() { return timeZone().normalized().equals(ZoneOffset.UTC); }
 
   /** Those that the statement which is being planned can name. */
   default Variables variables() {

@@ -28,6 +28,5 @@ public interface Functions {
   /** How many statements of volatile functions have named a table so far. */
   long useCount(Table table);
 
-  /** How many statements of functions have written or locked rows so far. */
-  long writeCount();
+  
 }

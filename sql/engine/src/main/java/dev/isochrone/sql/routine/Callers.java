@@ -1,5 +1,9 @@
 package dev.isochrone.sql.routine;
 
+import java.util.function.Function;
+import dev.isochrone.sql.schema.Reference;
+import com.google.common.graph.Traverser;
+import com.google.common.collect.Lists;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
@@ -121,44 +125,26 @@ final class Callers {
 
   /** Runs DDL, unless it would change what a waiting statement has planned for. */
   Returned define(Definition statement, Resolver resolver, Supplier<Returned> work) {
-    if (!keepsTables(statement) && sites.stream().anyMatch(site -> !site.targets().isEmpty())) {
-      throw SqlException.notSupported("this change of the schema within a statement that writes");
-    } else if (statement instanceof Definition.Truncate truncate) {
-      requireUnused(
-          table ->
-              truncate.isCascade()
+     if (statement instanceof Definition.Truncate truncate) {
+      requireUnused(CallSite::tables, table -> truncate.isCascade()
                   || truncate.tables().stream()
                       .anyMatch(name -> resolver.relation(name).oid() == table.oid()));
     }
+    
     Schema before = context.schema();
-    try (Returned returned = work.get()) {
-      requireUnused(
-          table ->
-              !before
+// A write reaches the children of its tables, with the indexes that they had at its start.
+Traverser<Table> children = Traverser.forGraph(parent -> Lists.transform(before.referencesTo(parent), Reference::child));
+try (Returned returned = work.get()) {
+      requireUnused(site -> Iterables.concat(site.reads(), children.breadthFirst(site.targets())), table -> !before
                   .objectWithOid(table.oid())
                   .equals(context.schema().objectWithOid(table.oid())));
       return returned;
     }
   }
 
-  /**
-   * A write may reach any table through foreign keys, with the indexes that it had at the start.
-   */
-  private static boolean keepsTables(Definition statement) {
-    return statement instanceof Definition.CreateTable
-        || statement instanceof Definition.CreateTableAs
-        || statement instanceof Definition.CreateSequence
-        || statement instanceof Definition.CreateSchema
-        || statement instanceof Definition.Refresh
-        || statement instanceof Definition.Truncate
-        || (statement instanceof Definition.Drop drop
-            && !drop.isCascade()
-            && drop.kind() != Definition.Kind.INDEX);
-  }
+  
 
-  private void requireUnused(Predicate<Table> isChanged) {
-    for (CallSite site : sites) {
-      for (Table table : site.tables()) {
+  private void requireUnused(Function<CallSite, Iterable<Table>> used, Predicate<Table> isChanged) { for (CallSite site : sites) { for (Table table : used.apply(site)) {
         if (isChanged.test(table)) {
           throw SqlState.OBJECT_IN_USE.error(
               "cannot change \"%s\" because it is being used by active queries in this session",

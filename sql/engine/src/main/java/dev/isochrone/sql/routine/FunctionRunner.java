@@ -42,7 +42,7 @@ public final class FunctionRunner implements Functions {
   private final Callers callers;
   private final Conversions conversions;
   private final Map<Integer, Long> uses = new HashMap<>();
-  private long writeCount;
+  
 
   /** That of all variables, until the outermost function returns. */
   private Memory.@Nullable Account variables;
@@ -225,13 +225,11 @@ public final class FunctionRunner implements Functions {
   Returned run(EmbeddedSql sql, Frame frame, long rowsMax, boolean usesRows) {
     context.checkCancelled();
     Host.Plan plan = plan(sql, frame);
-    if (plan.command().map(Command::isWrite).orElse(true)) {
-      if (!isVolatile) {
+    if (!isVolatile && plan.command().map(Command::isWrite).orElse(true)) {
         throw SqlState.FEATURE_NOT_SUPPORTED.error(
             "only queries without locks are allowed in a non-volatile function");
       }
-      writeCount++;
-    }
+      
     Map<Table, Boolean> tables = plan.tables();
     if (isVolatile) {
       tables.keySet().forEach(table -> uses.merge(table.oid(), 1L, Long::sum));
@@ -277,10 +275,7 @@ public final class FunctionRunner implements Functions {
     return uses.getOrDefault(table.oid(), 0L);
   }
 
-  @Override
-  public long writeCount() {
-    return writeCount;
-  }
+  
 
   /** Adds a place in a function to the context of an error. */
   static SqlException within(SqlException error, String place) {

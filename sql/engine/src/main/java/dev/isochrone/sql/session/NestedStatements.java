@@ -230,7 +230,7 @@ final class NestedStatements implements Host {
         () ->
             Returned.of(
                 prepared.columns(),
-                prepared.command().run(context, values),
+                prepared.command().run(context, values, rowsMax),
                 rowsMax,
                 context.memory());
     if (prepared.locks().isEmpty() && command.callEffect() == CallSite.Effect.NONE) {

@@ -168,7 +168,9 @@ final class TransactionBlocks {
 
   /** Runs the announced statement. With READ COMMITTED, it runs again after a conflict. */
   <T> T attempt(Supplier<T> statement, Runnable beforeRepeat) {
-    return isReadCommitted() ? attempts.run(statement, beforeRepeat) : statement.get();
+    Settings.Snapshot before = settings.snapshot();
+Runnable reset = () -> { settings.restore(before); beforeRepeat.run(); };
+return isReadCommitted() ? attempts.run(statement, reset) : statement.get();
   }
 
   /** Whether the rest of the running query can do without a repeat, if it reads in these homes. */

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.write;
 
+import java.util.stream.Stream;
+import dev.isochrone.sql.plan.Scalar;
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.bind.DomainChecks;
 import dev.isochrone.sql.bind.Expressions;
@@ -117,7 +119,9 @@ public final class RowChecks {
         || (value != null && !Collections.disjoint(value.columns(), assigned));
   }
 
-  public void generate(@Nullable Object[] row, Context context) {
+  public Stream<Scalar> conditions() { return checks.stream().map(check -> check.condition().scalar()); }
+
+public void generate(@Nullable Object[] row, Context context) {
     generated.forEach((position, value) -> row[position] = value.evaluate(row, context));
   }
 

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.write;
 
+import java.util.HashSet;
+import java.util.Set;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -45,7 +47,7 @@ public final class Triggers {
   private final Context context;
   private final RowWriter writer;
   private final Map<Table, Backlog> backlogs = new LinkedHashMap<>();
-  private boolean isOn;
+  private final Set<Integer> stepwise = new HashSet<>(); private boolean isOn;
 
   /**
    * What is left to fire for a table.
@@ -122,7 +124,10 @@ public final class Triggers {
     return isOn ? begin(table, event, assigned) : none(table);
   }
 
-  Firing none(Table table) {
+  /** See {@link Firing#isStepwise}. */
+public void stepThrough(Table table) { stepwise.add(table.oid()); }
+
+Firing none(Table table) {
     return new Firing(table, List.of());
   }
 
@@ -217,7 +222,7 @@ public final class Triggers {
       this.before = select(all, shape -> shape.isForRow() && shape.isBefore());
       this.after = select(all, shape -> shape.isForRow() && !shape.isBefore());
       this.keepsAllRows = !select(all, TriggerShape::hasTransitions).isEmpty();
-      this.usesTables = Iterables.any(before, BoundTrigger::usesTables);
+      this.usesTables = stepwise.contains(table.oid()) || Iterables.any(before, BoundTrigger::usesTables);
       this.usesAtBegin = context.functions().useCount(table);
     }
 
