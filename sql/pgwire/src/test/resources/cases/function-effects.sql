@@ -104,3 +104,24 @@ INSERT INTO visits VALUES ('2020-01-02 01:00');
 EXECUTE of_day;
 --> count int8
 --> 1
+-- A write does not skip a row that its function has changed.
+CREATE FUNCTION touched(int) RETURNS int LANGUAGE sql AS 'UPDATE t SET n = n + 1 WHERE id = $1 RETURNING id';
+--> CREATE FUNCTION
+UPDATE t SET n = 0 WHERE id = (SELECT touched(1));
+--> ERROR 27000
+DELETE FROM t WHERE touched(id) = 1;
+--> ERROR 27000
+UPDATE t SET n = 0 WHERE id = (SELECT touched(1) + 1);
+--> UPDATE 1
+-- Whole rows and transition tables in other statements.
+CREATE TABLE history (LIKE t);
+--> CREATE TABLE
+CREATE FUNCTION archive() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN EXECUTE 'INSERT INTO history VALUES ($1.*)' USING OLD; CREATE TABLE last AS SELECT * FROM gone WHERE id = OLD.id; RETURN NULL; END $$;
+--> CREATE FUNCTION
+CREATE TRIGGER archive AFTER DELETE ON t REFERENCING OLD TABLE gone FOR EACH ROW EXECUTE FUNCTION archive();
+--> CREATE TRIGGER
+DELETE FROM t WHERE id = 1;
+--> DELETE 1
+SELECT * FROM history, last;
+--> id int4 | n int4 | id int4 | n int4
+--> 1 | 2 | 1 | 2

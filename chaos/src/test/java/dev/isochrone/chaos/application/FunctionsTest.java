@@ -3,6 +3,7 @@ package dev.isochrone.chaos.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.server.encryption.WrappingKeys;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -76,8 +77,9 @@ class FunctionsTest {
   }
 
   @Test
-void conflict_inATriggerThatSetsAFlag_isRepeatedWithoutTheFlag() throws Exception {
-eu.run("""
+  void conflict_inATriggerThatSetsAFlag_isRepeatedWithoutTheFlag() throws Exception {
+    eu.run(
+        """
         CREATE TABLE totals (id int PRIMARY KEY, n int); INSERT INTO totals VALUES (1, 0); CREATE TABLE items (id int);
         CREATE FUNCTION tally() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
           IF current_setting('app.busy', true) IS DISTINCT FROM 'on' THEN
@@ -86,16 +88,18 @@ eu.run("""
           RETURN NULL;
         END $$;
         CREATE TRIGGER tally AFTER INSERT ON items EXECUTE FUNCTION tally()""");
-eu.run("BEGIN; UPDATE totals SET id = 2");
+    eu.run("BEGIN; UPDATE totals SET id = 2");
 
-try (Sql other = cluster.connectSql(Cluster.EU)) {
-CompletableFuture<String> state = cluster.startBlocked(other, "INSERT INTO items VALUES (1)");
-eu.run("COMMIT"); state.join(); }
+    try (Sql other = cluster.connectSql(Cluster.EU)) {
+      CompletableFuture<String> state = cluster.startBlocked(other, "INSERT INTO items VALUES (1)");
+      eu.run("COMMIT");
+      state.join();
+    }
 
-assertThat(eu.rows("SELECT n FROM totals, items")).containsExactly("1");
-}
+    assertThat(eu.rows("SELECT n FROM totals, items")).containsExactly("1");
+  }
 
-@Test
+  @Test
   void function_withResidentValues_keepsThemInTheirDomain() throws Exception {
     run("residency create eu --regions eu-west").requireDone();
     us.run("CREATE TABLE far (name text PRIMARY KEY)");
@@ -147,6 +151,27 @@ assertThat(eu.rows("SELECT n FROM totals, items")).containsExactly("1");
     eu.run("DROP TABLE halves", half.replace("CREATE", "CREATE OR REPLACE").replace("/ 2", "/ 3"));
     assertThat(run("table undrop halves").output()).contains("by_half");
     assertThat(eu.rows("SELECT id FROM halves WHERE half(id) = 1")).containsExactly("4");
+  }
+
+  @Test
+  void restoreOfOneTable_bringsTheFunctionsOfItsTriggersAndIndexes(@TempDir Path dir)
+      throws Exception {
+    var unused = WrappingKeys.createFile(dir.resolve("key"));
+    String place = dir.resolve("backup") + " --key file:" + dir.resolve("key");
+    eu.run(
+        """
+        CREATE FUNCTION twice(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT 2 * $1';
+        CREATE FUNCTION doubling() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.n := twice(NEW.n); RETURN NEW; END';
+        CREATE TABLE saved (n int); CREATE INDEX ON saved (twice(n));
+        CREATE TRIGGER doubling BEFORE INSERT ON saved FOR EACH ROW EXECUTE FUNCTION doubling();
+        INSERT INTO saved VALUES (1)""");
+    run("backup run --once --to " + place).requireDone();
+    eu.run("DROP TABLE saved; DROP FUNCTION doubling, twice");
+
+    run("restore --table saved --from " + place).requireDone();
+
+    eu.run("INSERT INTO saved VALUES (1)");
+    assertThat(eu.rows("SELECT n FROM saved WHERE twice(n) = 4")).containsExactly("2", "2");
   }
 
   @Test

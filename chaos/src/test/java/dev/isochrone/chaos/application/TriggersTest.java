@@ -85,7 +85,9 @@ class TriggersTest {
         Sql outside = listen(Cluster.US, "patients")) {
       run("put patients 1 {}").requireDone();
       eu.run("SELECT pg_notify('patients', 'read ' || id) FROM patients");
-      awaitPayloads(inside, "1", "read 1");
+      eu.run(
+          "DO $$ DECLARE n int = min(id) FROM patients; BEGIN COMMIT; PERFORM pg_notify('patients', 'kept ' || n); END $$");
+      awaitPayloads(inside, "1", "read 1", "kept 1");
       eu.run("NOTIFY patients, 'public'");
       awaitPayloads(outside, "public");
     }

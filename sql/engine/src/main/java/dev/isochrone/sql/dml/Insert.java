@@ -1,10 +1,10 @@
 package dev.isochrone.sql.dml;
 
-import dev.isochrone.sql.operator.Project;
 import com.google.common.collect.Iterators;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.Project;
 import dev.isochrone.sql.operator.Values;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
@@ -49,9 +49,15 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
     return new Insert(source, table, /* isReadingTarget= */ true, onConflict);
   }
 
-  @Override public Stream<Scalar> computed() { return source.allNodes().filter(node -> node instanceof Project || node instanceof Values).flatMap(node -> node.scalars().stream()); }
+  @Override
+  public Stream<Scalar> computed() {
+    return source
+        .allNodes()
+        .filter(node -> node instanceof Project || node instanceof Values)
+        .flatMap(node -> node.scalars().stream());
+  }
 
-@Override
+  @Override
   public String verb() {
     return "INSERT 0";
   }

@@ -1,12 +1,12 @@
 package dev.isochrone.sql.dml;
 
-import java.util.stream.Stream;
-import dev.isochrone.sql.plan.Scalar;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.Triggers;
+import java.util.stream.Stream;
 
 /** What an insert, update or delete does to its table. */
 interface Modification {
@@ -16,8 +16,8 @@ interface Modification {
   /** Finds or makes the rows. */
   Node source();
 
-/** The expressions that give new rows their values. */
-Stream<Scalar> computed();
+  /** The expressions that give new rows their values. */
+  Stream<Scalar> computed();
 
   /** Fires the BEFORE STATEMENT triggers, unless they have fired. */
   @CanIgnoreReturnValue

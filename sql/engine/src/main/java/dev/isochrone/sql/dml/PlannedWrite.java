@@ -1,8 +1,5 @@
 package dev.isochrone.sql.dml;
 
-import dev.isochrone.sql.plan.UserCall;
-import java.util.stream.Stream;
-import dev.isochrone.sql.plan.Scalars;
 import com.google.common.collect.Lists;
 import dev.isochrone.sql.bind.NamedValue;
 import dev.isochrone.sql.operator.Scans;
@@ -13,6 +10,8 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.plan.ResultColumn;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowWriter;
@@ -20,6 +19,7 @@ import dev.isochrone.sql.write.Triggers;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +61,8 @@ record PlannedWrite(
     RowWriter writer = new RowWriter(library, context);
     ChangedRows changed;
     if (Triggers.runsStatements(context, target.table())) {
-      chooseSteps(context, writer); change.begin(writer);
+      chooseSteps(context, writer);
+      change.begin(writer);
       changed = context.transaction().hideWrites(() -> apply(run, writer));
     } else {
       changed = apply(run, writer);
@@ -71,14 +72,22 @@ record PlannedWrite(
   }
 
   /** A volatile function in a value, default or check must see the statement's earlier rows. */
-void chooseSteps(Context context, RowWriter writer) {
-if (change.computed().findAny().isPresent() && Stream.concat(change.computed(), RowChecks.of(library, context, target.table()).conditions())
-.distinct().flatMap(value -> Scalars.parts(DefaultValue.resolve(value, context)))
-.anyMatch(part -> part instanceof UserCall call && call.isVolatile() && context.functions().usesTables(call.function()))) {
-writer.triggers().stepThrough(target.table()); }
-}
+  void chooseSteps(Context context, RowWriter writer) {
+    if (change.computed().findAny().isPresent()
+        && Stream.concat(
+                change.computed(), RowChecks.of(library, context, target.table()).conditions())
+            .distinct()
+            .flatMap(value -> Scalars.parts(DefaultValue.resolve(value, context)))
+            .anyMatch(
+                part ->
+                    part instanceof UserCall call
+                        && call.isVolatile()
+                        && context.functions().usesTables(call.function()))) {
+      writer.triggers().stepThrough(target.table());
+    }
+  }
 
-/** Writes all rows. The caller finishes the writer. */
+  /** Writes all rows. The caller finishes the writer. */
   ChangedRows apply(Execution run, RowWriter writer) {
     ChangedRows changed =
         new ChangedRows(

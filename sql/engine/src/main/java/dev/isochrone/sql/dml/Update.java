@@ -1,6 +1,5 @@
 package dev.isochrone.sql.dml;
 
-import java.util.stream.Stream;
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.TableScan;
@@ -11,6 +10,7 @@ import dev.isochrone.sql.plan.RowSpool;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
+import dev.isochrone.sql.workspace.Nesting;
 import dev.isochrone.sql.write.EditBatcher;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SeenKeys;
@@ -18,6 +18,7 @@ import dev.isochrone.sql.write.Triggers;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * An update, or without new values a delete. It finds and locks all rows before it writes, so it
@@ -34,9 +35,12 @@ record Update(
     Set<Integer> assigned,
     boolean isJoin)
     implements Modification {
-  @Override public Stream<Scalar> computed() { return values.orElse(List.of()).stream(); }
+  @Override
+  public Stream<Scalar> computed() {
+    return values.orElse(List.of()).stream();
+  }
 
-@Override
+  @Override
   public String verb() {
     return values.isPresent() ? "UPDATE" : "DELETE";
   }
@@ -54,6 +58,8 @@ record Update(
     EditBatcher edits = writer.edit(target.table(), firing);
     Memory.Account keyMemory = run.memory().open(this);
     SeenKeys keys = new SeenKeys(keyMemory);
+    Nesting nesting = run.context().workspace().nesting();
+    long skips = nesting.skips();
     for (Node.Cursor rows = open(run, firing); rows.next(); ) {
       Object[] row = run.evaluate(target.outputs());
       if (!isJoin || keys.add(RowCodec.keyOf(row))) {
@@ -63,6 +69,9 @@ record Update(
           edits.endRow();
         }
       }
+    }
+    if (nesting.skips() != skips && writer.isEditedWithin(target.table())) {
+      throw RowWriter.alreadyModified(target.table());
     }
     keyMemory.clear();
     edits.finish();

@@ -201,7 +201,8 @@ final class WriteBinder {
     Query query = insert.source().get();
     if (query.body() instanceof Query.Values values
         && query.isOnlyBody()
-        && values.rows().get(0).stream().noneMatch(Expr.Star.class::isInstance)) {
+        && values.rows().get(0).stream()
+            .noneMatch(each -> each instanceof Expr.Star || each instanceof Expr.AllFields)) {
       List<Integer> positions = positions(insert, values.rows().get(0).size());
       List<List<Scalar>> rows =
           values.rows().stream().map(row -> assigned(insert, positions, row)).toList();

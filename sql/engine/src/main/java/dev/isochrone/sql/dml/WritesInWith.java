@@ -1,8 +1,7 @@
 package dev.isochrone.sql.dml;
 
-import com.google.common.collect.Iterables;
-import dev.isochrone.sql.write.Triggers;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Scans;
@@ -21,6 +20,7 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.Triggers;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -98,15 +98,22 @@ record WritesInWith(
   }
 
   @Override
-  public Result run(Context context, @Nullable Object[] parameters) { return run(context, parameters, Long.MAX_VALUE); }
+  public Result run(Context context, @Nullable Object[] parameters) {
+    return run(context, parameters, Long.MAX_VALUE);
+  }
 
-@Override public Result run(Context context, @Nullable Object[] parameters, long rowsMax) {
+  @Override
+  public Result run(Context context, @Nullable Object[] parameters, long rowsMax) {
     Execution run = new Execution(context, parameters, slotCount);
     new Scans(parts().stream().flatMap(part -> scansOf(part).all().stream()).toList())
         .announce(run);
     RowWriter writer = new RowWriter(library, context);
-for (PlannedWrite write : Iterables.filter(parts(), PlannedWrite.class)) {
-if (callEffect == CallSite.Effect.WRITE || Triggers.runsStatements(context, write.target().table())) { write.chooseSteps(context, writer); } }
+    for (PlannedWrite write : Iterables.filter(parts(), PlannedWrite.class)) {
+      if (callEffect == CallSite.Effect.WRITE
+          || Triggers.runsStatements(context, write.target().table())) {
+        write.chooseSteps(context, writer);
+      }
+    }
     Result result =
         context
             .transaction()

@@ -100,7 +100,12 @@ public record Lock(
   }
 
   private boolean isChanged(@Nullable Object[] row, Execution run) {
-    return run.context().transaction().isHidden(scan.table().spec(), RowCodec.keyOf(row));
+    boolean isChanged =
+        run.context().transaction().isHidden(scan.table().spec(), RowCodec.keyOf(row));
+    if (isChanged && isTarget) {
+      run.context().workspace().nesting().onSkip();
+    }
+    return isChanged;
   }
 
   private RowLocker locker(Execution run) {

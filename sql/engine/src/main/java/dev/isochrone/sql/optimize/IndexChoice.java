@@ -48,9 +48,11 @@ final class IndexChoice {
           .thenComparingInt(path -> path.equalities().size())
           .thenComparing(path -> !path.isSpread());
 
-  private final Set<Integer> distantTables; private final boolean isInUtc;
+  private final Set<Integer> distantTables;
+  private final boolean isInUtc;
 
-  IndexChoice(Set<Integer> distantTables, boolean isInUtc) { this.isInUtc = isInUtc;
+  IndexChoice(Set<Integer> distantTables, boolean isInUtc) {
+    this.isInUtc = isInUtc;
     this.distantTables = distantTables;
   }
 

@@ -34,14 +34,16 @@ final class IndexPaths {
 
   private final TableScan scan;
   private final List<Scalar> conditions;
-  private final Predicate<Scalar> isUsable; private final boolean isInUtc;
+  private final Predicate<Scalar> isUsable;
+  private final boolean isInUtc;
   private final List<Comparison> comparisons;
 
   /** For each condition, the comparisons of each of its alternatives. */
   private final Supplier<List<List<List<Comparison>>>> byAlternative;
 
   /** Uses only the comparisons with values that pass a test. */
-  IndexPaths(TableScan scan, List<Scalar> conditions, Predicate<Scalar> isUsable, boolean isInUtc) { this.isInUtc = isInUtc;
+  IndexPaths(TableScan scan, List<Scalar> conditions, Predicate<Scalar> isUsable, boolean isInUtc) {
+    this.isInUtc = isInUtc;
     this.scan = scan;
     this.conditions = conditions;
     this.isUsable = isUsable;
@@ -62,7 +64,9 @@ final class IndexPaths {
       return Optional.empty();
     }
     List<Scalar> keys = IndexScalars.keys(index, scan.outputs());
-    if (!isInUtc && IndexScalars.mayNeedUtc(index, scan.outputs())) { return Optional.empty(); } else if (index.isInverted()) {
+    if (!isInUtc && IndexScalars.mayNeedUtc(index, scan.outputs())) {
+      return Optional.empty();
+    } else if (index.isInverted()) {
       return inverted(index, keys);
     }
     List<Equality> equalities = new ArrayList<>();

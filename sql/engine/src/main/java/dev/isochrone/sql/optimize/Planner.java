@@ -1,8 +1,8 @@
 package dev.isochrone.sql.optimize;
 
-import com.google.common.collect.Maps;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Maps;
 import dev.isochrone.sql.operator.Aggregate;
 import dev.isochrone.sql.operator.CatalogScan;
 import dev.isochrone.sql.operator.CommonTable;
@@ -237,10 +237,15 @@ public final class Planner {
       return narrow(distinct, distinct.scalars(), conditions);
     } else if (node instanceof Sort sort) {
       return narrow(sort, sort.outputs(), conditions);
-} else if (node instanceof Project project) { // Its functions must not run for the other rows.
-Map<ValueSlot, Scalar> passed = Maps.filterValues(pair(project.outputs(), project.scalars()), ValueSlot.class::isInstance);
-List<Scalar> moved = take(conditions, each -> isPlainOver(List.copyOf(passed.keySet()), each));
-return project.withInput(Filter.of(project.input(), moved.stream().map(each -> Scalars.replace(each, passed)).toList()));
+    } else if (node instanceof Project project) { // Its functions must not run for the other rows.
+      Map<ValueSlot, Scalar> passed =
+          Maps.filterValues(
+              pair(project.outputs(), project.scalars()), ValueSlot.class::isInstance);
+      List<Scalar> moved =
+          take(conditions, each -> isPlainOver(List.copyOf(passed.keySet()), each));
+      return project.withInput(
+          Filter.of(
+              project.input(), moved.stream().map(each -> Scalars.replace(each, passed)).toList()));
     } else if (node instanceof Union union) {
       List<Scalar> moved = take(conditions, condition -> isPlainOver(union.outputs(), condition));
       List<Node> parts = new ArrayList<>();

@@ -36,6 +36,8 @@ public interface Command {
   /** Runs a write to its end. A query runs as its rows are taken. */
   Result run(Context context, @Nullable Object[] parameters);
 
-/** The same for a caller that takes only the first rows. */
-default Result run(Context context, @Nullable Object[] parameters, long rowsMax) { return run(context, parameters); }
+  /** The same for a caller that takes only the first rows. */
+  default Result run(Context context, @Nullable Object[] parameters, long rowsMax) {
+    return run(context, parameters);
+  }
 }

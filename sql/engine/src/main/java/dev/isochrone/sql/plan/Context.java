@@ -1,6 +1,5 @@
 package dev.isochrone.sql.plan;
 
-import java.time.ZoneOffset;
 import com.google.common.collect.Multiset;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
@@ -18,6 +17,7 @@ import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.workspace.Workspace;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +35,9 @@ public interface Context extends Environment {
 
   Functions functions();
 
-default boolean isInUtc() { return timeZone().normalized().equals(ZoneOffset.UTC); }
+  default boolean isInUtc() {
+    return timeZone().normalized().equals(ZoneOffset.UTC);
+  }
 
   /** Those that the statement which is being planned can name. */
   default Variables variables() {

@@ -27,6 +27,4 @@ public interface Functions {
 
   /** How many statements of volatile functions have named a table so far. */
   long useCount(Table table);
-
-  
 }

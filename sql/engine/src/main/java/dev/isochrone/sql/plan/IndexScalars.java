@@ -1,11 +1,11 @@
 package dev.isochrone.sql.plan;
 
-import java.util.stream.Stream;
-import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.schema.Formula;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The keys and the predicate of an index, over the slots of a scan of its table. */
 public final class IndexScalars {
@@ -27,13 +27,20 @@ public final class IndexScalars {
         .orElse(List.of());
   }
 
-  /** Entries are computed in UTC. A function that only claims to be immutable has other values in other zones. */
-public static boolean mayNeedUtc(Index index, List<ValueSlot> slots) {
-return Stream.concat(keys(index, slots).stream(), predicate(index, slots).stream()).filter(each -> !(each instanceof ValueSlot))
-.flatMap(Scalars::parts).filter(UserCall.class::isInstance).flatMap(Scalars::parts).anyMatch(part -> part.type().is(Types.TIMESTAMPTZ));
-}
+  /**
+   * Entries are computed in UTC. A function that only claims to be immutable has other values in
+   * other zones.
+   */
+  public static boolean mayNeedUtc(Index index, List<ValueSlot> slots) {
+    return Stream.concat(keys(index, slots).stream(), predicate(index, slots).stream())
+        .filter(each -> !(each instanceof ValueSlot))
+        .flatMap(Scalars::parts)
+        .filter(UserCall.class::isInstance)
+        .flatMap(Scalars::parts)
+        .anyMatch(part -> part.type().is(Types.TIMESTAMPTZ));
+  }
 
-private static Scalar over(Formula formula, List<ValueSlot> slots) {
+  private static Scalar over(Formula formula, List<ValueSlot> slots) {
     return ((RowExpression) formula).over(slots);
   }
 }

@@ -1,18 +1,17 @@
 package dev.isochrone.sql.routine;
 
-import java.util.function.Function;
-import dev.isochrone.sql.schema.Reference;
-import com.google.common.graph.Traverser;
-import com.google.common.collect.Lists;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
+import com.google.common.graph.Traverser;
 import dev.isochrone.sql.bind.Residency;
 import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.CallSite;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Definition;
@@ -20,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -95,6 +95,8 @@ final class Callers {
   Returned run(Map<Table, Boolean> tables, boolean usesRows, Supplier<Returned> statement) {
     ImmutableSet<Table> outer = carried;
     if (!outer.isEmpty()) {
+      outer.forEach(context.workspace().channels()::onUse); // Variables outlast a COMMIT.
+
       tables.forEach(
           (table, isWritten) -> {
             if (isWritten) {
@@ -125,26 +127,34 @@ final class Callers {
 
   /** Runs DDL, unless it would change what a waiting statement has planned for. */
   Returned define(Definition statement, Resolver resolver, Supplier<Returned> work) {
-     if (statement instanceof Definition.Truncate truncate) {
-      requireUnused(CallSite::tables, table -> truncate.isCascade()
+    if (statement instanceof Definition.Truncate truncate) {
+      requireUnused(
+          CallSite::tables,
+          table ->
+              truncate.isCascade()
                   || truncate.tables().stream()
                       .anyMatch(name -> resolver.relation(name).oid() == table.oid()));
     }
-    
+
     Schema before = context.schema();
-// A write reaches the children of its tables, with the indexes that they had at its start.
-Traverser<Table> children = Traverser.forGraph(parent -> Lists.transform(before.referencesTo(parent), Reference::child));
-try (Returned returned = work.get()) {
-      requireUnused(site -> Iterables.concat(site.reads(), children.breadthFirst(site.targets())), table -> !before
+    // A write reaches the children of its tables, with the indexes that they had at its start.
+    Traverser<Table> children =
+        Traverser.forGraph(
+            parent -> Lists.transform(before.referencesTo(parent), Reference::child));
+    try (Returned returned = work.get()) {
+      requireUnused(
+          site -> Iterables.concat(site.reads(), children.breadthFirst(site.targets())),
+          table ->
+              !before
                   .objectWithOid(table.oid())
                   .equals(context.schema().objectWithOid(table.oid())));
       return returned;
     }
   }
 
-  
-
-  private void requireUnused(Function<CallSite, Iterable<Table>> used, Predicate<Table> isChanged) { for (CallSite site : sites) { for (Table table : used.apply(site)) {
+  private void requireUnused(Function<CallSite, Iterable<Table>> used, Predicate<Table> isChanged) {
+    for (CallSite site : sites) {
+      for (Table table : used.apply(site)) {
         if (isChanged.test(table)) {
           throw SqlState.OBJECT_IN_USE.error(
               "cannot change \"%s\" because it is being used by active queries in this session",

@@ -46,6 +46,7 @@ public final class Frame implements Variables {
   private final List<Entry> entries = new ArrayList<>();
   private final Program.NameConflict onConflict;
   private final Memory.Account memory;
+  private boolean givesConstants;
 
   Frame(Program.NameConflict onConflict, Memory.Account memory) {
     this.onConflict = onConflict;
@@ -126,8 +127,14 @@ public final class Frame implements Variables {
 
   @Override
   public Optional<Scalar> find(List<String> parts) {
-    return indexOf(parts)
-        .map(i -> new Scalar.Parameter(entries.get(i).variable().content.type(), i));
+    return indexOf(parts).map(this::scalarAt);
+  }
+
+  private Scalar scalarAt(int index) {
+    Datum content = entries.get(index).variable().content;
+    return givesConstants
+        ? new Scalar.Constant(content.type(), content.value())
+        : new Scalar.Parameter(content.type(), index);
   }
 
   @Override
@@ -157,18 +164,9 @@ public final class Frame implements Variables {
 
   /** The same names with their present values, for a statement that takes no parameters. */
   public Variables asConstants() {
-    return new Variables() {
-      @Override
-      public Optional<Scalar> find(List<String> parts) {
-        return variable(parts)
-            .map(found -> new Scalar.Constant(found.content.type(), found.content.value()));
-      }
-
-      @Override
-      public Program.NameConflict onConflict() {
-        return onConflict;
-      }
-    };
+    Frame other = prefix(size());
+    other.givesConstants = true;
+    return other;
   }
 
   /** The parameters of a plan. */

@@ -42,7 +42,6 @@ public final class FunctionRunner implements Functions {
   private final Callers callers;
   private final Conversions conversions;
   private final Map<Integer, Long> uses = new HashMap<>();
-  
 
   /** That of all variables, until the outermost function returns. */
   private Memory.@Nullable Account variables;
@@ -226,10 +225,10 @@ public final class FunctionRunner implements Functions {
     context.checkCancelled();
     Host.Plan plan = plan(sql, frame);
     if (!isVolatile && plan.command().map(Command::isWrite).orElse(true)) {
-        throw SqlState.FEATURE_NOT_SUPPORTED.error(
-            "only queries without locks are allowed in a non-volatile function");
-      }
-      
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "only queries without locks are allowed in a non-volatile function");
+    }
+
     Map<Table, Boolean> tables = plan.tables();
     if (isVolatile) {
       tables.keySet().forEach(table -> uses.merge(table.oid(), 1L, Long::sum));
@@ -274,8 +273,6 @@ public final class FunctionRunner implements Functions {
   public long useCount(Table table) {
     return uses.getOrDefault(table.oid(), 0L);
   }
-
-  
 
   /** Adds a place in a function to the context of an error. */
   static SqlException within(SqlException error, String place) {

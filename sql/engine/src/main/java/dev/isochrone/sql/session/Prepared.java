@@ -31,7 +31,11 @@ public final class Prepared {
 
   /** What a plan depends on. Schemas are equal only if they are the same object. */
   record Basis(
-      Schema schema, List<String> searchPath, Optional<String> rewrite, boolean isInUtc, Authority.State roles) {}
+      Schema schema,
+      List<String> searchPath,
+      Optional<String> rewrite,
+      boolean isInUtc,
+      Authority.State roles) {}
 
   private final String text;
   private final Optional<Parsed> parsed;

@@ -107,7 +107,8 @@ final class PreparedStatements {
     return new Prepared.Basis(
         context.schema(),
         context.searchPath(),
-        context.setting(Planner.REWRITE), context.isInUtc(),
+        context.setting(Planner.REWRITE),
+        context.isInUtc(),
         context.authority().state());
   }
 

@@ -169,8 +169,12 @@ final class TransactionBlocks {
   /** Runs the announced statement. With READ COMMITTED, it runs again after a conflict. */
   <T> T attempt(Supplier<T> statement, Runnable beforeRepeat) {
     Settings.Snapshot before = settings.snapshot();
-Runnable reset = () -> { settings.restore(before); beforeRepeat.run(); };
-return isReadCommitted() ? attempts.run(statement, reset) : statement.get();
+    Runnable reset =
+        () -> {
+          settings.restore(before);
+          beforeRepeat.run();
+        };
+    return isReadCommitted() ? attempts.run(statement, reset) : statement.get();
   }
 
   /** Whether the rest of the running query can do without a repeat, if it reads in these homes. */

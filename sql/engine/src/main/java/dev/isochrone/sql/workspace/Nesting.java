@@ -10,6 +10,7 @@ public final class Nesting {
   private final Map<Integer, Long> lastEditors = new HashMap<>();
 
   private long statements;
+  private long skips;
   private int triggerDepth;
 
   /** Numbers a write. Until it ends, all greater numbers are those of statements within it. */
@@ -23,6 +24,15 @@ public final class Nesting {
 
   public boolean isEditedWithin(Table table, long statement) {
     return lastEditors.getOrDefault(table.spec().id(), 0L) > statement;
+  }
+
+  /** An update or delete has left out a row that was changed after its statement had begun. */
+  public void onSkip() {
+    skips++;
+  }
+
+  public long skips() {
+    return skips;
   }
 
   public void enterTrigger() {

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.write;
 
-import java.util.stream.Stream;
-import dev.isochrone.sql.plan.Scalar;
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.bind.DomainChecks;
 import dev.isochrone.sql.bind.Expressions;
@@ -10,6 +8,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.RowExpression;
+import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.StoredContext;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.SqlColumn;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,9 +119,11 @@ public final class RowChecks {
         || (value != null && !Collections.disjoint(value.columns(), assigned));
   }
 
-  public Stream<Scalar> conditions() { return checks.stream().map(check -> check.condition().scalar()); }
+  public Stream<Scalar> conditions() {
+    return checks.stream().map(check -> check.condition().scalar());
+  }
 
-public void generate(@Nullable Object[] row, Context context) {
+  public void generate(@Nullable Object[] row, Context context) {
     generated.forEach((position, value) -> row[position] = value.evaluate(row, context));
   }
 

@@ -9,6 +9,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
@@ -324,7 +325,15 @@ public final class RowWriter {
     }
   }
 
-  private boolean isEditedWithin(Table table) {
+  public static SqlException alreadyModified(Table table) {
+    return SqlState.TRIGGERED_DATA_CHANGE_VIOLATION
+        .error(
+            "a row of \"%s\" was already modified by an operation triggered by the current command",
+            table.name())
+        .withHint("Change other rows in an AFTER trigger.");
+  }
+
+  public boolean isEditedWithin(Table table) {
     return context.workspace().nesting().isEditedWithin(table, statement);
   }
 
@@ -349,11 +358,7 @@ public final class RowWriter {
               .get(table, Lists.transform(read, RowCodec::keyOf), Guard.LOCK);
       for (int i = 0; i < read.size(); i++) {
         if (!Arrays.equals(read.get(i), now.get(i).orElse(null))) {
-          throw SqlState.TRIGGERED_DATA_CHANGE_VIOLATION
-              .error(
-                  "a row of \"%s\" was already modified by an operation triggered by the current command",
-                  table.name())
-              .withHint("Change other rows in an AFTER trigger.");
+          throw alreadyModified(table);
         }
       }
     }

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.write;
 
-import java.util.HashSet;
-import java.util.Set;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -20,10 +18,12 @@ import dev.isochrone.sql.syntax.TriggerShape.Event;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,8 @@ public final class Triggers {
   private final Context context;
   private final RowWriter writer;
   private final Map<Table, Backlog> backlogs = new LinkedHashMap<>();
-  private final Set<Integer> stepwise = new HashSet<>(); private boolean isOn;
+  private final Set<Integer> stepwise = new HashSet<>();
+  private boolean isOn;
 
   /**
    * What is left to fire for a table.
@@ -125,9 +126,11 @@ public final class Triggers {
   }
 
   /** See {@link Firing#isStepwise}. */
-public void stepThrough(Table table) { stepwise.add(table.oid()); }
+  public void stepThrough(Table table) {
+    stepwise.add(table.oid());
+  }
 
-Firing none(Table table) {
+  Firing none(Table table) {
     return new Firing(table, List.of());
   }
 
@@ -222,7 +225,8 @@ Firing none(Table table) {
       this.before = select(all, shape -> shape.isForRow() && shape.isBefore());
       this.after = select(all, shape -> shape.isForRow() && !shape.isBefore());
       this.keepsAllRows = !select(all, TriggerShape::hasTransitions).isEmpty();
-      this.usesTables = stepwise.contains(table.oid()) || Iterables.any(before, BoundTrigger::usesTables);
+      this.usesTables =
+          stepwise.contains(table.oid()) || Iterables.any(before, BoundTrigger::usesTables);
       this.usesAtBegin = context.functions().useCount(table);
     }
 
