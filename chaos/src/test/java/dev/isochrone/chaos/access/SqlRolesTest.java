@@ -299,6 +299,16 @@ class SqlRolesTest {
   }
 
   @Test
+  void rowSecurity_withMultiMaster_isRefusedInEitherOrder() {
+    assertThat(
+            List.of(
+                "CREATE TABLE mm (id int PRIMARY KEY) WITH (policy = 'merge'); ALTER TABLE mm ENABLE ROW LEVEL SECURITY",
+                "CREATE TABLE mm (id int PRIMARY KEY); ALTER TABLE mm ENABLE ROW LEVEL SECURITY; ALTER TABLE mm SET (policy = 'merge')"))
+        .allSatisfy(
+            each -> assertThatThrownBy(() -> root.run(each)).hasMessageContaining("row security"));
+  }
+
+  @Test
   void owner_withoutGrants_migratesItsSchema() throws Exception {
     root.run(
         "CREATE USER dev CREATEDB PASSWORD '" + PASSWORD + "'; CREATE SCHEMA AUTHORIZATION dev");

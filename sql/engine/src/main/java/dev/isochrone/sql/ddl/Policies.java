@@ -190,6 +190,10 @@ final class Policies {
   static void follow(Edit edit) {
     Schema before = edit.draft().basis();
     for (SqlObject object : edit.draft().results()) {
+      if (object.spec().isMultiMaster() && object.protection().has(Flag.ROW_SECURITY)) {
+        throw SqlException.notSupported("row security on a multi-master table")
+            .withDetail("A write could replace a hidden row that has not reached its region.");
+      }
       markCopies(edit, object);
       UserFunction.of(object).ifPresent(function -> checkOverload(edit, function));
       if (before
