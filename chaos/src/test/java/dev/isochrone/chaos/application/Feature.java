@@ -213,6 +213,34 @@ enum Feature {
         cell.command("put TABLE KEY {\"name\":\"Eve\"}");
         cell.await("SELECT name FROM people", "EVE", "BOB");
       }),
+  GENERATED(
+      "generated columns",
+      cell -> {
+        cell.run(
+            "CREATE TABLE boxes (id int PRIMARY KEY, side int, area int GENERATED ALWAYS AS (side * side) STORED) WITH (KIND)",
+            "INSERT INTO boxes VALUES (1, 2)",
+            "UPDATE boxes SET side = 3");
+        cell.await("SELECT area FROM boxes", "9");
+      }),
+  INVERTED(
+      "[inverted indexes](sql-search.md)",
+      cell -> {
+        cell.run(
+            "CREATE INDEX ON people USING gin (to_tsvector('simple', name))",
+            "UPDATE people SET name = 'Bob and Ada' WHERE id = 2");
+        cell.await("SELECT id FROM people WHERE to_tsvector('simple', name) @@ 'ada'", "1", "2");
+      }),
+  POLICY(
+      "[row security](sql-roles.md#row-security)",
+      cell -> {
+        cell.run(
+            "ALTER TABLE people ENABLE ROW LEVEL SECURITY",
+            "CREATE POLICY own ON people USING (id = 2)",
+            "CREATE ROLE %1$s; GRANT USAGE ON SCHEMA %1$s TO %1$s; GRANT SELECT ON people TO %1$s"
+                .formatted(cell.schema()),
+            "BEGIN; SET LOCAL ROLE " + cell.schema());
+        cell.awaitNames("Bob");
+      }),
   VERIFY(
       "[verify](operating/verify.md)",
       cell -> {

@@ -62,7 +62,9 @@ final class GeneratedColumns {
             "cannot use generated column \"%s\" in column generation expression", column.name());
       } else if (spec.placement().isMerging()) {
         throw SqlException.notSupported(
-            "a generated column in a table that merges its columns one by one");
+                "a generated column in a table that merges its columns one by one")
+            .withDetail(
+                "Two writes could merge into a row whose generated value no region has computed.");
       } else if (locality.filter(own -> own.parentColumn() == column.number()).isPresent()
           || spec.placement().rule().columns().stream()
               .anyMatch(home -> home.name().equals(column.field()))) {

@@ -225,6 +225,8 @@ final class Indexes {
     if (part.shape().method().isInverted()) {
       throw SqlException.notSupported(
               "the inverted index \"" + part.name() + "\" in a multi-master table")
+          .withDetail(
+              "The index of a region's copy has one entry for each row, and an inverted index needs many.")
           .withHint("Its operators also work without an index.");
     }
     Part renewed = part.withEntries(edit.context().random() | 1, Optional.of(part.shape()));
