@@ -141,7 +141,9 @@ class ConfigurationPageTest {
                 "join.zone",
                 "z",
                 "http.listen",
-                "127.0.0.1:7403"));
+                "127.0.0.1:7403",
+                "sql.listen",
+                "127.0.0.1:7404"));
     NodeFile.Settings defaults = settings(required);
 
     defaults(NodeFile.class)

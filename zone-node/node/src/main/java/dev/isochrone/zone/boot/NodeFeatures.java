@@ -132,8 +132,7 @@ final class NodeFeatures {
     this.features =
         List.of(
             security,
-            new AccessService(
-                security.access(), node.directory(), node.controllers(), sql::hasLegacy),
+            accessService(),
             data,
             participants,
             new TransactionsService(node, gateway, transactions, sql.statements()),
@@ -170,6 +169,11 @@ final class NodeFeatures {
             new TrafficFeature(gateway, replicas, usageMeter(replicas)),
             new DiagnosticsFeature(node, view, metrics),
             sql.connections());
+  }
+
+  private AccessService accessService() {
+    return new AccessService(
+        security.access(), node.directory(), node.controllers(), sql::hasLegacy);
   }
 
   private ExpiryFeature expiry(LocalNode local, Gateway gateway, ReplicaManager replicas) {
