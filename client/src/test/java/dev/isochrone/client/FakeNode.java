@@ -34,6 +34,7 @@ import dev.isochrone.model.request.RequestId;
 import dev.isochrone.model.request.Sibling;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.testing.TestPorts;
 import dev.isochrone.wire.AnswerBatch;
 import dev.isochrone.wire.AnswerWire;
 import dev.isochrone.wire.cluster.ClusterDescription;
@@ -99,7 +100,8 @@ final class FakeNode implements AutoCloseable {
     this.sessionSource = () -> Outcome.done(SESSION);
     this.transactions = new FakeTransactions(directory);
     this.server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        NettyServerBuilder.forAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), TestPorts.free()))
             .directExecutor()
             .permitKeepAliveTime(1, TimeUnit.SECONDS)
             .addService(new Rows())

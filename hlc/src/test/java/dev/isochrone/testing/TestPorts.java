@@ -20,12 +20,15 @@ public final class TestPorts {
   /** Keeps the sockets from the garbage collector, which would close them. */
   private static final List<DatagramSocket> RESERVATIONS = new ArrayList<>();
 
+  private static int next = FIRST;
+
   private TestPorts() {}
 
   /** Returns a port that no other test gets, and on which no server listens. */
   public static synchronized int free() {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    for (int port = FIRST; port < END; port++) {
+    while (next < END) {
+      int port = next++;
       try {
         RESERVATIONS.add(new DatagramSocket(port, loopback));
         new ServerSocket(port, 1, loopback).close();
