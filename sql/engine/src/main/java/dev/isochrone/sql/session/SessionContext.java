@@ -80,7 +80,7 @@ class SessionContext implements Context {
   private Optional<Runner> runner = Optional.empty();
   private @Nullable NestedStatements nested;
 
-  /** Without a session, nobody can cancel a function. */
+  /** A function without a session can't be cancelled. */
   private Supplier<TimeLimit> functionLimit =
       () -> TimeLimit.in(FUNCTION_RUN_MAX, engine().ticker());
 
