@@ -145,6 +145,8 @@ public enum FormatFeature {
    */
   SQL_OBJECTS(4),
 
+  /** Links share a stream for each pair of nodes, and logs advance their cursors in bulk. */
+  BUNDLED_LINKS(4),
   /** Values of SQL that don't fit their row are stored in chunks. */
   LARGE_VALUES(4),
 

@@ -4,11 +4,15 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ProposeOutcome;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The proposals of several state machines as one log entry; at most one of each. */
+/**
+ * The proposals of several state machines as one log entry; at most one of each. If several of them
+ * propose one object in turn, the entry has its bytes once.
+ */
 public final class SharedEntry implements Proposal {
   private final List<Part<?>> parts;
   private final byte[] entry;
@@ -23,8 +27,10 @@ public final class SharedEntry implements Proposal {
       member.state().onAppend(proposal);
     }
 
-    private SharedEntryCodec.Section section() {
-      return new SharedEntryCodec.Section(member.number(), ByteBuffer.wrap(proposal.entry()));
+    /** Whether the last of these parts has the same proposal. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean repeats(List<Part<?>> earlier) {
+      return !earlier.isEmpty() && earlier.get(earlier.size() - 1).proposal() == proposal;
     }
 
     private void apply(LogPosition position, ByteBuffer bytes) {
@@ -34,11 +40,7 @@ public final class SharedEntry implements Proposal {
 
   SharedEntry(List<Part<?>> parts) {
     this.parts = List.copyOf(parts);
-    int bytes = SharedEntryCodec.HEADER_BYTES;
-    for (Part<?> part : parts) {
-      bytes += SharedEntryCodec.sizeOf(part.proposal().entry());
-    }
-    this.entry = new byte[bytes];
+    this.entry = new byte[SharedEntryCodec.sizeOf(sections())];
   }
 
   /** An entry after which these state machines continue in another log. */
@@ -61,8 +63,21 @@ public final class SharedEntry implements Proposal {
   void onAppend() {
     if (!parts.isEmpty()) {
       parts.forEach(Part::onAppend);
-      SharedEntryCodec.encode(parts.stream().map(Part::section).toList(), entry);
+      SharedEntryCodec.encode(sections(), entry);
     }
+  }
+
+  private List<SharedEntryCodec.Section> sections() {
+    List<SharedEntryCodec.Section> sections = new ArrayList<>(parts.size());
+    for (int i = 0; i < parts.size(); i++) {
+      Part<?> part = parts.get(i);
+      ByteBuffer bytes =
+          part.repeats(parts.subList(0, i))
+              ? sections.get(i - 1).bytes()
+              : ByteBuffer.wrap(part.proposal().entry());
+      sections.add(new SharedEntryCodec.Section(part.member().number(), bytes));
+    }
+    return sections;
   }
 
   /** Applies the section of the part with this index. */

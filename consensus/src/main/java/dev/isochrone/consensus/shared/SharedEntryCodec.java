@@ -4,6 +4,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -24,7 +25,10 @@ public final class SharedEntryCodec {
   static final int LEAVING = 0xffff;
 
   /** A section's number and length. */
-  private static final int SECTION_HEADER_BYTES = 2 + 4;
+  static final int SECTION_HEADER_BYTES = 2 + 4;
+
+  /** The length of a section that has the content of the section before it. */
+  private static final int REPEAT = -1;
 
   /** How much larger an entry with a single section is than this section. */
   public static final int OVERHEAD_BYTES = HEADER_BYTES + SECTION_HEADER_BYTES;
@@ -35,12 +39,18 @@ public final class SharedEntryCodec {
    * A part of an entry.
    *
    * @param number the state machine, or {@link #LEAVING}
-   * @param bytes its entry; read-only if the shared entry is
+   * @param bytes its entry; read-only if the shared entry is. Consecutive sections with the very
+   *     same buffer are stored once
    */
   public record Section(int number, ByteBuffer bytes) {
     /** Whether this is the entry of a state machine. */
     public boolean isEntry() {
       return number != LEAVING;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Equal content must stay readable for 0.3.0.
+    private static boolean isRepeat(List<Section> sections, int index) {
+      return index > 0 && sections.get(index).bytes == sections.get(index - 1).bytes;
     }
   }
 
@@ -49,13 +59,26 @@ public final class SharedEntryCodec {
     return SECTION_HEADER_BYTES + content.length;
   }
 
+  /** The size of an entry with these sections. */
+  static int sizeOf(List<Section> sections) {
+    int size = HEADER_BYTES + SECTION_HEADER_BYTES * sections.size();
+    for (int i = 0; i < sections.size(); i++) {
+      size += Section.isRepeat(sections, i) ? 0 : sections.get(i).bytes().remaining();
+    }
+    return size;
+  }
+
   /** Writes the sections into an array of exactly their size and {@link #HEADER_BYTES}. */
   static void encode(List<Section> sections, byte[] entry) {
     ByteBuffer out = ByteBuffer.wrap(entry).put(FORMAT);
-    for (Section section : sections) {
-      out.putShort((short) section.number())
-          .putInt(section.bytes().remaining())
-          .put(section.bytes().duplicate());
+    for (int i = 0; i < sections.size(); i++) {
+      Section section = sections.get(i);
+      out.putShort((short) section.number());
+      if (Section.isRepeat(sections, i)) {
+        out.putInt(REPEAT);
+      } else {
+        out.putInt(section.bytes().remaining()).put(section.bytes().duplicate());
+      }
     }
   }
 
@@ -94,14 +117,15 @@ public final class SharedEntryCodec {
       return replacement.apply(entry);
     }
     List<Section> sections = new ArrayList<>();
-    int size = HEADER_BYTES;
+    IdentityHashMap<ByteBuffer, ByteBuffer> replaced = new IdentityHashMap<>();
     for (Section section : decode(entry)) {
       ByteBuffer bytes =
-          section.isEntry() ? ByteBuffer.wrap(replacement.apply(section.bytes())) : section.bytes();
+          section.isEntry()
+              ? replaced.computeIfAbsent(section.bytes(), replacement.andThen(ByteBuffer::wrap))
+              : section.bytes();
       sections.add(new Section(section.number(), bytes));
-      size += SECTION_HEADER_BYTES + bytes.remaining();
     }
-    byte[] mapped = new byte[size];
+    byte[] mapped = new byte[sizeOf(sections)];
     encode(sections, mapped);
     return mapped;
   }
@@ -127,8 +151,12 @@ public final class SharedEntryCodec {
       while (in.hasRemaining()) {
         int number = Short.toUnsignedInt(in.getShort());
         int length = in.getInt();
-        sections.add(new Section(number, in.slice(in.position(), length)));
-        in.position(in.position() + length);
+        if (length == REPEAT) {
+          sections.add(new Section(number, sections.get(sections.size() - 1).bytes()));
+        } else {
+          sections.add(new Section(number, in.slice(in.position(), length)));
+          in.position(in.position() + length);
+        }
       }
       return sections;
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {

@@ -301,7 +301,10 @@ public final class SharedLog {
     int bytesLeft = entryBytesMax - SharedEntryCodec.HEADER_BYTES;
     while (!waiting.isEmpty()) {
       SharedEntry.Part<?> part = waiting.remove();
-      int bytes = SharedEntryCodec.sizeOf(part.proposal().entry());
+      int bytes =
+          part.repeats(parts)
+              ? SharedEntryCodec.SECTION_HEADER_BYTES
+              : SharedEntryCodec.sizeOf(part.proposal().entry());
       if (seen.add(part.member().number()) && bytes <= bytesLeft) {
         bytesLeft -= bytes;
         parts.add(part);

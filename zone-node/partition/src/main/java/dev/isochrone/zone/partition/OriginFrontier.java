@@ -6,6 +6,7 @@ import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.CursorMap;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Collection;
 import java.util.Comparator;
@@ -26,11 +27,7 @@ public final class OriginFrontier {
   }
 
   public static Cursor of(PartitionMetadata.Parts parts, Origin origin) {
-    Collection<Cursor> cursors = ofOrigin(parts.cursors(), origin);
-    int partitions = cursors.stream().mapToInt(Cursor::partitions).max().orElse(0);
-    return partitions == 0 || cursors.size() < partitions
-        ? Cursor.NONE
-        : cursors.stream().min(Comparator.comparing(Cursor::frontier)).orElse(Cursor.NONE);
+    return CursorMap.of(parts.cursors()).total(origin).least();
   }
 
   /**
@@ -38,9 +35,7 @@ public final class OriginFrontier {
    * whole; MIN until it has received a batch from each of the region's partitions.
    */
   public static HlcTimestamp resolved(PartitionMetadata metadata, Origin origin) {
-    return of(metadata, origin)
-        .frontier()
-        .min(leastResolved(ofOrigin(metadata.parts().cursors(), origin)));
+    return CursorMap.of(metadata.parts().cursors()).total(origin).resolved();
   }
 
   /**
@@ -94,20 +89,7 @@ public final class OriginFrontier {
    * partition of the origin; 0 if there is none.
    */
   public static int receivedFreeze(PartitionMetadata.Parts parts, Origin origin) {
-    int least = Integer.MAX_VALUE;
-    int heard = 0;
-    int partitions = 0;
-    for (Map.Entry<OriginPartition, Cursor> entry : parts.cursors().entrySet()) {
-      if (entry.getKey().origin().equals(origin)) {
-        least =
-            entry.getValue().isMerged()
-                ? least
-                : Math.min(least, entry.getValue().receivedFreeze());
-        partitions = Math.max(partitions, entry.getValue().partitions());
-        heard++;
-      }
-    }
-    return partitions == 0 || heard < partitions ? 0 : least;
+    return CursorMap.of(parts.cursors()).total(origin).receivedFreeze();
   }
 
   /**

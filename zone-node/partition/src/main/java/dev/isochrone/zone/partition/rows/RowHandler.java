@@ -18,6 +18,7 @@ import dev.isochrone.zone.partition.StateView;
 import dev.isochrone.zone.partition.dedup.DedupResult;
 import dev.isochrone.zone.partition.dedup.SessionTable;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.CursorMap;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.session.CachedResult;
 import java.util.Optional;
@@ -33,7 +34,7 @@ public final class RowHandler {
   private final StateView state;
   private final RowApplier rows;
   private final SessionTable sessions;
-  private final SortedMap<OriginPartition, Cursor> cursors = new TreeMap<>();
+  private CursorMap cursors = CursorMap.of(new TreeMap<>());
 
   public RowHandler(StateView state, RowApplier rows, SessionTable sessions) {
     this.state = state;
@@ -43,8 +44,7 @@ public final class RowHandler {
 
   /** Continues from stored metadata, or from the result of a split or merge. */
   public void load(PartitionMetadata.Parts parts) {
-    cursors.clear();
-    cursors.putAll(parts.cursors());
+    cursors = CursorMap.of(parts.cursors());
   }
 
   public SortedMap<OriginPartition, Cursor> cursors() {
@@ -98,7 +98,10 @@ public final class RowHandler {
       return ApplyResult.refused(
           RefusalCode.INVALID_REQUEST, "invalid change from " + origin + ": " + e.problem());
     }
-    return new ApplyResult.Received(OriginFrontier.advance(cursors, batch));
+    SortedMap<OriginPartition, Cursor> next = new TreeMap<>(cursors);
+    Cursor reached = OriginFrontier.advance(next, batch);
+    cursors = CursorMap.of(next);
+    return new ApplyResult.Received(reached);
   }
 
   /** Comes before the session: a child answers repeated writes of its rows, too. */

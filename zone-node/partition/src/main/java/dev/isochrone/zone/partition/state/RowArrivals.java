@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.CursorMap;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -18,7 +19,8 @@ public final class RowArrivals {
   private static final int FREEZES_MAX = 1_024;
 
   /** When a freeze of this or another partition has last replaced a home version. Times ascend. */
-  @GuardedBy("this") private final NavigableMap<Integer, HlcTimestamp> freezes = new TreeMap<>();
+  @GuardedBy("this")
+  private final NavigableMap<Integer, HlcTimestamp> freezes = new TreeMap<>();
 
   private volatile HlcTimestamp ofDepartures = HlcTimestamp.MIN;
   private volatile HlcTimestamp ofSlots = HlcTimestamp.MIN;
@@ -73,11 +75,7 @@ public final class RowArrivals {
   }
 
   private static long sumOfFreezes(PartitionMetadata.Parts parts) {
-    long sum = parts.freeze().homeVersion();
-    for (Cursor cursor : parts.cursors().values()) {
-      sum += cursor.receivedFreeze();
-    }
-    return sum;
+    return parts.freeze().homeVersion() + CursorMap.of(parts.cursors()).sumOfFreezes();
   }
 
   private static int leastReplaced(PartitionMetadata.Parts before, PartitionMetadata.Parts after) {

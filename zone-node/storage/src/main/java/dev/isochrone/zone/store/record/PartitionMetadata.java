@@ -138,7 +138,7 @@ public record PartitionMetadata(
             SplitProgress.NONE);
 
     public Parts {
-      cursors = Collections.unmodifiableSortedMap(new TreeMap<>(cursors));
+      cursors = CursorMap.of(cursors);
       peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
       rules = SharedMap.copyOf(rules);
       rowCounts = SharedMap.copyOf(rowCounts);
