@@ -27,7 +27,7 @@ public final class DocumentCodec {
   /** Maximum nesting depth of lists and maps. */
   public static final int DEPTH_MAX = 32;
 
-  private static final int FORMAT = 1;
+  static final int FORMAT = 1;
   private static final int NAME_BYTES_MAX = 255;
   private static final long NAN = 0x7FF8000000000000L;
 

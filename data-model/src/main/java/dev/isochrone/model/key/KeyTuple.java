@@ -57,7 +57,12 @@ public final class KeyTuple {
   }
 
   public static boolean isMarked(Bytes tuple) {
-    return !tuple.isEmpty() && tuple.at(0) == CHUNK_MARK;
+    return isMarked(tuple, 0);
+  }
+
+  /** The same for a tuple that begins at an offset. */
+  public static boolean isMarked(Bytes key, int from) {
+    return key.length() > from && key.at(from) == CHUNK_MARK;
   }
 
   public static Bytes withoutMark(Bytes tuple) {
@@ -83,6 +88,14 @@ public final class KeyTuple {
       throw FormatException.malformed("a key has the mark of a chunk, but not its end");
     }
     return new Key(parts);
+  }
+
+  /** Decodes one component of a row's tuple. */
+  public static KeyPart decodePart(ByteReader tuple, int position) throws FormatException {
+    for (int i = 0; i < position; i++) {
+      KeyPart unused = decodePart(tuple);
+    }
+    return decodePart(tuple);
   }
 
   private static void encode(KeyPart part, ByteWriter out) {

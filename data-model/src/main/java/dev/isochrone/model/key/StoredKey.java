@@ -67,13 +67,13 @@ public record StoredKey(Bytes bytes) implements Comparable<StoredKey> {
     return bytes.slice(tupleOffset(), bytes.length());
   }
 
-  private int tupleOffset() {
+  public int tupleOffset() {
     return bytes.at(4) == ROW_WITH_SLOT ? 7 : 5;
   }
 
   /** Whether its row is a part of a large value. */
   public boolean isChunk() {
-    return bytes.length() > tupleOffset() && bytes.at(tupleOffset()) == KeyTuple.CHUNK_MARK;
+    return KeyTuple.isMarked(bytes, tupleOffset());
   }
 
   /** The key that the row would have without slots. Such keys are ordered by table and tuple. */

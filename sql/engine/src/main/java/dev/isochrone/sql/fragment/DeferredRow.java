@@ -2,6 +2,7 @@ package dev.isochrone.sql.fragment;
 
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -14,6 +15,7 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.RowBytes;
 import dev.isochrone.sql.spill.ValueCodec;
 import dev.isochrone.sql.store.ChunkReader;
 import dev.isochrone.sql.store.Computation;
@@ -30,13 +32,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param skip how many of its results the partition has returned
  */
-record DeferredRow(Partition.Row row, long skip) {
+record DeferredRow(RowBytes row, long skip) {
   ByteWriter write(ByteWriter out) {
-    return out.bytes(row.key()).bytes(row.document()).varint(skip);
+    return out.bytes(row.tuple()).bytes(row.document()).varint(skip);
   }
 
   static DeferredRow read(ByteReader in) throws FormatException {
-    return new DeferredRow(new Partition.Row(in.bytes(), in.bytes()), in.varint());
+    return new DeferredRow(new RowBytes(in.bytes(), in.bytes()), in.varint());
   }
 
   /** The output of a page, and then those for its deferred row. */
@@ -70,7 +72,7 @@ record DeferredRow(Partition.Row row, long skip) {
     try {
       var stored =
           new StoreTransaction.Row(
-              KeyTuple.decode(row.key()), DocumentCodec.fromVerifiedRecord(row.document()));
+              KeyTuple.decode(row.tuple()), DocumentCodec.fromVerifiedRecord(row.document()));
       var rows = new AtGateway(computation, context, Iterators.singletonIterator(stored));
       return Fragment.decode(computation.fragment())
           .run(rows, done, computation.rowsMax(), Integer.MAX_VALUE);
@@ -84,12 +86,12 @@ record DeferredRow(Partition.Row row, long skip) {
       Computation computation, Context context, Iterator<StoreTransaction.Row> scanned)
       implements Partition {
     @Override
-    public @Nullable Row next() {
-      return Iterators.getNext(whole(computation.table(), scanned), null);
+    public List<RowBytes> next(int rowsMax) {
+      return Lists.newArrayList(whole(computation.table(), scanned));
     }
 
     @Override
-    public Iterator<Row> find(int tableId, Key prefix) {
+    public Iterator<RowBytes> find(RowBytes of, int tableId, Key prefix) {
       TableSpec table =
           computation.colocated().stream()
               .filter(each -> each.id() == tableId)
@@ -104,15 +106,15 @@ record DeferredRow(Partition.Row row, long skip) {
               .scanInOrder(table, List.of(ScanRange.of(prefix)), order, Guard.NONE));
     }
 
-    private Iterator<Row> whole(TableSpec table, Iterator<StoreTransaction.Row> stored) {
+    private Iterator<RowBytes> whole(TableSpec table, Iterator<StoreTransaction.Row> stored) {
       return Iterators.transform(
           new ChunkReader(context.transaction(), table, Guard.NONE).read(stored),
           AtGateway::encode);
     }
 
-    private static Row encode(StoreTransaction.Row row) {
+    private static RowBytes encode(StoreTransaction.Row row) {
       try {
-        return new Row(KeyTuple.encode(row.key()), DocumentCodec.encode(row.document()));
+        return new RowBytes(KeyTuple.encode(row.key()), DocumentCodec.encode(row.document()));
       } catch (FormatException e) {
         throw ValueCodec.damaged();
       }

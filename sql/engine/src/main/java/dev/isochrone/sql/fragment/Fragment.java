@@ -42,8 +42,9 @@ public final class Fragment {
    *
    * @param unfinished 0 if the last row is done. Otherwise the page has ended after so many of the
    *     rows that its joins give, and the next page begins with the same row
+   * @param unread how many rows of the last batch come after the last row of the page
    */
-  public record Page(Bytes output, long unfinished) {}
+  public record Page(Bytes output, long unfinished, int unread) {}
 
   private final Node rows;
   private final Optional<Stage> reduction;
@@ -114,7 +115,9 @@ public final class Fragment {
     Bytes bytes =
         collect(reduction.map(each -> each.withInput(paged)).orElse(paged), run, output, bytesMax);
     return new Page(
-        pager.deferred().map(row -> Outputs.with(row, bytes)).orElse(bytes), pager.unfinished());
+        pager.deferred().map(row -> Outputs.with(row, bytes)).orElse(bytes),
+        pager.unfinished(),
+        pager.unread());
   }
 
   /** Combines the outputs of pages into one, if that can make them smaller and fits the memory. */

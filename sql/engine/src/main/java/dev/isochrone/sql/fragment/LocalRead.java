@@ -6,8 +6,9 @@ import com.google.common.collect.Iterators;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
-import dev.isochrone.model.key.KeyTuple;
-import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.batch.Batch;
+import dev.isochrone.sql.batch.Batches;
+import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Node.Cursor;
@@ -16,6 +17,7 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.ColumnReader;
 import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.RowBytes;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
@@ -25,42 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A node of a fragment that reads the {@link Partition} of its run. */
 sealed interface LocalRead extends Node {
-  /** The partition is the only parameter of a run. */
-  Scalar PARTITION = new Scalar.Parameter(Types.VOID, 0);
+  /** The pager is the only parameter of a run. */
+  Scalar PAGER = new Scalar.Parameter(Types.VOID, 0);
 
-  private static Partition partition(Execution run) {
-    return (Partition) requireNonNull(PARTITION.evaluate(run));
-  }
-
-  /** The values of its outputs. */
-  @Nullable Object[] decode(Partition.Row row) throws FormatException;
-
-  /** Puts a row into the output slots, if there is one. */
-  default boolean load(Partition.@Nullable Row row, Execution run) {
-    if (row != null) {
-      try {
-        run.load(outputs(), decode(row));
-      } catch (FormatException e) {
-        throw SqlState.DATA_CORRUPTED.error("a stored row can't be decoded");
-      }
-    }
-    return row != null;
-  }
-
-  @Override
-  default Cursor open(Execution run) {
-    Partition partition = partition(run);
-    return () -> {
-      Partition.Row row = partition.next();
-      while (row != null && skips(row)) {
-        row = partition.next();
-      }
-      return load(row, run);
-    };
-  }
-
-  default boolean skips(Partition.Row row) {
-    return KeyTuple.isMarked(row.key());
+  private static Pager pager(Execution run) {
+    return (Pager) requireNonNull(PAGER.evaluate(run));
   }
 
   @Override
@@ -76,21 +47,22 @@ sealed interface LocalRead extends Node {
   /** Some columns of the rows of the scan. */
   record Scanned(List<ValueSlot> outputs, ColumnReader columns) implements LocalRead {
     @Override
-    public @Nullable Object[] decode(Partition.Row row) throws FormatException {
-      return columns.read(row.key(), row.document());
+    public Cursor open(Execution run) {
+      return new Batches(pager(run), rows -> Batch.of(rows, outputs, columns), run);
     }
   }
 
   /** The rows of the scan as they are stored. */
   record Encoded(List<ValueSlot> outputs) implements LocalRead {
     @Override
-    public @Nullable Object[] decode(Partition.Row row) {
-      return new Object[] {row.key(), row.document()};
-    }
-
-    @Override
-    public boolean skips(Partition.Row row) {
-      return false;
+    public Cursor open(Execution run) {
+      return () -> {
+        RowBytes row = pager(run).nextRow();
+        if (row != null) {
+          run.load(outputs, new Object[] {row.tuple(), row.document()});
+        }
+        return row != null;
+      };
     }
   }
 
@@ -107,10 +79,6 @@ sealed interface LocalRead extends Node {
       List<Scalar> scalars,
       List<Type> types)
       implements LocalRead {
-    @Override
-    public @Nullable Object[] decode(Partition.Row row) throws FormatException {
-      return columns.read(row.key(), row.document());
-    }
 
     @Override
     public Cursor open(Execution run) {
@@ -121,8 +89,16 @@ sealed interface LocalRead extends Node {
         }
         parts.add(KeyValues.encode(types.get(parts.size()), value));
       }
-      Iterator<Partition.Row> rows = partition(run).find(tableId, new Key(parts));
-      return () -> load(Iterators.getNext(rows, null), run);
+      Iterator<RowBytes> rows = pager(run).find(tableId, new Key(parts));
+      return Cursors.over(Iterators.transform(rows, this::decode), outputs, run);
+    }
+
+    private @Nullable Object[] decode(RowBytes row) {
+      try {
+        return columns.read(row);
+      } catch (FormatException e) {
+        throw ColumnReader.damaged();
+      }
     }
   }
 }

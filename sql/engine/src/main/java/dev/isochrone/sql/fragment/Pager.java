@@ -1,10 +1,13 @@
 package dev.isochrone.sql.fragment;
 
 import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.batch.Batch;
+import dev.isochrone.sql.batch.Batches;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.schema.LargeValueException;
+import dev.isochrone.sql.schema.RowBytes;
 import java.util.Iterator;
-import java.util.Objects;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Ends a page when it is full: after a scanned row if possible, and else among that row's partners.
  * It also ends at a row that needs a large value, and leaves that row to the gateway.
  */
-final class Pager implements Partition {
+final class Pager implements Batches.Source {
+  /** Batches begin with so many rows and then double, so a short page reads little in vain. */
+  private static final int FIRST_ROWS = 16;
+
   private final Partition partition;
   private final BooleanSupplier isFull;
 
@@ -23,7 +29,9 @@ final class Pager implements Partition {
   /** The results of the current row so far. */
   private long results;
 
-  private @Nullable Row current;
+  private List<RowBytes> batch = List.of();
+  private int batchRowsMax = FIRST_ROWS;
+  private int current = -1;
   private @Nullable DeferredRow deferred;
   private boolean hasBegun;
   private boolean isCut;
@@ -35,21 +43,47 @@ final class Pager implements Partition {
   }
 
   @Override
-  public @Nullable Row next() {
-    if (hasBegun) {
-      skip = 0;
-      results = 0;
-      if (isFull.getAsBoolean()) {
-        return null;
-      }
-    }
+  public List<RowBytes> next() {
+    skip = hasBegun ? 0 : skip;
+    batch = hasBegun && isFull.getAsBoolean() ? List.of() : partition.next(batchRowsMax);
+    batchRowsMax = Math.min(Batch.ROWS_MAX, 2 * batchRowsMax);
     hasBegun = true;
-    current = partition.next();
-    return current;
+    current = batch.size() - 1;
+    return batch;
+  }
+
+  @Override
+  public void moveTo(int row) {
+    current = row;
+    skip = row == 0 ? skip : 0;
+    results = 0;
+  }
+
+  @Override
+  public boolean isFull() {
+    return isFull.getAsBoolean() || partition.isLate();
+  }
+
+  @Override
+  public void defer() {
+    deferred = new DeferredRow(batch.get(current), Math.max(skip, results));
+  }
+
+  /** The next row, for a reader without batches; null at the end of the page. */
+  @Nullable RowBytes nextRow() {
+    boolean isInBatch = unread() > 0;
+    if (isInBatch ? isFull() : next().isEmpty()) {
+      return null;
+    }
+    moveTo(isInBatch ? current + 1 : 0);
+    return batch.get(current);
   }
 
   /** The results that belong to this page. */
   Node.Cursor limit(Node.Cursor all) {
+    if (all instanceof Batches) {
+      return all; // No row has several results.
+    }
     return () -> {
       while (!isCut && deferred == null && advance(all)) {
         isCut = results > skip && isFull.getAsBoolean();
@@ -65,7 +99,7 @@ final class Pager implements Partition {
     try {
       return all.next();
     } catch (LargeValueException e) {
-      deferred = new DeferredRow(Objects.requireNonNull(current), Math.max(skip, results));
+      defer();
       return false;
     }
   }
@@ -79,13 +113,13 @@ final class Pager implements Partition {
     return isCut ? results : 0;
   }
 
-  @Override
-  public Iterator<Row> find(int tableId, Key prefix) {
-    return partition.find(tableId, prefix);
+  /** See {@link Fragment.Page}. */
+  int unread() {
+    return batch.size() - 1 - current;
   }
 
-  @Override
-  public void checkCancelled() {
-    partition.checkCancelled();
+  /** The rows of a colocated table for the current row. */
+  Iterator<RowBytes> find(int tableId, Key prefix) {
+    return partition.find(batch.get(current), tableId, prefix);
   }
 }

@@ -1,20 +1,22 @@
 package dev.isochrone.sql.fragment;
 
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.schema.RowBytes;
 import java.util.Iterator;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /** The rows that one run of a fragment reads, all at one moment. */
 public interface Partition {
-  /** An encoded key tuple and document. */
-  record Row(Bytes key, Bytes document) {}
+  /** The next rows of the scan; none at its end, or when the run has had its time. */
+  List<RowBytes> next(int rowsMax);
 
-  /** The next row of the scan; null at its end, or when the run has had its time. */
-  @Nullable Row next();
+  /** Whether the run has had its time. It is cheap. */
+  default boolean isLate() {
+    return false;
+  }
 
-  /** The rows of a colocated table whose keys begin with the partition key of the last row. */
-  Iterator<Row> find(int tableId, Key prefix);
+  /** The rows of a colocated table under a prefix, which has the partition key of a scanned row. */
+  Iterator<RowBytes> find(RowBytes scanned, int tableId, Key prefix);
 
   /** Throws if the caller no longer waits. It is cheap. */
   void checkCancelled();

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.operator;
 
+import dev.isochrone.sql.batch.Vector;
 import dev.isochrone.sql.function.Accumulator;
 import dev.isochrone.sql.function.Routine;
 import dev.isochrone.sql.plan.Execution;
@@ -78,6 +79,18 @@ public record AggregateCall(
         @Nullable Object[] row = run.evaluate(columns());
         waitingRows += Scalar.Call.isSkipped(call.routine(), row) ? 0 : 1;
         waiting.add(row);
+      }
+    }
+
+    /** Adds a row of a batch that has passed the filter. The call must be mergeable. */
+    void add(Vector[] arguments, int row) {
+      boolean isAdded =
+          arguments.length == 0
+              ? accumulator.tryAdd(0, 0)
+              : arguments[0].isSmall(row)
+                  && accumulator.tryAdd(arguments[0].number(row), arguments[0].scale(row));
+      if (!isAdded) {
+        accumulate(Vector.row(arguments, row));
       }
     }
 

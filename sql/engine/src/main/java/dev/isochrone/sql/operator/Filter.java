@@ -1,5 +1,7 @@
 package dev.isochrone.sql.operator;
 
+import dev.isochrone.sql.batch.Batches;
+import dev.isochrone.sql.batch.Kernel;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
@@ -16,7 +18,13 @@ public record Filter(Node input, List<Scalar> scalars) implements Stage {
   @Override
   public Cursor open(Execution run) {
     Rescans rescans = run.once(this, () -> new Rescans(input, scalars, run));
-    return rescans.findHashed().orElseGet(() -> rescans.filter(input.open(run)));
+    return rescans.findHashed().orElseGet(() -> filter(input.open(run), rescans));
+  }
+
+  private Cursor filter(Cursor rows, Rescans rescans) {
+    return rows instanceof Batches batches && Kernel.canRun(scalars)
+        ? batches.filter(scalars)
+        : rescans.filter(rows);
   }
 
   @Override

@@ -3,6 +3,8 @@ package dev.isochrone.sql.operator;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.ObjectArrays;
 import com.google.common.collect.PeekingIterator;
+import dev.isochrone.sql.batch.Batches;
+import dev.isochrone.sql.batch.Kernel;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
@@ -27,7 +29,7 @@ final class Groups {
   private static final int GROUP_BYTES = 2 * SeenRows.ENTRY_BYTES;
 
   @SuppressWarnings("ArrayRecordComponent")
-  private record Group(@Nullable Object[] values, List<AggregateCall.State> states) {}
+  record Group(@Nullable Object[] values, List<AggregateCall.State> states) {}
 
   private final Aggregate node;
   private final Execution run;
@@ -45,7 +47,11 @@ final class Groups {
 
   /** The output for these rows. */
   Iterator<@Nullable Object[]> of(Node.Cursor rows) {
-    if (!node.keys().isEmpty()) {
+    if (rows instanceof Batches batches && Kernel.canRun(node.scalars())) {
+      return Iterators.transform(
+          new BatchGroups(node, run, this::start).of(batches),
+          group -> finish(group, node.givesStates()));
+    } else if (!node.keys().isEmpty()) {
       return node.isMergeable(run.environment()) ? byHash(rows) : bySort(rows);
     }
     Group only = start(new Object[0]);
@@ -118,6 +124,7 @@ final class Groups {
         });
   }
 
+  /** Begins a group, whose dependents are in their slots. */
   private Group start(@Nullable Object[] keys) {
     memory.add(GROUP_BYTES);
     List<AggregateCall.State> states = new ArrayList<>(results.size());

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.operator;
 
+import dev.isochrone.sql.batch.Batches;
+import dev.isochrone.sql.batch.Kernel;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
@@ -13,6 +15,9 @@ public record Project(Node input, List<ValueSlot> outputs, List<Scalar> scalars)
   @Override
   public Cursor open(Execution run) {
     Cursor rows = input.open(run);
+    if (rows instanceof Batches batches && Kernel.canRun(scalars)) {
+      return batches.project(outputs, scalars);
+    }
     return () -> {
       if (!rows.next()) {
         return false;

@@ -122,7 +122,7 @@ public final class Memory {
     taken = (int) (total / BLOCK_BYTES);
   }
 
-  static SqlException tooMuch(String purpose) {
+  public static SqlException tooMuch(String purpose) {
     return SqlState.OUT_OF_MEMORY.error(
         "the statement needs more than %s MiB to %s", BYTES_MAX >> 20, purpose);
   }

@@ -3,13 +3,17 @@ package dev.isochrone.sql.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.document.FieldFinder;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,53 +56,87 @@ public final class ColumnReader {
   }
 
   private final List<Source> sources;
-  private final List<Bytes> names;
+  private final FieldFinder finder;
 
   /** For each source, the position of its field among the names; -1 if it has none. */
   private final int[] fields;
 
-  private final boolean needsKey;
-
-  /** Whether the row may be written next, which must delete the chunks of dropped columns too. */
-  private final boolean hasRowKey;
-
   public ColumnReader(List<Source> sources) {
     this.sources = sources;
-    this.names = sources.stream().filter(Source::isField).map(ColumnReader::name).sorted().toList();
+    List<Bytes> names =
+        sources.stream().filter(Source::isField).map(ColumnReader::name).sorted().toList();
     this.fields =
         sources.stream()
             .mapToInt(each -> each.isField() ? names.indexOf(name(each)) : -1)
             .toArray();
-    this.hasRowKey = sources.stream().anyMatch(each -> each.form() == Form.ROW_KEY);
-    this.needsKey = hasRowKey || sources.stream().anyMatch(each -> each.form() == Form.KEY);
+    this.finder = new FieldFinder(names);
+  }
+
+  public static SqlException damaged() {
+    return SqlState.DATA_CORRUPTED.error("a stored row can't be decoded");
   }
 
   private static Bytes name(Source source) {
     return Bytes.wrap(source.field().getBytes(UTF_8));
   }
 
-  /**
-   * Takes an encoded key tuple and document. Throws {@link LargeValueException} if it needs chunks.
-   */
-  public @Nullable Object[] read(Bytes tuple, Bytes document) throws FormatException {
-    if (hasRowKey && !Chunks.references(DocumentCodec.fromVerifiedRecord(document)).isEmpty()) {
+  /** The values of all columns. Throws {@link LargeValueException} if it needs chunks. */
+  public @Nullable Object[] read(RowBytes row) throws FormatException {
+    int[] offsets = new int[finder.size()];
+    finder.find(row.array(), row.from(), row.to(), offsets, 0);
+    @Nullable Object[] values = new Object[fields.length];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = read(row, i, offset(offsets, 0, i));
+    }
+    return values;
+  }
+
+  /** The same for one column, given its {@link #offset}. */
+  public @Nullable Object read(RowBytes row, int column, int offset) throws FormatException {
+    Source source = sources.get(column);
+    return switch (source.form()) {
+      case FIELD, JSON_FIELD ->
+          source.decode(
+              null,
+              offset == FieldFinder.ABSENT
+                  ? null
+                  : DocumentCodec.decodeValue(
+                      new ByteReader(row.array(), offset, row.to() - offset)));
+      case KEY -> {
+        var tuple =
+            new ByteReader(
+                row.key().shared(), row.tupleFrom(), row.key().length() - row.tupleFrom());
+        yield KeyValues.decode(source.type(), KeyTuple.decodePart(tuple, source.keyPart()));
+      }
+      case DOCUMENT ->
+          source.decode(
+              null,
+              new Value.Mapping(
+                  DocumentCodec.decode(row.document(), Chunks.ROW_BYTES_MAX).fields()));
+      case ROW_KEY -> rowKey(row);
+    };
+  }
+
+  /** The row may be written next, which must delete the chunks of dropped columns too. */
+  private static Key rowKey(RowBytes row) throws FormatException {
+    if (!Chunks.references(DocumentCodec.fromVerifiedRecord(row.document())).isEmpty()) {
       throw new LargeValueException();
     }
-    Key key = needsKey ? KeyTuple.decode(tuple) : null;
-    @Nullable Value[] values = DocumentCodec.decodeSome(document, names);
-    @Nullable Object[] row = new Object[fields.length];
-    for (int i = 0; i < row.length; i++) {
-      Source source = sources.get(i);
-      row[i] =
-          source.decode(
-              key,
-              fields[i] >= 0
-                  ? values[fields[i]]
-                  : source.form() == Form.DOCUMENT
-                      ? new Value.Mapping(
-                          DocumentCodec.decode(document, Chunks.ROW_BYTES_MAX).fields())
-                      : null);
+    return KeyTuple.decode(row.tuple());
+  }
+
+  /** Finds the fields of rows, for {@link #offset}. */
+  public int[] locate(List<RowBytes> rows) throws FormatException {
+    int[] offsets = new int[rows.size() * finder.size()];
+    for (int i = 0; i < rows.size(); i++) {
+      RowBytes row = rows.get(i);
+      finder.find(row.array(), row.from(), row.to(), offsets, i * finder.size());
     }
-    return row;
+    return offsets;
+  }
+
+  /** Where the value of a column begins in its row's array, or {@link FieldFinder#ABSENT}. */
+  public int offset(int[] offsets, int row, int column) {
+    return fields[column] < 0 ? FieldFinder.ABSENT : offsets[row * finder.size() + fields[column]];
   }
 }

@@ -73,7 +73,7 @@ public final class CopyIndex {
   /** The same for an encoded key tuple and document. */
   public Optional<Bytes> position(Bytes tuple, Bytes document) throws FormatException {
     try {
-      @Nullable Object[] values = reader.read(tuple, document);
+      @Nullable Object[] values = reader.read(new RowBytes(tuple, document));
       @Nullable Object[] row = new Object[index.table().columns().size() + 1];
       for (int i = 0; i < values.length; i++) {
         row[inputs.get(i)] = values[i];

@@ -120,7 +120,7 @@ public final class StoredValues {
   }
 
   /** PostgreSQL counts microseconds from 2000, so its timestamps reach 30 years further. */
-  static boolean isTooLate(Object value) {
+  public static boolean isTooLate(Object value) {
     long seconds =
         value instanceof LocalDateTime local
             ? local.toEpochSecond(ZoneOffset.UTC)

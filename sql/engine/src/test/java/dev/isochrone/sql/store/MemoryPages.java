@@ -9,11 +9,13 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.fragment.Fragment;
 import dev.isochrone.sql.fragment.Partition;
 import dev.isochrone.sql.schema.Locality;
+import dev.isochrone.sql.schema.RowBytes;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -67,7 +69,7 @@ final class MemoryPages extends AbstractIterator<Bytes> implements Computation.P
     Fragment.Page page =
         fragment.run(new Rows(), skip, Math.min(computation.rowsMax(), 3 + position));
     skip = page.unfinished();
-    position -= skip > 0 ? 1 : 0;
+    position -= page.unread() + (skip > 0 ? 1 : 0);
     return page.output();
   }
 
@@ -76,12 +78,16 @@ final class MemoryPages extends AbstractIterator<Bytes> implements Computation.P
 
   private final class Rows implements Partition {
     @Override
-    public @Nullable Row next() {
-      return position < pageEnd ? encode(computation.table(), rows.get(position++)) : null;
+    public List<RowBytes> next(int rowsMax) {
+      int from = position;
+      position = Math.min(pageEnd, from + rowsMax);
+      return rows.subList(from, position).stream()
+          .map(row -> encode(computation.table(), row))
+          .toList();
     }
 
     @Override
-    public Iterator<Row> find(int tableId, Key prefix) {
+    public Iterator<RowBytes> find(RowBytes of, int tableId, Key prefix) {
       TableSpec table =
           computation.colocated().stream()
               .filter(each -> each.id() == tableId)
@@ -89,7 +95,7 @@ final class MemoryPages extends AbstractIterator<Bytes> implements Computation.P
               .orElseThrow();
       int length = table.partitionKeyColumns();
       Preconditions.checkArgument(
-          prefix.prefix(length).equals(rows.get(position - 1).key().prefix(length)),
+          of.tuple().startsWith(KeyTuple.encode(prefix.prefix(length))),
           "the rows are not colocated");
       return Iterators.transform(
           Iterators.filter(
@@ -98,9 +104,9 @@ final class MemoryPages extends AbstractIterator<Bytes> implements Computation.P
           row -> encode(table, row));
     }
 
-    private Row encode(TableSpec table, StoreTransaction.Row row) {
+    private RowBytes encode(TableSpec table, StoreTransaction.Row row) {
       try {
-        return new Row(Chunks.tupleOf(table, row.key()), DocumentCodec.encode(row.document()));
+        return new RowBytes(Chunks.tupleOf(table, row.key()), DocumentCodec.encode(row.document()));
       } catch (FormatException e) {
         throw new AssertionError(e);
       }

@@ -7,6 +7,11 @@ public interface Accumulator {
   /** Adds a row. The caller may reuse the array. */
   void add(@Nullable Object[] arguments);
 
+  /** Adds a row whose argument is this exact number, unless it needs {@link #add} for that. */
+  default boolean tryAdd(long unscaled, int scale) {
+    return false;
+  }
+
   /** The result so far. More rows may follow. */
   @Nullable Object result();
 

@@ -106,6 +106,12 @@ final class GeneralAggregates {
     }
 
     @Override
+    public boolean tryAdd(long unscaled, int scale) {
+      count++;
+      return true;
+    }
+
+    @Override
     public Object result() {
       return count;
     }

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.function;
 
+import com.google.common.math.LongMath;
 import dev.isochrone.sql.type.Interval;
 import dev.isochrone.sql.type.Numerics;
 import dev.isochrone.sql.type.Types;
@@ -19,8 +20,16 @@ final class Statistics {
   private Statistics() {}
 
   static void define(Overloads overloads) {
-    sum(overloads, "(int2) int8", Statistics::addIntegers);
-    sum(overloads, "(int4) int8", Statistics::addIntegers);
+    for (String type : List.of("int2", "int4")) {
+      overloads.aggregate(
+          "sum(" + type + ") int8",
+          (types, environment) ->
+              new ExactTotal(
+                  new Total<Long>(
+                      value -> ((Number) value).longValue(),
+                      Statistics::addIntegers,
+                      (sum, count) -> sum)));
+    }
     sum(overloads, "(float4) float4", (Float a, Float b) -> FloatFunctions.calculate(a, '+', b));
     sum(overloads, "(float8) float8", (Double a, Double b) -> FloatFunctions.calculate(a, '+', b));
     sum(overloads, "(interval) interval", Interval::plus);
@@ -58,7 +67,8 @@ final class Statistics {
     for (String type : arguments) {
       overloads.aggregate(
           name + "(" + type + ") numeric",
-          (types, environment) -> new Total<>(Statistics::decimal, BigDecimal::add, finish));
+          (types, environment) ->
+              new ExactTotal(new Total<>(Statistics::decimal, BigDecimal::add, finish)));
     }
   }
 
@@ -141,6 +151,59 @@ final class Statistics {
     @Override
     public @Nullable Object result() {
       return sum == null || count == 0 ? null : finish.apply(sum, count);
+    }
+  }
+
+  /** Sums numbers of one scale in a {@code long}, and passes that on before it overflows. */
+  private static final class ExactTotal implements Accumulator.Mergeable {
+    private final Total<?> total;
+    private long sum;
+    private int sumScale;
+    private long count;
+
+    ExactTotal(Total<?> total) {
+      this.total = total;
+    }
+
+    @Override
+    public boolean tryAdd(long unscaled, int scale) {
+      if (scale != sumScale || LongMath.saturatedAdd(sum, unscaled) != sum + unscaled) {
+        flush();
+        sumScale = scale;
+      }
+      sum += unscaled;
+      count++;
+      return true;
+    }
+
+    private void flush() {
+      if (count > 0) {
+        total.add(BigDecimal.valueOf(sum, sumScale), count);
+        sum = 0;
+        count = 0;
+      }
+    }
+
+    @Override
+    public void add(@Nullable Object[] arguments) {
+      total.add(arguments);
+    }
+
+    @Override
+    public void merge(Object state) {
+      total.merge(state);
+    }
+
+    @Override
+    public @Nullable Object state() {
+      flush();
+      return total.state();
+    }
+
+    @Override
+    public @Nullable Object result() {
+      flush();
+      return total.result();
     }
   }
 

@@ -2,10 +2,8 @@ package dev.isochrone.zone.sql.fragment;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.AbstractIterator;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
@@ -17,6 +15,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.sql.fragment.Fragment;
 import dev.isochrone.sql.fragment.Partition;
+import dev.isochrone.sql.schema.RowBytes;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.scan.RowCursor;
 import dev.isochrone.zone.scan.Scan;
@@ -31,8 +30,10 @@ import dev.isochrone.zone.transaction.protocol.RowDigests;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 final class PageRows implements Partition {
   /** The clock is read after so many rows. */
   private static final int CLOCK_INTERVAL = 16;
+
+  /** A batch ends with the row that reaches this size. */
+  private static final int BATCH_BYTES = 256 << 10;
 
   /** Carries a refusal through the fragment. */
   static final class Stopped extends RuntimeException {
@@ -73,8 +77,16 @@ final class PageRows implements Partition {
   /** Reads the first piece of the rest, once it is begun. */
   private @Nullable RowCursor cursor;
 
+  private List<RowBytes> batch = List.of();
+
+  /** The versions behind the batch, also those without a document. The page may end among them. */
+  private final List<KeyedRow> unsettled = new ArrayList<>();
+
+  private final Map<Integer, ColocatedRows> colocated = new HashMap<>();
+
   private Digest digest = Digest.ZERO;
   private HlcTimestamp since;
+  private boolean hasBegun;
   private long examined;
   private long rowsRead;
   private long checks;
@@ -91,21 +103,56 @@ final class PageRows implements Partition {
   }
 
   @Override
-  public @Nullable Row next() {
-    Row row = null;
-    while (row == null
-        && !rest.isEmpty()
-        && !(++examined % CLOCK_INTERVAL == 0 && end.isExpired())) {
+  public List<RowBytes> next(int rowsMax) {
+    batch = new ArrayList<>(rowsMax);
+    while (batch.isEmpty() && !rest.isEmpty() && !(hasBegun && end.isExpired())) {
+      hasBegun = true;
+      settle();
       if (cursor == null) {
         cursor = new RowCursor(source.stored(), rest.element().keys(), source.atHome());
       }
       if (cursor.hasKey()) {
-        row = take(cursor, call.needsDigests());
+        fill(cursor, rowsMax);
       } else {
         cover(rest.element().keys());
       }
     }
-    return row;
+    return batch;
+  }
+
+  private void fill(RowCursor from, int keysMax) {
+    for (int keys = 0, bytes = 0; keys < keysMax && bytes < BATCH_BYTES && from.hasKey(); keys++) {
+      KeyedRow version = take(from);
+      if (version != null) {
+        unsettled.add(version);
+        bytes += version.row().record().length();
+        RowBytes row = open(version);
+        if (row != null) {
+          batch.add(row);
+        }
+      }
+    }
+  }
+
+  @Override
+  public boolean isLate() {
+    return ++examined % CLOCK_INTERVAL == 0 && end.isExpired();
+  }
+
+  /** Counts the versions of the batch as read. */
+  private void settle() {
+    for (KeyedRow version : unsettled) {
+      count(version);
+      if (call.needsDigests()) {
+        digest = digest.plus(RowDigests.of(version.key(), version.row()));
+      }
+    }
+    unsettled.clear();
+  }
+
+  private void count(KeyedRow version) {
+    rowsRead++;
+    since = since.max(version.row().time());
   }
 
   /** Ends the first piece, of which these keys were read. */
@@ -120,39 +167,51 @@ final class PageRows implements Partition {
   }
 
   @Override
-  public Iterator<Row> find(int tableId, Key prefix) {
-    Slot slot = requireNonNull(cursor).last().flatMap(StoredKey::slot).orElseThrow();
-    StoredKeyRange keys = StoredKeyRange.ofPrefix(tableId, slot, KeyTuple.encode(prefix));
-    RowCursor found = new RowCursor(source.stored(), keys, key -> true);
-    return new AbstractIterator<>() {
-      @Override
-      protected @Nullable Row computeNext() {
-        Row row = null;
-        while (row == null && found.hasKey()) {
-          checkCancelled();
-          row = take(found, /* isDigested= */ false);
-        }
-        since = since.max(found.passed().latest());
-        return row == null ? endOfData() : row;
-      }
-    };
+  public Iterator<RowBytes> find(RowBytes scanned, int tableId, Key prefix) {
+    Slot slot = new StoredKey(scanned.key()).slot().orElseThrow();
+    return colocated
+        .computeIfAbsent(
+            tableId,
+            any ->
+                new ColocatedRows(
+                    source.stored(), this::takeColocated, time -> since = since.max(time)))
+        .find(StoredKeyRange.ofPrefix(tableId, slot, KeyTuple.encode(prefix)));
+  }
+
+  private @Nullable RowBytes takeColocated(RowCursor from) {
+    checkCancelled();
+    KeyedRow version = take(from);
+    if (version == null) {
+      return null;
+    }
+    count(version);
+    return open(version);
   }
 
   /** Null if the row has another home, or does not exist at the moment of the page. */
-  private @Nullable Row take(RowCursor from, boolean isDigested) {
+  private static @Nullable KeyedRow take(RowCursor from) {
     try {
-      KeyedRow found = from.row();
+      KeyedRow version = from.row();
       from.advance();
-      if (found == null) {
-        return null;
-      }
-      StoredKey key = found.key();
-      StoredRow row = found.row();
-      rowsRead++;
-      since = since.max(row.time());
-      digest = isDigested ? digest.plus(RowDigests.of(key, row)) : digest;
-      Optional<Bytes> document = source.sealer().open(key, RecordCodec.decode(key, row.record()));
-      return document.isEmpty() ? null : new Row(key.tuple(), document.get());
+      return version;
+    } catch (RefusedException e) {
+      throw new Stopped(e.refusal());
+    }
+  }
+
+  /** Verifies a version. Null for a tombstone, and for the row of an erased subject. */
+  private @Nullable RowBytes open(KeyedRow version) {
+    StoredKey key = version.key();
+    StoredRow row = version.row();
+    try {
+      return source
+          .sealer()
+          .open(key, RecordCodec.decode(key, row.record()))
+          .map(
+              document ->
+                  new RowBytes(
+                      key.bytes(), key.tupleOffset(), document.shared(), 0, document.length()))
+          .orElse(null);
     } catch (FormatException e) {
       throw new Stopped(Scan.corrupt());
     } catch (RefusedException e) {
@@ -175,9 +234,15 @@ final class PageRows implements Partition {
   /** Ends the page. */
   Reply.Computed reply(Fragment.Page page) {
     if (cursor != null) {
-      StoredKey cut = cursor.last().orElseThrow();
+      boolean endsInBatch = page.unread() > 0 || page.unfinished() > 0;
+      StoredKey cut =
+          endsInBatch
+              ? new StoredKey(batch.get(batch.size() - 1 - page.unread()).key())
+              : cursor.last().orElseThrow();
+      unsettled.removeIf(version -> version.key().compareTo(cut) > 0);
+      settle();
       Piece piece = rest.element();
-      boolean hasMore = page.unfinished() > 0 || cursor.hasKey();
+      boolean hasMore = endsInBatch || cursor.hasKey();
       cover(hasMore ? piece.keys().below(piece.keys().after(cut).from()) : piece.keys());
       if (hasMore) {
         rest.addFirst(piece.after(cut, page.unfinished()));

@@ -1,0 +1,87 @@
+package dev.isochrone.model.document;
+
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+
+/** Finds some fields in documents of verified records, without copying anything. Immutable. */
+public final class FieldFinder {
+  /** The offset of a field that a document lacks. No value begins there. */
+  public static final int ABSENT = 0;
+
+  private static final VarHandle U64 =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+  private final byte[][] names;
+
+  /** The first eight bytes of each name, which decide most comparisons. */
+  private final long[] heads;
+
+  /** Takes names in UTF-8, ascending. */
+  public FieldFinder(List<Bytes> names) {
+    this.names = names.stream().map(Bytes::shared).toArray(byte[][]::new);
+    this.heads = names.stream().mapToLong(name -> head(name.shared(), 0, name.length())).toArray();
+  }
+
+  public int size() {
+    return names.length;
+  }
+
+  /**
+   * Notes where the values of the fields begin in the array of a document.
+   *
+   * @param offsets gets one for each name, from {@code first} on; those of absent fields stay
+   */
+  public void find(byte[] array, int from, int to, int[] offsets, int first)
+      throws FormatException {
+    if (from == to || array[from] != DocumentCodec.FORMAT) {
+      new ByteReader(array, from, to - from).checkFormat(DocumentCodec.FORMAT, "document");
+    }
+    int next = afterVarint(array, from + 1);
+    for (int wanted = 0; wanted < names.length && next < to; ) {
+      int name = afterVarint(array, next);
+      int value = name + length(array, next, to);
+      int order = compare(array, name, value, wanted);
+      if (order == 0) {
+        offsets[first + wanted] = value;
+      }
+      if (order >= 0) {
+        wanted++;
+      }
+      if (order <= 0) {
+        next = afterVarint(array, value + 1) + length(array, value + 1, to);
+      }
+    }
+    if (next > to) {
+      throw FormatException.malformed("a field ends after its document");
+    }
+  }
+
+  private int compare(byte[] array, int from, int to, int wanted) {
+    long head = head(array, from, to - from);
+    return head != heads[wanted]
+        ? Long.compareUnsigned(head, heads[wanted])
+        : Arrays.compareUnsigned(array, from, to, names[wanted], 0, names[wanted].length);
+  }
+
+  private static long head(byte[] array, int from, int length) {
+    long word =
+        from + Long.BYTES <= array.length
+            ? (long) U64.get(array, from)
+            : (long) U64.get(Arrays.copyOfRange(array, from, from + Long.BYTES), 0);
+    return length >= Long.BYTES ? word : word & ~(-1L >>> (Byte.SIZE * length));
+  }
+
+  private static int length(byte[] array, int at, int to) throws FormatException {
+    return array[at] >= 0 ? array[at] : new ByteReader(array, at, to - at).count(1);
+  }
+
+  private static int afterVarint(byte[] array, int at) {
+    return array[at] >= 0 ? at + 1 : afterVarint(array, at + 1);
+  }
+}

@@ -1,0 +1,93 @@
+package dev.isochrone.sql.batch;
+
+import dev.isochrone.sql.plan.Scalar;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/** The operators that work on the small values of {@link Vector}s. They never fail, but give up. */
+enum SmallOperator {
+  PLUS,
+  MINUS,
+  TIMES,
+  EQUAL,
+  UNEQUAL,
+  LESS,
+  AT_MOST,
+  GREATER,
+  AT_LEAST;
+
+  private static final Map<String, SmallOperator> ARITHMETIC =
+      Map.of("+", PLUS, "-", MINUS, "*", TIMES);
+  private static final Map<String, SmallOperator> COMPARISONS =
+      Map.of("=", EQUAL, "<>", UNEQUAL, "<", LESS, "<=", AT_MOST, ">", GREATER, ">=", AT_LEAST);
+
+  private static final long[] POWERS_OF_TEN =
+      LongStream.iterate(1, power -> 10 * power).limit(Vector.DIGITS_MAX + 1).toArray();
+
+  /** Stands for a result that a {@code long} can't hold. */
+  private static final long OVERFLOW = Long.MIN_VALUE;
+
+  static @Nullable SmallOperator find(Scalar.Call call) {
+    List<Vector.Kind> kinds =
+        call.operands().stream().map(each -> Vector.Kind.of(each.type())).toList();
+    if (kinds.size() != 2 || kinds.get(0) != kinds.get(1) || kinds.get(0) == Vector.Kind.OTHER) {
+      return null;
+    }
+    String name = call.routine().name();
+    boolean isNumber = kinds.get(0) == Vector.Kind.INTEGER || kinds.get(0) == Vector.Kind.DECIMAL;
+    return isNumber && ARITHMETIC.containsKey(name) ? ARITHMETIC.get(name) : COMPARISONS.get(name);
+  }
+
+  /** Sets the result of a row, unless that needs more than so many bits. */
+  boolean tryApply(Vector left, Vector right, int row, Vector results, int bits) {
+    long a = left.number(row);
+    long b = right.number(row);
+    int scale = left.scale(row);
+    int other = right.scale(row);
+    if (this == TIMES) {
+      scale += other;
+    } else if (scale < other) {
+      a = multiply(a, POWERS_OF_TEN[other - scale]);
+      scale = other;
+    } else if (scale > other) {
+      b = multiply(b, POWERS_OF_TEN[scale - other]);
+    }
+    long result = apply(a, b);
+    int unused = Long.SIZE - bits;
+    if (a == OVERFLOW
+        || b == OVERFLOW
+        || result == OVERFLOW
+        || scale > Vector.DIGITS_MAX
+        || result << unused >> unused != result) {
+      return false;
+    }
+    results.setSmall(row, result, results.kind() == Vector.Kind.DECIMAL ? scale : 0);
+    return true;
+  }
+
+  private long apply(long a, long b) {
+    return switch (this) {
+      case PLUS -> add(a, b);
+      case MINUS -> add(a, -b);
+      case TIMES -> multiply(a, b);
+      case EQUAL -> a == b ? 1 : 0;
+      case UNEQUAL -> a != b ? 1 : 0;
+      case LESS -> a < b ? 1 : 0;
+      case AT_MOST -> a <= b ? 1 : 0;
+      case GREATER -> a > b ? 1 : 0;
+      case AT_LEAST -> a >= b ? 1 : 0;
+    };
+  }
+
+  private static long add(long a, long b) {
+    long sum = a + b;
+    return ((a ^ sum) & (b ^ sum)) < 0 ? OVERFLOW : sum;
+  }
+
+  private static long multiply(long a, long b) {
+    long product = a * b;
+    return Math.multiplyHigh(a, b) == product >> (Long.SIZE - 1) ? product : OVERFLOW;
+  }
+}

@@ -1,0 +1,113 @@
+package dev.isochrone.sql.operator;
+
+import dev.isochrone.sql.batch.Batch;
+import dev.isochrone.sql.batch.Batches;
+import dev.isochrone.sql.batch.Kernel;
+import dev.isochrone.sql.batch.Vector;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first phase of an {@link Aggregate} over the batches of a page. It never spills, because the
+ * page ends with the group that fills it.
+ */
+final class BatchGroups {
+  /** One call, with its rows and arguments in the last batch. */
+  private static final class Input {
+    private final @Nullable Kernel filter;
+    private final List<Kernel> operands;
+    private @Nullable Batch rows;
+    private Vector[] arguments = {};
+
+    Input(AggregateCall call, Execution run) {
+      this.filter =
+          call.filter().equals(Scalar.Constant.TRUE) ? null : Kernel.of(call.filter(), run);
+      this.operands = Kernel.of(call.call().operands(), run);
+    }
+
+    void evaluate(Batch batch) {
+      rows = batch;
+      if (filter != null) {
+        rows = batch.part(0, batch.count());
+        rows.filter(filter);
+      }
+      arguments = Kernel.evaluateAll(operands, rows);
+    }
+  }
+
+  private final Aggregate node;
+  private final Execution run;
+  private final Function<@Nullable Object[], Groups.Group> start;
+  private final Map<List<@Nullable Object>, Groups.Group> groups = new LinkedHashMap<>();
+
+  // Of the last batch.
+  private final Groups.Group[] groupOfRow = new Groups.Group[Batch.ROWS_MAX];
+  private Vector[] keys = {};
+  private Vector[] dependents = {};
+
+  BatchGroups(Aggregate node, Execution run, Function<@Nullable Object[], Groups.Group> start) {
+    this.node = node;
+    this.run = run;
+    this.start = start;
+  }
+
+  Iterator<Groups.Group> of(Batches batches) {
+    List<Kernel> keyKernels = Kernel.of(node.keys(), run);
+    List<Kernel> dependentKernels = Kernel.of(node.dependents(), run);
+    List<Input> inputs = node.calls().stream().map(call -> new Input(call, run)).toList();
+    batches.then(
+        batch -> {
+          keys = Kernel.evaluateAll(keyKernels, batch);
+          dependents = Kernel.evaluateAll(dependentKernels, batch);
+          inputs.forEach(input -> input.evaluate(batch));
+        });
+    if (node.keys().isEmpty()) {
+      Arrays.fill(groupOfRow, groups.computeIfAbsent(List.of(), any -> start.apply(new Object[0])));
+    }
+    for (Batch batch = batches.nextBatch(); batch != null; batch = batches.nextBatch()) {
+      int end = node.keys().isEmpty() ? Batch.ROWS_MAX : assign(batch, batches);
+      for (int call = 0; call < inputs.size(); call++) {
+        accumulate(call, inputs.get(call), end);
+      }
+    }
+    return groups.values().iterator();
+  }
+
+  /** Finds the group of each row, and returns the first row that is beyond the page. */
+  private int assign(Batch batch, Batches batches) {
+    for (int i = 0; i < batch.count(); i++) {
+      int row = batch.row(i);
+      @Nullable Object[] values = Vector.row(keys, row);
+      List<@Nullable Object> key = Scalars.hashKey(node.keys(), values);
+      Groups.Group known = groups.get(key);
+      if (known != null) {
+        groupOfRow[row] = known;
+        continue;
+      }
+      run.load(node.dependents(), Vector.row(dependents, row));
+      groupOfRow[row] = start.apply(values);
+      groups.put(key, groupOfRow[row]);
+      if (batches.endsAfter(row)) {
+        return row + 1;
+      }
+    }
+    return Batch.ROWS_MAX;
+  }
+
+  private void accumulate(int call, Input input, int end) {
+    Batch rows = Objects.requireNonNull(input.rows);
+    for (int i = 0; i < rows.count() && rows.row(i) < end; i++) {
+      int row = rows.row(i);
+      groupOfRow[row].states().get(call).add(input.arguments, row);
+    }
+  }
+}

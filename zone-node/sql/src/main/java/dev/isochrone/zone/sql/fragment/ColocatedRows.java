@@ -1,0 +1,109 @@
+package dev.isochrone.zone.sql.fragment;
+
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.sql.schema.RowBytes;
+import dev.isochrone.zone.scan.RowCursor;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lookups of a page in one colocated table. They mostly ascend like the scan, so a cursor walks
+ * on from one to the next, unless that is far. Not thread-safe.
+ */
+final class ColocatedRows {
+  /** So many steps cost about as much as a new cursor. */
+  private static final int STEPS_MAX = 32;
+
+  /** A lookup reads at most so many keys or bytes at once, and the others on demand. */
+  private static final int KEYS_MAX = 16;
+
+  private static final int BYTES_MAX = 64 << 10;
+
+  private final RowCursor.Source source;
+  private final Function<RowCursor, @Nullable RowBytes> take;
+  private final Consumer<HlcTimestamp> onDeletion;
+
+  /** The last lookup, and the cursor after its rows. */
+  private record Last(StoredKeyRange keys, List<RowBytes> rows, RowCursor cursor) {}
+
+  private @Nullable Last last;
+  private int stepsMax = STEPS_MAX;
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param take passes a key, and returns its row if it has one
+   * @param onDeletion gets times that cover the deletions on which the answers depend
+   */
+  ColocatedRows(
+      RowCursor.Source source,
+      Function<RowCursor, @Nullable RowBytes> take,
+      Consumer<HlcTimestamp> onDeletion) {
+    this.source = source;
+    this.take = take;
+    this.onDeletion = onDeletion;
+  }
+
+  /** The result stays valid during later lookups. */
+  Iterator<RowBytes> find(StoredKeyRange keys) {
+    if (last != null && last.keys().equals(keys)) {
+      return last.rows().iterator();
+    }
+    RowCursor cursor = seek(keys);
+    List<RowBytes> rows = new ArrayList<>();
+    for (int count = 0, bytes = 0;
+        count < KEYS_MAX && bytes < BYTES_MAX && isBelow(cursor, keys.to());
+        count++) {
+      RowBytes row = take.apply(cursor);
+      if (row != null) {
+        rows.add(row);
+        bytes += row.size();
+      }
+    }
+    last = isBelow(cursor, keys.to()) ? null : new Last(keys, rows, cursor);
+    onDeletion.accept(cursor.passed().latest());
+    return last != null ? rows.iterator() : Iterators.concat(rows.iterator(), rest(cursor, keys));
+  }
+
+  private RowCursor seek(StoredKeyRange keys) {
+    if (last != null && last.keys().to().compareTo(keys.from()) <= 0) {
+      RowCursor cursor = last.cursor();
+      for (int steps = 0; steps <= stepsMax; steps++) {
+        if (!isBelow(cursor, keys.from())) {
+          stepsMax = Math.min(STEPS_MAX, 2 * stepsMax + 1);
+          return cursor;
+        }
+        cursor.advance();
+      }
+      stepsMax = stepsMax / 2 + 1;
+    }
+    return new RowCursor(
+        source, StoredKeyRange.ofTable(keys.tableId()).atOrAbove(keys.from()), key -> true);
+  }
+
+  private Iterator<RowBytes> rest(RowCursor cursor, StoredKeyRange keys) {
+    return new AbstractIterator<>() {
+      @Override
+      protected @Nullable RowBytes computeNext() {
+        RowBytes row = null;
+        while (row == null && isBelow(cursor, keys.to())) {
+          row = take.apply(cursor);
+        }
+        onDeletion.accept(cursor.passed().latest());
+        return row == null ? endOfData() : row;
+      }
+    };
+  }
+
+  private static boolean isBelow(RowCursor cursor, Bytes bound) {
+    return cursor.hasKey() && cursor.key().bytes().compareTo(bound) < 0;
+  }
+}
