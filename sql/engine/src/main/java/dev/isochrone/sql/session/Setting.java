@@ -105,7 +105,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               fixed("integer_datetimes", "on"),
               new Setting("IntervalStyle", "postgres", SettingValues::intervalStyle),
               fixed("is_superuser", "off"),
-              choice(CONSISTENCY, "strong", "bounded-staleness", "snapshot", "eventual"),
+              choice(CONSISTENCY, "strong", "leased", "bounded-staleness", "snapshot", "eventual"),
               new Setting(MAX_STALENESS, "10s", SettingValues::staleness),
               new Setting(
                   Border.SETTING,

@@ -240,7 +240,7 @@ final class TransactionBlocks {
 
   /** Whether the next statement reads strongly. Other reads wait for no lock. */
   boolean readsPresent(boolean isWrite) {
-    return asOf.isEmpty() && level(isWrite).consistency() == Consistency.STRONG;
+    return asOf.isEmpty() && StoreTransaction.isStrong(level(isWrite));
   }
 
   /** A transaction that may write reads strongly. */
@@ -249,7 +249,8 @@ final class TransactionBlocks {
     return switch (mayWrite ? "strong" : settings.get(Setting.CONSISTENCY)) {
       case "bounded-staleness" ->
           ReadLevel.within(SettingValues.duration(settings.get(Setting.MAX_STALENESS)));
-      case "snapshot" -> ReadLevel.SNAPSHOT;
+      case "leased" -> ReadLevel.of(Consistency.LEASED);
+case "snapshot" -> ReadLevel.SNAPSHOT;
       case "eventual" -> ReadLevel.EVENTUAL;
       default -> ReadLevel.of(Consistency.STRONG);
     };

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.store;
 
+import dev.isochrone.model.request.Consistency;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
@@ -107,6 +108,9 @@ public interface StoreTransaction {
   default boolean isStrong() {
     return true;
   }
+
+/** A leased read differs from a strong one only in how its leader confirms that it leads. */
+static boolean isStrong(ReadLevel level) { return level.consistency() == Consistency.STRONG || level.consistency() == Consistency.LEASED; }
 
   /** Whether reads see a moment that the caller has chosen. */
   default boolean isAsOf() {

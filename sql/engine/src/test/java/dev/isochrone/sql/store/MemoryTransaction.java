@@ -79,7 +79,7 @@ final class MemoryTransaction implements StoreTransaction {
 
   @Override
   public boolean isStrong() {
-    return options.level().consistency() == Consistency.STRONG;
+    return StoreTransaction.isStrong(options.level());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.read;
 
+import dev.isochrone.server.WaitingThread;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
@@ -37,7 +38,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Reads rows: from a local replica if the level of consistency allows it, otherwise from a leader.
- * Thread-safe; never blocks. No future that it returns completes exceptionally.
+ * Thread-safe; blocks only a {@link WaitingThread}. No future that it returns completes exceptionally.
  */
 public final class RowReads {
   private final RowRouter router;
@@ -214,16 +215,18 @@ public final class RowReads {
 
   private void confirm(LeaderRead first, List<LeaderRead> round, ReadCallback callback) {
     var unused =
-        first
+        WaitingThread.resume(first
             .replica()
-            .confirmLeadership(first.level())
+            .confirmLeadership(first.level()))
             .thenAccept(refusal -> responseBatch.run(() -> serveAll(round, refusal, callback)));
   }
 
   private void serveAll(List<LeaderRead> round, Optional<Refusal> refusal, ReadCallback callback) {
     DiskGets fromDisk = new DiskGets(disk, responseBatch, callback);
     for (LeaderRead read : round) {
-      if (refusal.isEmpty() && read.needsDisk()) {
+      if (refusal.isEmpty() && WaitingThread.admitRead()) {
+ fromDisk.serveNow(read.index(), () -> serveDecided(read, refusal, callback));
+} else if (refusal.isEmpty() && read.needsDisk()) {
         fromDisk.add(read.index(), () -> serveDecided(read, refusal, callback));
       } else {
         serveDecided(read, refusal, callback);

@@ -333,7 +333,7 @@ final class NodeLocks {
    * largest transaction, so it shows as one, and a deadlock is found.
    */
   <T> Outcome<T> run(Waiter.Attempt<T> statement) {
-    Outcome<T> outcome = await(statement.start(waiter.deadline()));
+    Outcome<T> outcome = await(waiter.start(statement, waiter.deadline()));
     if (!lacksMemory(outcome)) {
       return outcome;
     }
@@ -345,7 +345,7 @@ final class NodeLocks {
         Step.Ok unused =
             SqlErrors.valueOf(waiter.await(waits.await(holder, waiter.deadline()).future()));
         waiter.pause(MEMORY_PAUSE);
-        outcome = await(statement.start(waiter.deadline()));
+        outcome = await(waiter.start(statement, waiter.deadline()));
       }
       return outcome;
     } finally {

@@ -218,7 +218,7 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public boolean isStrong() {
-    return options.level().consistency() == Consistency.STRONG;
+    return StoreTransaction.isStrong(options.level());
   }
 
   @Override
@@ -501,7 +501,7 @@ final class NodeTransaction implements StoreTransaction {
    * The snapshot for a read. A guarded read also makes the commit depend on the table's definition.
    */
   private Transaction.View view(TableSpec table, Guard guard) {
-    Transaction.View view = viewWithAllWrites(table, guard);
+    Transaction.View view = viewWithAllWrites(table, guard); if (guard == Guard.NONE && options.level().consistency() == Consistency.LEASED) { view.trustLeases(); }
     return guard == Guard.NONE ? hidden.map(view::asOf).orElse(view) : view;
   }
 

@@ -453,7 +453,7 @@ final class PlainRows {
 
   /** Measures an answer by its documents. */
   private void noteLevel(ReadLevel level) {
-    if (level.consistency() != Consistency.STRONG && level.consistency() != Consistency.LEASED) {
+    if (!StoreTransaction.isStrong(level)) {
       traffic.ifPresent(Traffic::onCopyRead);
     }
   }

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql;
 
+import dev.isochrone.server.WaitingThread;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
@@ -79,7 +80,12 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
     return TimeLimit.in(ATTEMPTS_MAX.plus(PER_ROW.multipliedBy(rows)), ticker);
   }
 
-  public <T> T await(CompletableFuture<T> future) {
+  /** Starts an attempt, and works for it during the first poll. */
+<T> CompletableFuture<Outcome<T>> start(Attempt<T> attempt, TimeLimit deadline) {
+ return WaitingThread.run(TimeLimit.in(Duration.ofMillis(POLL_MILLIS), ticker), () -> attempt.start(deadline));
+}
+
+public <T> T await(CompletableFuture<T> future) {
     onUse();
     if (!future.isDone()) {
       CountDownLatch done = new CountDownLatch(1);
@@ -116,7 +122,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
   public <T> Outcome<T> repeat(
       TimeLimit deadline, Predicate<Refusal> isRetryable, Attempt<T> attempt) {
     for (long pauseMillis = 1; ; pauseMillis = Math.min(2 * pauseMillis, POLL_MILLIS)) {
-      Outcome<T> outcome = await(attempt.start(deadline));
+      Outcome<T> outcome = await(start(attempt, deadline));
       if (!(outcome instanceof Outcome.Refused<T> refused)
           || !isRetryable.test(refused.refusal())
           || deadline.remaining().toMillis() < 5 * POLL_MILLIS) {

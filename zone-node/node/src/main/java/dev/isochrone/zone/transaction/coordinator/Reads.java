@@ -94,7 +94,7 @@ final class Reads {
   private HlcTimestamp latest = HlcTimestamp.MIN;
   private long count;
   private long bytes;
-  private boolean isTracked = true;
+  private boolean isTracked = true; private boolean isLeased;
   private Predicate<Refusal> isFinal = any -> false;
 
   /**
@@ -231,7 +231,9 @@ final class Reads {
     version.filter(any -> isNeeded).ifPresent(found -> expectPresent(key, found));
   }
 
-  void giveUpOn(Predicate<Refusal> test) {
+  void trustLeases() { isLeased = calls.isOn(FormatFeature.LEASED_SNAPSHOTS); }
+
+void giveUpOn(Predicate<Refusal> test) {
     isFinal = test;
   }
 
@@ -387,7 +389,8 @@ final class Reads {
   }
 
   Call.Moment moment(OriginPartition partition, HlcTimestamp at) {
-    return timesOf(partition.origin()).moment(partition.partition(), at);
+    Call.Moment moment = timesOf(partition.origin()).moment(partition.partition(), at);
+return (isLeased && moment.isFirst()) ? new Call.Moment(at, Call.Moment.Covers.NOTHING_LEASED) : moment;
   }
 
   private Step<List<Reply.Rows>> read(List<RoundTrips.Request> requests, TimeLimit deadline) {

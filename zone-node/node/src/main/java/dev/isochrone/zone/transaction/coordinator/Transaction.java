@@ -149,7 +149,10 @@ public final class Transaction {
       statements.reads().giveUpOn(test);
     }
 
-    /** Whether no further read in this region will move it. */
+    /** Lets leaders serve its reads by their leases. A survey of several logs still asks majorities. */
+public void trustLeases() { statements.reads().trustLeases(); }
+
+/** Whether no further read in this region will move it. */
     public boolean isPinned(Origin region) {
       return statements.reads().isPinned(region);
     }

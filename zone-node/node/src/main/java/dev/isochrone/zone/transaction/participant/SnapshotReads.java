@@ -1,5 +1,6 @@
 package dev.isochrone.zone.transaction.participant;
 
+import dev.isochrone.server.WaitingThread;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.key.StoredKey;
@@ -47,7 +48,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * Reads the rows of a partition as of a time, on its leader. Thread-safe; never blocks.
+ * Reads the rows of a partition as of a time, on its leader. Thread-safe; blocks only a {@link WaitingThread}.
  *
  * <p>The leader first closes that time in its log, then confirms that the rows are still its own,
  * and then waits for the prepares up to that time that write them. After these steps no version can
@@ -59,6 +60,8 @@ public record SnapshotReads(
 
   /** More rows are read on a disk thread, because the apply thread may be the caller. */
   private static final int KEYS_AT_ONCE_MAX = 16;
+
+ private static final int SHORT_SCAN_ROWS_MAX = 256;
 
   /** A scan passes rows of other homes, so this bounds its time. */
   private static final int EXAMINED_MAX = 10_000;
@@ -113,7 +116,7 @@ public record SnapshotReads(
 
   public Step<Reply> scan(PartitionReplica leader, Call.Scan scan) {
     return open(leader, scan.moment(), List.of(), List.of(scan.range()))
-        .then(view -> onDiskThread(() -> answer(leader, scan, view)));
+        .then(view -> (scan.rowsMax() <= SHORT_SCAN_ROWS_MAX && WaitingThread.admitRead()) ? answer(leader, scan, view) : onDiskThread(() -> answer(leader, scan, view)));
   }
 
   Step<Reply> recheck(PartitionReplica leader, Call.Recheck recheck) {
@@ -134,7 +137,7 @@ public record SnapshotReads(
       PartitionReplica leader, Call.Moment moment, List<StoredKey> keys, List<Call.Range> ranges) {
     Step<View> first =
         moment.isFirst()
-            ? Step.unless(leader.confirmLeadership(Consistency.STRONG))
+            ? Step.unless(WaitingThread.resume(leader.confirmLeadership(moment.confirmation())))
                 .map(any -> lastWriteOfLog(leader, moment.at()))
             : Step.done(new View(moment.at(), HlcTimestamp.MIN, Confirmed.NONE));
     return first.then(
@@ -305,7 +308,7 @@ public record SnapshotReads(
   private Step<Reply> get(PartitionReplica leader, List<StoredKey> keys, View view)
       throws RefusedException {
     IntFunction<HlcTimestamp> times = storedAt(view.at());
-    if (keys.size() <= KEYS_AT_ONCE_MAX && keys.stream().noneMatch(leader.store()::needsDisk)) {
+    if (keys.size() <= KEYS_AT_ONCE_MAX && (WaitingThread.admitRead() || keys.stream().noneMatch(leader.store()::needsDisk))) {
       List<KeyedRow> newest = rows(leader, keys, table -> HlcTimestamp.MAX);
       if (newest.stream()
           .noneMatch(each -> each.row().time().isAfter(times.apply(each.key().tableId())))) {

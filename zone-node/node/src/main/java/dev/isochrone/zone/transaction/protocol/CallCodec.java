@@ -31,7 +31,7 @@ import java.util.Optional;
 /** Encodes calls and replies between nodes: docs/formats.md, section 25. */
 public final class CallCodec {
   private static final List<Covers> COVERS =
-      List.of(Covers.PARTITION, Covers.NOTHING, Covers.REGION);
+      List.of(Covers.PARTITION, Covers.NOTHING, Covers.REGION, Covers.NOTHING_LEASED);
 
   private CallCodec() {}
 
