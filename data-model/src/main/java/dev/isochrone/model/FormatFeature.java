@@ -130,8 +130,8 @@ public enum FormatFeature {
   REPLAYED_TRANSACTIONS(4),
   /** An index records when it was filled, and fragments run on copies. */
   WEAK_READS(4),
-/** The first read of a snapshot can rely on the leader's lease. */
-LEASED_SNAPSHOTS(4),
+  /** The first read of a snapshot can rely on the leader's lease. */
+  LEASED_SNAPSHOTS(4),
   /** Multi-master tables have history: that of each region's copy. */
   MULTI_MASTER_HISTORY(4),
   /** Indexes and sequences move with the rows of their table. */

@@ -1,18 +1,18 @@
 package dev.isochrone.server;
 
 import dev.isochrone.hlc.TimeLimit;
-import org.jspecify.annotations.Nullable;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Supplier;
-import java.util.Queue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Lends a thread that waits for a request to that request. Its steps then need no other thread to
  * read the disk, and don't hold up the event loop that has delivered their answer.
  */
 public final class WaitingThread {
-  
 
   /** Further reads of a request go to pools, where they run in parallel. */
   static final int READS_MAX = 16;
@@ -26,8 +26,12 @@ public final class WaitingThread {
 
   private WaitingThread() {}
 
-  /** Starts a request, and runs its steps until it ends. After the limit, it goes on without this thread. */
-  public static <T> CompletableFuture<T> run(TimeLimit limit, Supplier<CompletableFuture<T>> request) {
+  /**
+   * Starts a request, and runs its steps until it ends. After the limit, it goes on without this
+   * thread.
+   */
+  public static <T> CompletableFuture<T> run(
+      TimeLimit limit, Supplier<CompletableFuture<T>> request) {
     WaitingThread own = new WaitingThread();
     CURRENT.set(own);
     try {
@@ -43,10 +47,14 @@ public final class WaitingThread {
     }
   }
 
-  /** Lets the steps after a future run on the calling thread, if that is lent and still waits then. */
+  /**
+   * Lets the steps after a future run on the calling thread, if that is lent and still waits then.
+   */
   public static <T> CompletableFuture<T> resume(CompletableFuture<T> future) {
     WaitingThread own = CURRENT.get();
-    return (own == null || future.isDone()) ? future : future.thenApplyAsync(same -> same, own::add);
+    return (own == null || future.isDone())
+        ? future
+        : future.thenApplyAsync(same -> same, own::add);
   }
 
   /** Counts a short read, and returns whether it may block the calling thread. */
@@ -57,7 +65,7 @@ public final class WaitingThread {
 
   private void serve(CompletableFuture<?> result, TimeLimit limit) {
     var unused = result.whenComplete((value, failure) -> wake());
-    
+
     for (runSteps(); !result.isDone() && !limit.isExpired(); runSteps()) {
       LockSupport.parkNanos(this, limit.remainingNanos());
     }

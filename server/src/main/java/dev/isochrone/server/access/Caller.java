@@ -238,7 +238,7 @@ public final class Caller {
     Standing now = standing();
     return isNode()
         || (now.refusal().isEmpty()
-            && now.rights().stream().allMatch(demand::isMetBy)
+            && now.rights().map(demand::isMetBy).orElse(true)
             && border.check(demand).isEmpty());
   }
 

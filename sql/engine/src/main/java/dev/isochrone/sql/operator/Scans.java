@@ -89,9 +89,11 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered) {
    */
   public void announce(Execution run) {
     Scans unused = run.once(Scans.class, () -> this);
-    all.forEach(scan -> scan.checkDomain(run.context()));
-    all.forEach(scan -> run.context().workspace().channels().onUse(scan.table()));
-    if (all.size() < 2 && all.stream().allMatch(Scans::isPlainGet)) {
+    for (TableScan scan : all) {
+      scan.checkDomain(run.context());
+      run.context().workspace().channels().onUse(scan.table());
+    }
+    if (all.isEmpty() || (all.size() == 1 && isPlainGet(all.get(0)))) {
       return;
     }
     StoreTransaction transaction = run.context().transaction();

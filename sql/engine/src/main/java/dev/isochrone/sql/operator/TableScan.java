@@ -1,5 +1,6 @@
 package dev.isochrone.sql.operator;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.scan.ScanRange;
@@ -242,7 +243,7 @@ public record TableScan(
 
   /** Whether it gets one row by its key. */
   public boolean isOneRow() {
-    return isGet() && path.orElseThrow().equalities().stream().noneMatch(IndexPath.Equality::isAny);
+    return isGet() && !Iterables.any(path.orElseThrow().equalities(), IndexPath.Equality::isAny);
   }
 
   /** The scan for a query that reads only these slots. A union of paths needs whole rows. */

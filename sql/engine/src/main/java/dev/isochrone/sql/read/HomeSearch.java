@@ -156,8 +156,13 @@ public record HomeSearch(
    */
   Iterator<@Nullable Object[]> find(Lookup lookup, Guard guard) {
     Consumer<Region> listener = context.takeHomeListener();
+    var near =
+        reader.find(table, Lookup.of(lookup.index(), lookup.prefixes()).in(List.of(near())), guard);
+    if (lookup.prefixes().size() == 1 && near.hasNext()) {
+      return near;
+    }
     Search search = new Search(lookup, guard);
-    search.ask(search.rest().in(List.of(near())));
+    search.add(near);
     if (!search.missing.isEmpty()) {
       List<String> far = inCopy(search.rest());
       search.ask(search.rest().in(search.found.isEmpty() ? report(far, listener) : far));
@@ -206,8 +211,7 @@ public record HomeSearch(
    */
   private List<String> inCopy(Lookup lookup) {
     TableSpec spec = TableReader.spec(lookup.index());
-    List<Key> keys =
-        List.copyOf(lookup.in(all().stream().filter(home -> !home.equals(near())).toList()).keys());
+    List<Key> keys = lookup.in(all().stream().filter(home -> !home.equals(near())).toList()).keys();
     if (keys.isEmpty()
         || transaction.isClosed(spec)
         || !context.store().hasCopy(spec)
@@ -251,7 +255,11 @@ public record HomeSearch(
     }
 
     void ask(Lookup step) {
-      for (var rows = reader.find(table, step, guard); rows.hasNext(); ) {
+      add(reader.find(table, step, guard));
+    }
+
+    void add(Iterator<@Nullable Object[]> rows) {
+      while (rows.hasNext()) {
         @Nullable Object[] row = rows.next();
         Key key = index.isKey() ? RowCodec.keyOf(row) : index.entry(row).orElseThrow().key();
         if (missing.remove(HomeKeys.withoutHome(key)) != null) {

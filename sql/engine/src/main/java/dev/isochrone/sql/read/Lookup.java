@@ -88,7 +88,14 @@ public record Lookup(
   }
 
   /** For a unique lookup, the stored keys that its rows or entries can have. */
-  public Set<Key> keys() {
+  public List<Key> keys() {
+    if (prefixes.size() == 1
+        && homes.size() == (index.table().locality().isEmpty() ? 0 : 1)
+        && !index.isClaims()) {
+      Key bare = keyOf(prefixes.get(0));
+      Key key = homes.isEmpty() ? bare : HomeKeys.under(homes.get(0), bare);
+      return KeyValues.fits(key) ? List.of(key) : List.of();
+    }
     Set<Key> keys = new LinkedHashSet<>();
     for (List<Object> prefix : prefixes) {
       Key key = keyOf(prefix);
@@ -101,7 +108,7 @@ public record Lookup(
       }
     }
     keys.removeIf(key -> !KeyValues.fits(key));
-    return keys;
+    return List.copyOf(keys);
   }
 
   /** Divides a lookup without bounds by whether the next column is null. */

@@ -1,9 +1,9 @@
 package dev.isochrone.sql.read;
 
+import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.ContiguousSet;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Streams;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
@@ -31,7 +31,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +96,7 @@ public final class TableReader {
       return findByEntries(table, lookup, guard);
     }
     return length == index.columns().size()
-        ? fetch(table, lookup.keys().iterator(), guard)
+        ? fetch(table, lookup.keys(), guard)
         : scan(table, LookupRanges.of(lookup), guard);
   }
 
@@ -107,7 +109,7 @@ public final class TableReader {
                     keys,
                     FIRST_BATCH_ROWS,
                     8,
-                    batch -> fetch(lookup.index().table(), batch.iterator(), Guard.NONE)));
+                    batch -> fetch(lookup.index().table(), batch, Guard.NONE)));
   }
 
   /** The same without fetching the rows. */
@@ -282,15 +284,7 @@ public final class TableReader {
     Index index = lookup.index();
     EntryCodec codec = index.entries();
     if (lookup.isUnique()) {
-      return inBatches(
-          lookup.keys().iterator(),
-          keys ->
-              Streams.zip(
-                      keys.stream(),
-                      transaction.get(codec.spec(), keys, guard).stream(),
-                      (key, found) -> found.map(document -> new Row(key, document)))
-                  .flatMap(Optional::stream)
-                  .iterator());
+      return existing(codec.spec(), lookup.keys(), guard, () -> Row::new);
     }
     List<ScanRange> ranges = LookupRanges.of(lookup);
     if (!lookup.homes().isEmpty()
@@ -324,9 +318,47 @@ public final class TableReader {
         });
   }
 
-  private Iterator<@Nullable Object[]> fetch(Table table, Iterator<Key> keys, Guard guard) {
-    return inBatches(
-        keys, batch -> get(table, batch, guard).stream().flatMap(Optional::stream).iterator());
+  private Iterator<@Nullable Object[]> fetch(Table table, List<Key> keys, Guard guard) {
+    return existing(
+        table.spec(),
+        keys,
+        guard,
+        () -> {
+          ChunkReader chunks = new ChunkReader(transaction, table.spec(), guard);
+          return (key, row) -> table.codec().decode(key, chunks.read(key, row));
+        });
+  }
+
+  /**
+   * Gets rows or entries in batches, and decodes those that exist. Each batch has its own decoder.
+   */
+  private <T> Iterator<T> existing(
+      TableSpec table,
+      List<Key> keys,
+      Guard guard,
+      Supplier<BiFunction<Key, Document, T>> decoders) {
+    return new AbstractIterator<>() {
+      private List<Optional<Document>> batch = List.of();
+      private @Nullable BiFunction<Key, Document, T> decoder;
+      private int next;
+
+      @Override
+      protected @Nullable T computeNext() {
+        for (; next < keys.size(); next++) {
+          if (decoder == null || next % BATCH_KEYS_MAX == 0) {
+            context.checkCancelled();
+            int end = Math.min(keys.size(), next + BATCH_KEYS_MAX);
+            batch = transaction.get(table, end == 1 ? keys : keys.subList(next, end), guard);
+            decoder = decoders.get();
+          }
+          Optional<Document> found = batch.get(next % BATCH_KEYS_MAX);
+          if (found.isPresent()) {
+            return decoder.apply(keys.get(next++), found.get());
+          }
+        }
+        return endOfData();
+      }
+    };
   }
 
   private static <T, R> Iterator<R> inBatches(

@@ -46,7 +46,7 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
   /** Runs an announced statement at its only home, or else here. */
   Output run(
       Prepared prepared, @Nullable Object[] parameters, long rowsMax, Supplier<Output> here) {
-    if (!isAllowed() || prepared.parsed().statement() instanceof Control) {
+    if (prepared.isOneRead() || !isAllowed() || prepared.parsed().statement() instanceof Control) {
       return here.get();
     }
     Execution run = new Execution(context, parameters, 0);

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.session;
 
 import dev.isochrone.sql.error.SqlState;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -65,8 +66,13 @@ final class Portals {
   }
 
   private void closeIf(Predicate<Open> test) {
-    byName.values().stream().filter(test).forEach(open -> open.portal().close());
-    byName.values().removeIf(test);
+    for (Iterator<Open> all = byName.values().iterator(); all.hasNext(); ) {
+      Open open = all.next();
+      if (test.test(open)) {
+        open.portal().close();
+        all.remove();
+      }
+    }
   }
 
   /** Prepares for a commit. */

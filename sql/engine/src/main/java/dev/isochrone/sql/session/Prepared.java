@@ -27,6 +27,7 @@ public final class Prepared {
       Optional<List<ResultColumn>> columns,
       Optional<Command> command,
       List<NamedLock> locks,
+      boolean isOneRead,
       Optional<TimeLimit> expiry) {}
 
   /** What a plan depends on. Schemas are equal only if they are the same object. */
@@ -80,6 +81,16 @@ public final class Prepared {
   /** Without a command of its own, it may run any other. */
   boolean mayLockRows() {
     return plan.command().map(Command::isWrite).orElse(true);
+  }
+
+  /** See {@link Command#isOneRead}. */
+  boolean isOneRead() {
+    return plan.isOneRead();
+  }
+
+  /** A statement with the same plan, which is planned again by itself. */
+  Prepared copy() {
+    return new Prepared(text, parsed, plan, basis);
   }
 
   Optional<Command> findCommand() {

@@ -130,7 +130,12 @@ final class PreparedStatements {
         || (statement instanceof Control && !(statement instanceof Control.Call))
         || statement instanceof Definition) {
       return new Prepared.Plan(
-          types, columns(statement), Optional.empty(), List.of(), Optional.empty());
+          types,
+          columns(statement),
+          Optional.empty(),
+          List.of(),
+          /* isOneRead= */ false,
+          Optional.empty());
     }
     return planCommand(statement, types, /* returnsRows= */ true);
   }
@@ -144,6 +149,7 @@ final class PreparedStatements {
         returnsRows ? command.columns() : Optional.empty(),
         Optional.of(command),
         context.takeNeededLocks(),
+        command.isOneRead(),
         context.sampleUses() == sampleUses
             ? Optional.empty()
             : Optional.of(TimeLimit.in(Samples.AGE_MAX, context.engine().ticker())));

@@ -88,7 +88,7 @@ record Runner(
     if (nestsWrites) {
       transactions.onStatement(/* isLast= */ false);
     }
-    transactions.onQuery(command.isWrite() || nestsWrites, command.isOneRead());
+    transactions.onQuery(command.isWrite() || nestsWrites, prepared.isOneRead());
     command.tableLevel(context.store()).ifPresent(transactions::allowLevel);
     Output output =
         new Forwarding(context, settings, transactions)
@@ -109,7 +109,7 @@ record Runner(
             EarlyRows.of(
                 prepared.command().run(context, parameters),
                 // A point read runs to its end, so that it needs no pin.
-                command.isOneRead() ? Long.MAX_VALUE : rowsMax,
+                prepared.isOneRead() ? Long.MAX_VALUE : rowsMax,
                 command.isWrite(),
                 transactions::pinSnapshot,
                 memory),

@@ -45,6 +45,7 @@ public final class Session implements AutoCloseable {
   private final Portals portals;
   private final TransactionBlocks transactions;
   private final PreparedStatements statements;
+  private final RecentPlans recentPlans;
   private final Runner runner;
 
   /** Whether a rollback would undo all that this request has done. */
@@ -88,6 +89,7 @@ public final class Session implements AutoCloseable {
     this.portals = new Portals(Parser.CHARACTERS_MAX);
     this.transactions = new TransactionBlocks(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
+    this.recentPlans = new RecentPlans(context, statements);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
     try {
       settings.logIn(context.authority().logIn(), database.database().state().settings());
@@ -175,6 +177,12 @@ public final class Session implements AutoCloseable {
     if (name.isEmpty()) {
       statements.remove(name);
     }
+    Prepared prepared = recentPlans.get(text, parameterOids, () -> plan(text, parameterOids));
+    enter(prepared.statement());
+    statements.add(name, prepared);
+  }
+
+  private Prepared plan(String text, List<Integer> parameterOids) {
     List<Parsed> parsed = parse(text);
     if (parsed.size() > 1) {
       throw SqlState.SYNTAX_ERROR.error(
@@ -182,9 +190,7 @@ public final class Session implements AutoCloseable {
     }
     Optional<Parsed> statement = parsed.stream().findFirst();
     enter(statement.map(Parsed::statement));
-    statements.add(
-        name,
-        statements.plan(text, statement, parameterOids.stream().map(statements::type).toList()));
+    return statements.plan(text, statement, parameterOids.stream().map(statements::type).toList());
   }
 
   /** Returns a prepared statement, planned for the current schema. */

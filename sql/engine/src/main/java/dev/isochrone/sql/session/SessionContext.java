@@ -86,6 +86,7 @@ class SessionContext implements Context {
 
   private @Nullable TimeLimit functionDeadline;
   private long sampleUses;
+  private long clockUses;
   private Instant statementStart;
   private Instant transactionStart;
   private OptionalLong deadlineNanos = OptionalLong.empty();
@@ -467,7 +468,13 @@ class SessionContext implements Context {
 
   @Override
   public Instant transactionStart() {
+    clockUses++;
     return transactionStart;
+  }
+
+  /** How often the session has asked for the start of its transaction. */
+  long clockUses() {
+    return clockUses;
   }
 
   @Override

@@ -250,7 +250,7 @@ final class TransactionBlocks {
       case "bounded-staleness" ->
           ReadLevel.within(SettingValues.duration(settings.get(Setting.MAX_STALENESS)));
       case "leased" -> ReadLevel.of(Consistency.LEASED);
-case "snapshot" -> ReadLevel.SNAPSHOT;
+      case "snapshot" -> ReadLevel.SNAPSHOT;
       case "eventual" -> ReadLevel.EVENTUAL;
       default -> ReadLevel.of(Consistency.STRONG);
     };

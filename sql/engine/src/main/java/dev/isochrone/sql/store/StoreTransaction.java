@@ -1,6 +1,5 @@
 package dev.isochrone.sql.store;
 
-import dev.isochrone.model.request.Consistency;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
@@ -14,6 +13,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RowLockMode;
@@ -109,8 +109,10 @@ public interface StoreTransaction {
     return true;
   }
 
-/** A leased read differs from a strong one only in how its leader confirms that it leads. */
-static boolean isStrong(ReadLevel level) { return level.consistency() == Consistency.STRONG || level.consistency() == Consistency.LEASED; }
+  /** A leased read differs from a strong one only in how its leader confirms that it leads. */
+  static boolean isStrong(ReadLevel level) {
+    return level.consistency() == Consistency.STRONG || level.consistency() == Consistency.LEASED;
+  }
 
   /** Whether reads see a moment that the caller has chosen. */
   default boolean isAsOf() {

@@ -90,7 +90,8 @@ public final class PrivateSchema {
   }
 
   boolean hasPermanentEdits() {
-    return !Iterables.all(Iterables.concat(before.values(), after.values()), Temporary::has);
+    return hasEdits()
+        && !Iterables.all(Iterables.concat(before.values(), after.values()), Temporary::has);
   }
 
   /** Whether the transaction has created or changed a table. */

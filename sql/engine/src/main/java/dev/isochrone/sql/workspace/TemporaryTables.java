@@ -120,9 +120,11 @@ public final class TemporaryTables {
 
   void keepRows(Map<Integer, Overlay> overlays) {
     rows =
-        Maps.toMap(
-            Lists.transform(objects, each -> each.spec().id()),
-            id -> Objects.requireNonNull(overlays.get(id)));
+        objects.isEmpty()
+            ? Map.of()
+            : Maps.toMap(
+                Lists.transform(objects, each -> each.spec().id()),
+                id -> Objects.requireNonNull(overlays.get(id)));
   }
 
   /** The positions of the sequences, which no rollback sets back. */

@@ -44,7 +44,7 @@ final class MultiMasterWrites {
 
   /** Commits the rest of the transaction first, because only that can fail as a whole. */
   void commitAfter(Runnable commitRest) {
-    Map<Table, UnsentRows> written = findWritten();
+    Map<Table, UnsentRows> written = tables.isEmpty() ? Map.of() : findWritten();
     if (written.isEmpty()) {
       commitRest.run();
       return;

@@ -105,7 +105,7 @@ final class PendingChecks {
   }
 
   boolean has(Predicate<Check> test) {
-    return state.open().keySet().stream().anyMatch(test);
+    return !state.open().isEmpty() && state.open().keySet().stream().anyMatch(test);
   }
 
   void add(Library library, Context context, Check check, List<@Nullable Object[]> rows) {
@@ -241,7 +241,7 @@ final class PendingChecks {
   }
 
   boolean hasDue() {
-    return !state.open().isEmpty() && has(this::isDue);
+    return has(this::isDue);
   }
 
   private boolean isDue(Check check) {

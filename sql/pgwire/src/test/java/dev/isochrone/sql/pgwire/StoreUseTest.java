@@ -187,6 +187,21 @@ class StoreUseTest {
     assertThat(levelOf("TABLE e")).isEqualTo(ReadLevel.EVENTUAL);
   }
 
+  @Test
+  void options_leased_areOnlyForReaders() throws IOException {
+    client.query(
+        "CREATE FUNCTION bump() RETURNS int LANGUAGE sql AS 'UPDATE t SET n = n + 1 RETURNING n'");
+    client.query("SET isochrone.consistency = 'leased'");
+
+    for (String reader : List.of("TABLE t", "BEGIN READ ONLY; TABLE t; COMMIT")) {
+      assertThat(levelOf(reader).consistency()).as(reader).isEqualTo(Consistency.LEASED);
+    }
+    for (String writer :
+        List.of("SELECT bump()", "SELECT FROM t FOR UPDATE", "BEGIN; TABLE t; COMMIT")) {
+      assertThat(levelOf(writer).consistency()).as(writer).isEqualTo(Consistency.STRONG);
+    }
+  }
+
   private ReadLevel levelOf(String query) throws IOException {
     begun.clear();
     client.query(query);

@@ -45,9 +45,11 @@ final class DiskGets {
   }
 
   /** Serves a get on the calling thread, which must be free to block. */
-void serveNow(int index, Runnable serve) { serve(new Get(index, serve)); }
+  void serveNow(int index, Runnable serve) {
+    serve(new Get(index, serve));
+  }
 
-/** Divides the gets among the threads. The answers of each part leave in one message. */
+  /** Divides the gets among the threads. The answers of each part leave in one message. */
   void start() {
     for (List<Get> part : Lists.partition(gets, 1 + gets.size() / Threads.DISK_READERS)) {
       Runnable task = () -> responses.run(() -> part.forEach(this::serve));

@@ -1,6 +1,5 @@
 package dev.isochrone.zone.read;
 
-import dev.isochrone.server.WaitingThread;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
@@ -14,6 +13,7 @@ import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.VersionsRequest;
 import dev.isochrone.model.request.Visibility;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.server.WaitingThread;
 import dev.isochrone.zone.health.traffic.TrafficMeter;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
@@ -38,7 +38,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Reads rows: from a local replica if the level of consistency allows it, otherwise from a leader.
- * Thread-safe; blocks only a {@link WaitingThread}. No future that it returns completes exceptionally.
+ * Thread-safe; blocks only a {@link WaitingThread}. No future that it returns completes
+ * exceptionally.
  */
 public final class RowReads {
   private final RowRouter router;
@@ -215,9 +216,7 @@ public final class RowReads {
 
   private void confirm(LeaderRead first, List<LeaderRead> round, ReadCallback callback) {
     var unused =
-        WaitingThread.resume(first
-            .replica()
-            .confirmLeadership(first.level()))
+        WaitingThread.resume(first.replica().confirmLeadership(first.level()))
             .thenAccept(refusal -> responseBatch.run(() -> serveAll(round, refusal, callback)));
   }
 
@@ -225,8 +224,8 @@ public final class RowReads {
     DiskGets fromDisk = new DiskGets(disk, responseBatch, callback);
     for (LeaderRead read : round) {
       if (refusal.isEmpty() && WaitingThread.admitRead()) {
- fromDisk.serveNow(read.index(), () -> serveDecided(read, refusal, callback));
-} else if (refusal.isEmpty() && read.needsDisk()) {
+        fromDisk.serveNow(read.index(), () -> serveDecided(read, refusal, callback));
+      } else if (refusal.isEmpty() && read.needsDisk()) {
         fromDisk.add(read.index(), () -> serveDecided(read, refusal, callback));
       } else {
         serveDecided(read, refusal, callback);

@@ -3,11 +3,14 @@ package dev.isochrone.zone.gateway;
 import static dev.isochrone.zone.gateway.GatewayFixture.header;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.server.WaitingThread;
 import dev.isochrone.zone.history.grpc.HistoryFeature;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.store.kv.StoreException;
@@ -52,6 +55,21 @@ class GatewayDiskReadsTest {
       assertThat(held).succeedsWithin(DEADLINE).isInstanceOf(Outcome.Done.class);
     } finally {
       threads.shutdown();
+    }
+  }
+
+  @Test
+  void read_byAWaitingThread_readsTheDiskThere() throws IOException {
+    try (GatewayFixture node = GatewayFixture.open()) {
+      node.historyReads = task -> {};
+      node.engine.diskReads.add(() -> {});
+
+      assertThat(
+              WaitingThread.run(
+                  TimeLimit.in(Duration.ZERO, Ticker.system()),
+                  () -> node.read("FR/1", Consistency.STRONG, header())))
+          .isCompleted();
+      assertThat(node.engine.diskReads).isEmpty();
     }
   }
 

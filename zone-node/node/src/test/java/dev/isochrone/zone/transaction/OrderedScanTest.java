@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scans in the order of keys, over two homes with two partitions each. */
 @Tag("ci")
@@ -116,13 +117,17 @@ class OrderedScanTest extends BankFixture {
     assertThat(amounts(done(page))).startsWith(298L, 296L, 294L);
   }
 
-  @Test
-  void next_writerIsCommittedElsewhereAndPreparedHere_waitsForItsRow() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void next_writerIsCommittedElsewhereAndPreparedHere_waitsForItsRow(boolean isLeased) {
     Transaction writer = insert(banks.asia, 500);
     put(writer, chen, 1);
     holdDecisions();
     var committed = commit(writer);
     Transaction reader = banks.eu.begin();
+    if (isLeased) {
+      reader.newView().trustLeases();
+    }
     assertThat(done(get(reader, false, chen))).containsExactly(1L);
 
     var page = inEurope(reader, DESCENDING).next(banks.deadline());

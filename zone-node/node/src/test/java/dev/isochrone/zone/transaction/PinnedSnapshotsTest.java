@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.request.Consistency;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a snapshot stays, and when it must move. */
@@ -26,6 +28,19 @@ class PinnedSnapshotsTest extends BankFixture {
     banks.pass(Duration.ofSeconds(1));
 
     assertThat(done(get(reader, false, ann, amy))).containsExactly(10L, 10L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, STRONG", "4, LEASED"})
+  void get_trustingLeases_asksForOneOnlyAfterTheUpgrade(int level, Consistency expected) {
+    banks.formatLevel = level;
+    Transaction reader = banks.eu.begin();
+    reader.newView().trustLeases();
+
+    assertThat(done(get(reader, false, chen))).containsExactly(10L);
+
+    assertThat(((Call.Get) banks.sent.get(0)).moment().confirmation()).isEqualTo(expected);
+    reader.rollBack();
   }
 
   @Test

@@ -442,7 +442,8 @@ final class NodeTransaction implements StoreTransaction {
     boolean isOnly = options.isOneRead() && keys.size() == 1 && begun == null && !hasGot;
     hasGot = true;
     return isOnly
-        ? closed.read(table, waiter, () -> plain.get(table, keys, Optional.of(options.level())))
+        ? closed.read(
+            table, waiter, () -> List.of(plain.getStrongly(table, keys.get(0), options.level())))
         : getInTransaction(table, placed, guard);
   }
 
@@ -501,7 +502,10 @@ final class NodeTransaction implements StoreTransaction {
    * The snapshot for a read. A guarded read also makes the commit depend on the table's definition.
    */
   private Transaction.View view(TableSpec table, Guard guard) {
-    Transaction.View view = viewWithAllWrites(table, guard); if (guard == Guard.NONE && options.level().consistency() == Consistency.LEASED) { view.trustLeases(); }
+    Transaction.View view = viewWithAllWrites(table, guard);
+    if (guard == Guard.NONE && options.level().consistency() == Consistency.LEASED) {
+      view.trustLeases();
+    }
     return guard == Guard.NONE ? hidden.map(view::asOf).orElse(view) : view;
   }
 

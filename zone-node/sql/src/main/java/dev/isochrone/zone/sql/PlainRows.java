@@ -150,6 +150,19 @@ final class PlainRows {
     return read(table, keys, level).stream().map(answer -> document(table, answer)).toList();
   }
 
+  /** Reads one row of a table with homes at its leader. */
+  Optional<Document> getStrongly(TableSpec table, Key key, ReadLevel level) {
+    long start = waiter.ticker().nanos();
+    Optional<ReadLevel> wanted = Optional.of(level);
+    ReadAnswer answer = repeat(table, deadline -> attempt(table, key, wanted, deadline));
+    Region home = answer.header().served().region();
+    roundTrips += home.equals(context.gateway().localRegion()) ? 0 : 1;
+    if (traffic.isPresent()) {
+      note(home, answer.document().stream(), start);
+    }
+    return answer.document();
+  }
+
   /** Reads the newest versions of rows, or the statement's own. */
   List<Optional<Document>> getForWrite(TableSpec table, List<Key> keys) {
     useForWrites(table);
@@ -186,9 +199,10 @@ final class PlainRows {
 
     long start = waiter.ticker().nanos();
     List<ReadAnswer> answers =
-        SqlErrors.valueOf(
-            AwayRefusals.naming(
-                table, waiter.repeat(deadline -> attempt(table, keys, level, deadline))));
+        repeat(
+            table,
+            deadline ->
+                all(keys.stream().map(key -> attempt(table, key, level, deadline)).toList()));
     count(answers.stream().map(answer -> answer.header().served()));
     noteLevel(level.orElse(table.placement().reads()));
     if (traffic.isPresent()) {
@@ -202,16 +216,18 @@ final class PlainRows {
   }
 
   /** A leader that knows of a later migration refuses, until this node has learned of it too. */
-  private CompletableFuture<Outcome<List<ReadAnswer>>> attempt(
-      TableSpec table, List<Key> keys, Optional<ReadLevel> level, TimeLimit deadline) {
+  private CompletableFuture<Outcome<ReadAnswer>> attempt(
+      TableSpec table, Key key, Optional<ReadLevel> level, TimeLimit deadline) {
     RequestHeader header =
         header(level).expecting(context.directory().table(table.id()).orElse(table));
     context.requireCurrent(table);
-    return all(
-        keys.stream()
-            .map(key -> new ReadRequest(header, table.name(), new KeyForm.Typed(key), level))
-            .map(request -> context.gateway().read(request, deadline))
-            .toList());
+    return context
+        .gateway()
+        .read(new ReadRequest(header, table.name(), new KeyForm.Typed(key), level), deadline);
+  }
+
+  private <T> T repeat(TableSpec table, Waiter.Attempt<T> attempt) {
+    return SqlErrors.valueOf(AwayRefusals.naming(table, waiter.repeat(attempt)));
   }
 
   private static <T> CompletableFuture<Outcome<List<T>>> all(

@@ -1,12 +1,12 @@
 package dev.isochrone.zone.sql;
 
-import dev.isochrone.server.WaitingThread;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.server.WaitingThread;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.zone.routing.AwayRefusals;
 import java.time.Duration;
@@ -81,11 +81,12 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
   }
 
   /** Starts an attempt, and works for it during the first poll. */
-<T> CompletableFuture<Outcome<T>> start(Attempt<T> attempt, TimeLimit deadline) {
- return WaitingThread.run(TimeLimit.in(Duration.ofMillis(POLL_MILLIS), ticker), () -> attempt.start(deadline));
-}
+  <T> CompletableFuture<Outcome<T>> start(Attempt<T> attempt, TimeLimit deadline) {
+    return WaitingThread.run(
+        TimeLimit.in(Duration.ofMillis(POLL_MILLIS), ticker), () -> attempt.start(deadline));
+  }
 
-public <T> T await(CompletableFuture<T> future) {
+  public <T> T await(CompletableFuture<T> future) {
     onUse();
     if (!future.isDone()) {
       CountDownLatch done = new CountDownLatch(1);

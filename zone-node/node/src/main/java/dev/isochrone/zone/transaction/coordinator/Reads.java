@@ -94,7 +94,8 @@ final class Reads {
   private HlcTimestamp latest = HlcTimestamp.MIN;
   private long count;
   private long bytes;
-  private boolean isTracked = true; private boolean isLeased;
+  private boolean isTracked = true;
+  private boolean isLeased;
   private Predicate<Refusal> isFinal = any -> false;
 
   /**
@@ -231,9 +232,11 @@ final class Reads {
     version.filter(any -> isNeeded).ifPresent(found -> expectPresent(key, found));
   }
 
-  void trustLeases() { isLeased = calls.isOn(FormatFeature.LEASED_SNAPSHOTS); }
+  void trustLeases() {
+    isLeased = calls.isOn(FormatFeature.LEASED_SNAPSHOTS);
+  }
 
-void giveUpOn(Predicate<Refusal> test) {
+  void giveUpOn(Predicate<Refusal> test) {
     isFinal = test;
   }
 
@@ -390,7 +393,9 @@ void giveUpOn(Predicate<Refusal> test) {
 
   Call.Moment moment(OriginPartition partition, HlcTimestamp at) {
     Call.Moment moment = timesOf(partition.origin()).moment(partition.partition(), at);
-return (isLeased && moment.isFirst()) ? new Call.Moment(at, Call.Moment.Covers.NOTHING_LEASED) : moment;
+    return (isLeased && moment.isFirst())
+        ? new Call.Moment(at, Call.Moment.Covers.NOTHING_LEASED)
+        : moment;
   }
 
   private Step<List<Reply.Rows>> read(List<RoundTrips.Request> requests, TimeLimit deadline) {

@@ -149,10 +149,14 @@ public final class Transaction {
       statements.reads().giveUpOn(test);
     }
 
-    /** Lets leaders serve its reads by their leases. A survey of several logs still asks majorities. */
-public void trustLeases() { statements.reads().trustLeases(); }
+    /**
+     * Lets leaders serve its reads by their leases. A survey of several logs still asks majorities.
+     */
+    public void trustLeases() {
+      statements.reads().trustLeases();
+    }
 
-/** Whether no further read in this region will move it. */
+    /** Whether no further read in this region will move it. */
     public boolean isPinned(Origin region) {
       return statements.reads().isPinned(region);
     }

@@ -1,6 +1,5 @@
 package dev.isochrone.zone.transaction.participant;
 
-import dev.isochrone.server.WaitingThread;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.key.StoredKey;
@@ -9,7 +8,6 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Condition;
-import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.Visibility;
 import dev.isochrone.model.row.RecordCodec;
@@ -17,6 +15,7 @@ import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.WaitingThread;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.Mutation;
@@ -48,7 +47,8 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * Reads the rows of a partition as of a time, on its leader. Thread-safe; blocks only a {@link WaitingThread}.
+ * Reads the rows of a partition as of a time, on its leader. Thread-safe; blocks only a {@link
+ * WaitingThread}.
  *
  * <p>The leader first closes that time in its log, then confirms that the rows are still its own,
  * and then waits for the prepares up to that time that write them. After these steps no version can
@@ -61,7 +61,7 @@ public record SnapshotReads(
   /** More rows are read on a disk thread, because the apply thread may be the caller. */
   private static final int KEYS_AT_ONCE_MAX = 16;
 
- private static final int SHORT_SCAN_ROWS_MAX = 256;
+  private static final int SHORT_SCAN_ROWS_MAX = 256;
 
   /** A scan passes rows of other homes, so this bounds its time. */
   private static final int EXAMINED_MAX = 10_000;
@@ -116,7 +116,11 @@ public record SnapshotReads(
 
   public Step<Reply> scan(PartitionReplica leader, Call.Scan scan) {
     return open(leader, scan.moment(), List.of(), List.of(scan.range()))
-        .then(view -> (scan.rowsMax() <= SHORT_SCAN_ROWS_MAX && WaitingThread.admitRead()) ? answer(leader, scan, view) : onDiskThread(() -> answer(leader, scan, view)));
+        .then(
+            view ->
+                (scan.rowsMax() <= SHORT_SCAN_ROWS_MAX && WaitingThread.admitRead())
+                    ? answer(leader, scan, view)
+                    : onDiskThread(() -> answer(leader, scan, view)));
   }
 
   Step<Reply> recheck(PartitionReplica leader, Call.Recheck recheck) {
@@ -308,7 +312,8 @@ public record SnapshotReads(
   private Step<Reply> get(PartitionReplica leader, List<StoredKey> keys, View view)
       throws RefusedException {
     IntFunction<HlcTimestamp> times = storedAt(view.at());
-    if (keys.size() <= KEYS_AT_ONCE_MAX && (WaitingThread.admitRead() || keys.stream().noneMatch(leader.store()::needsDisk))) {
+    if (keys.size() <= KEYS_AT_ONCE_MAX
+        && (WaitingThread.admitRead() || keys.stream().noneMatch(leader.store()::needsDisk))) {
       List<KeyedRow> newest = rows(leader, keys, table -> HlcTimestamp.MAX);
       if (newest.stream()
           .noneMatch(each -> each.row().time().isAfter(times.apply(each.key().tableId())))) {

@@ -1,6 +1,5 @@
 package dev.isochrone.zone.transaction.protocol;
 
-import dev.isochrone.model.request.Consistency;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Version;
@@ -8,6 +7,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.ValuePool;
@@ -42,8 +42,8 @@ public sealed interface Call {
     public enum Covers {
       /** The leader must confirm that it leads, and raise the moment to its log's last write. */
       NOTHING,
-/** The same, but its lease suffices. It needs {@code LEASED_SNAPSHOTS}. */
-NOTHING_LEASED,
+      /** The same, but its lease suffices. It needs {@code LEASED_SNAPSHOTS}. */
+      NOTHING_LEASED,
       /** The leader raises the moment if it may have got slots since. */
       PARTITION,
       /** Splits, merges and new replicas don't raise it. It needs {@code LOCK_MODES}. */
@@ -51,10 +51,13 @@ NOTHING_LEASED,
     }
 
     public boolean isFirst() {
-      return covers == Covers.NOTHING || covers == Covers.NOTHING_LEASED; }
+      return covers == Covers.NOTHING || covers == Covers.NOTHING_LEASED;
+    }
 
-/** How the leader confirms a first read. */
-public Consistency confirmation() { return covers == Covers.NOTHING_LEASED ? Consistency.LEASED : Consistency.STRONG; }
+    /** How the leader confirms a first read. */
+    public Consistency confirmation() {
+      return covers == Covers.NOTHING_LEASED ? Consistency.LEASED : Consistency.STRONG;
+    }
   }
 
   /**
