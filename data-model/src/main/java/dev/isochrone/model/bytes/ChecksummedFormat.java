@@ -16,7 +16,12 @@ public record ChecksummedFormat(String name, int number) {
 
   /** Encodes the body that the writer adds. */
   public Bytes encode(Consumer<ByteWriter> body) {
-    ByteWriter out = new ByteWriter().u8(number);
+    return encode(64, body);
+  }
+
+  /** Encodes a body whose size is known, which saves copies of a large one. */
+  public Bytes encode(int bodyBytes, Consumer<ByteWriter> body) {
+    ByteWriter out = new ByteWriter(1 + bodyBytes + CHECKSUM_BYTES).u8(number);
     body.accept(out);
     return out.checksum().toBytes();
   }

@@ -40,7 +40,9 @@ record BlockCodec(Keyring keys) {
     Bytes body =
         key.map(it -> Bytes.wrap(it.encrypt(plain.shared(), place(segment, segment.bytes()), 0)))
             .orElse(plain);
-    Bytes block = FORMAT.encode(out -> out.u8(key.isEmpty() ? PLAIN : ENCRYPTED).raw(body));
+    Bytes block =
+        FORMAT.encode(
+            1 + body.length(), out -> out.u8(key.isEmpty() ? PLAIN : ENCRYPTED).raw(body));
     return new ByteWriter(ByteWriter.varintBytes(block.length()) + block.length())
         .bytes(block)
         .toBytes();

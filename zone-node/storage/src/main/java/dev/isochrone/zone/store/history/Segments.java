@@ -50,15 +50,15 @@ final class Segments {
         tableId, lastNumber.incrementAndGet(), 0, Span.EMPTY, /* hasErasure= */ false);
   }
 
-  /** Writes a block, and returns the segment with it. */
-  Segment append(Segment segment, List<OldVersion> entries) throws IOException {
+  /** Writes a block of entries that have this span, and returns the segment with it. */
+  Segment append(Segment segment, List<OldVersion> entries, Span span) throws IOException {
     Bytes block = codec.encode(segment, entries);
     files.write(segment.fileName(), segment.bytes(), block);
     return new Segment(
         segment.tableId(),
         segment.number(),
         segment.bytes() + block.length(),
-        segment.span().join(Span.of(entries)),
+        segment.span().join(span),
         segment.hasErasure() || OldVersion.hasErasure(entries));
   }
 
