@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Measures queries on a local cluster (docs/performance.md). It fails if an answer differs from PostgreSQL's.
 #
-#   measure-queries.sh DIR times SCALE    TPC-H in one region of three nodes, beside PostgreSQL and beside puts
+#   measure-queries.sh DIR times SCALE    TPC-H in one region of three nodes, beside PostgreSQL
+#   measure-queries.sh DIR puts SCALE     the latency of puts there, alone and beside TPC-H
 #   measure-queries.sh DIR faults SCALE   TPC-H over three regions, also during a split, a move and a kill
 #   measure-queries.sh DIR wan ROWS       a sum by country over three regions that are 80 ms apart, and the bytes between them
 #
@@ -9,8 +10,9 @@
 #
 #   ISOCHRONE   the command to measure; by default that of this checkout
 #   ZONES       the nodes in each region; by default 3, and 1 for wan
+#   PASSES      how often times runs the queries; by default 6 below scale 1, where the JVMs warm up slowly, and else 2
 set -euo pipefail
-usage='usage: measure-queries.sh DIR times|faults|wan SIZE'
+usage='usage: measure-queries.sh DIR times|puts|faults|wan SIZE'
 dir=${1:?$usage} mode=${2:?$usage} size=${3:?$usage}
 root=$(cd "$(dirname "$0")/../.." && pwd)
 isochrone=${ISOCHRONE:-$root/isochrone}
@@ -49,17 +51,21 @@ up() {
 }
 
 generate() {
-  local version
+  local version jar
   version=$(sed -n 's|.*<tpch.version>\(.*\)<.*|\1|p' "$root/pom.xml")
-  mvn -q -B -f "$root/pom.xml" -N dependency:copy -Dartifact="io.trino.tpch:tpch:$version" -DoutputDirectory="$PWD" >>log
-  java -cp "tpch-$version.jar:$root/target/launcher/lib/*" \
+  jar=~/.m2/repository/io/trino/tpch/tpch/$version/tpch-$version.jar
+  if [ ! -f "$jar" ]; then
+    mvn -q -B -f "$root/pom.xml" -N dependency:copy -Dartifact="io.trino.tpch:tpch:$version" -DoutputDirectory="$PWD" >>log
+    jar=tpch-$version.jar
+  fi
+  java -cp "$jar:$root/target/launcher/lib/*" \
     "$root/sql/pgwire/src/test/java/dev/isochrone/sql/conformance/Tpch.java" tpch "$size"
   "${owner[@]}" initdb -D postgres -U postgres -A trust -E UTF8 --locale=C >>log
   printf '%s\n' "listen_addresses = '127.0.0.1'" "unix_socket_directories = ''" 'shared_buffers = 1GB' 'work_mem = 32MB' \
-    'jit = off' >>postgres/postgresql.conf
+    'jit = off' 'max_wal_size = 8GB' >>postgres/postgresql.conf
   "${owner[@]}" pg_ctl -D postgres -l postgres/log -o '-p 15431' start >>log
   load postgres
-  run postgres -f tpch/indexes.sql -c VACUUM
+  run postgres -f tpch/indexes.sql -c VACUUM -c CHECKPOINT
 }
 
 load() {
@@ -71,37 +77,53 @@ load() {
   echo "load, $1: $((SECONDS - begun)) s"
 }
 
-# Runs the 22 queries, and writes their milliseconds to SERVER.ms.
+# Runs the 22 queries in one session, and writes their milliseconds to SERVER.ms.
 round() {
   local number
   for number in {1..22}; do
-    run "$1" -o "$1.$number" -c '\timing' -f "tpch/q$number.sql" | awk '/^Time/ { print $2 }'
-    if [ "$1" = isochrone ] && ! cmp -s <(sort "postgres.$number") <(sort "isochrone.$number"); then
+    printf '\\o %s\n\\i %s\n' "$1.$number" "tpch/q$number.sql"
+  done | run "$1" -c '\timing' -f - | awk '/^Time/ { print $2 }' >"$1.ms"
+  for number in {1..22}; do
+    if ! cmp -s <(sort "postgres.$number") <(sort "$1.$number"); then
       echo "query $number has another answer than PostgreSQL's" >&2
       return 1
     fi
-  done >"$1.ms"
+  done
 }
 
 total() {
   awk '{ sum += $1 } END { printf "%.0f ms", sum }' "$1.ms"
 }
 
-measure_times() {
-  generate
+load_region() {
   up --regions eu-west --zones "${ZONES:-3}" --partitions 4
-  "$isochrone" local down --dir cluster >>log
-  sed -i 's/^  cache: .*/  cache: 500MiB/' cluster/eu-west-?/server.yaml # PostgreSQL's cache holds the rows, too.
-  up
   load isochrone
-  for pass in 1 2 3; do
-    round postgres
+}
+
+# The nodes have their default memory. PostgreSQL has 1 GB of buffers, parallel workers, and two more indexes.
+# It runs before the nodes start, because their compilers and merges would take its processors.
+measure_times() {
+  local pass passes=2 number
+  [[ $size != 0* ]] || passes=6
+  generate
+  round postgres
+  round postgres
+  load_region
+  for pass in $(seq "${PASSES:-$passes}"); do
     round isochrone
     echo "pass $pass: postgres $(total postgres), isochrone $(total isochrone)"
   done
+  paste postgres.ms isochrone.ms | nl
   for number in {1..22}; do
-    run isochrone -c "EXPLAIN ANALYZE $(cat "tpch/q$number.sql")" | tee "plan.$number" | grep '^Memory'
-  done | paste postgres.ms isochrone.ms - | nl
+    run isochrone -c "EXPLAIN $(cat "tpch/q$number.sql")" >"plan.$number"
+  done
+}
+
+measure_puts() {
+  generate
+  round postgres
+  load_region
+  round isochrone
   "$isochrone" table create bench --key id:string --pinned eu-west >>log
   local bench=("$isochrone" bench --workload put --keys 10000 --rate 1000 -w 64 --seconds 20 --repeat 1)
   "${bench[@]}" --warm 45s
