@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param input reads no outer slot
  * @param outputs those of the input that its keys or later nodes read
- * @param canNarrow whether the keys may become a filter on the scan at the bottom of the input
+ * @param outerRowsMax up to so many outer rows, their keys become a filter on the scan at the bottom of the input
  */
 public record Probe(
-    Node input, List<Scalar> keys, List<Scalar> values, List<ValueSlot> outputs, boolean canNarrow)
+    Node input, List<Scalar> keys, List<Scalar> values, List<ValueSlot> outputs, int outerRowsMax)
     implements Stage, Prefetcher {
   /** The tables of one run. */
   private static final class Tables {
@@ -44,7 +44,7 @@ public record Probe(
   }
 
   public Probe(Node input, List<Scalar> keys, List<Scalar> values) {
-    this(input, keys, values, input.outputs(), /* canNarrow= */ false);
+    this(input, keys, values, input.outputs(), /* outerRowsMax= */ 0);
   }
 
   @Override
@@ -75,7 +75,7 @@ public record Probe(
   @Override
   public int firstBatchRows(Execution run) {
     Tables tables = run.once(this, Tables::new);
-    return canNarrow && tables.whole == null && tables.narrow == null ? BATCH_ROWS_MAX : 0;
+    return tables.whole == null && tables.narrow == null ? outerRowsMax : 0;
   }
 
   /** If these are all outer rows, it reads only their partners: a semi-join. */
@@ -107,7 +107,7 @@ public record Probe(
         /* isAll= */ false,
         keys.get(position),
         new Scalar.Constant(
-            type.array(), SqlArray.of(wanted.stream().map(row -> row[position]).toList())));
+            type.array(), SqlArray.of(wanted.stream().map(row -> row[position]).distinct().toList())));
   }
 
   private static Node filtered(Node node, List<Scalar> conditions) {
@@ -124,7 +124,7 @@ public record Probe(
 
   @Override
   public Node withInput(Node other) {
-    return new Probe(other, keys, values, outputs, canNarrow);
+    return new Probe(other, keys, values, outputs, outerRowsMax);
   }
 
   @Override

@@ -1,188 +1,206 @@
 package dev.isochrone.sql.optimize;
 
-import com.google.common.base.Equivalence;
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Sets;
-import dev.isochrone.sql.fragment.Colocation;
 import dev.isochrone.sql.operator.Cursors;
+import java.util.BitSet;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Scalar;
+import java.util.Comparator;
+import dev.isochrone.sql.fragment.Colocation;
+import java.util.List;
+import java.util.HashMap;
 import dev.isochrone.sql.operator.KeyLookup;
-import dev.isochrone.sql.operator.TableScan;
+import java.util.Optional;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Costs;
-import dev.isochrone.sql.plan.Node;
-import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.ValueSlot;
-import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.Map;
 import java.util.function.BinaryOperator;
-
+import java.util.IdentityHashMap;
+import dev.isochrone.sql.plan.Node;
+import java.util.LinkedHashMap;
+import com.google.common.collect.Sets;
+import dev.isochrone.sql.optimize.JoinGraph.Part;
+import dev.isochrone.sql.operator.TableScan;
+import java.util.Collection;
 /**
  * Searches for the cheapest order of inner joins, by {@link Costs}, among those with the best
- * {@link JoinLink}s and {@link JoinWidth}. The first input is streamed, and each other one is
- * hashed or looked up. After each step it keeps only the cheapest beginnings.
+ * {@link JoinLink}s and {@link JoinWidth}. The first input is streamed, and each further {@link Part} is
+ * hashed or looked up. For each number of inputs it keeps only the cheapest beginnings.
  */
 final class JoinSearch {
   private static final int INPUTS_MAX = 12;
   private static final int BEGINNINGS_MAX = 64;
 
   /** Below this, no order is much worse than another. */
-  private static final double TABLE_ROWS_MIN = 1_000;
+  private static final double ROWS_MIN = 1_000;
 
   private static final Comparator<Order> BEST_FIRST =
       Comparator.comparingInt(Order::penalty).thenComparingDouble(Order::cost);
 
   /**
-   * Some inputs in their order.
+   * Some parts in their order.
    *
-   * @param rows how many there are after each input
+   * @param inputs the bits of all parts
+   * @param rows how many there are after each part
    * @param isOneRow whether they certainly have at most one row
+   * @param isAtGateway whether the rows have left their partitions
    */
-  record Order(List<Node> inputs, List<Double> rows, double cost, int penalty, boolean isOneRow) {
+  record Order(List<Part> parts, int inputs, List<Double> rows, double cost, int penalty, boolean isOneRow, boolean isAtGateway) {
+    private static final Order EMPTY = new Order(List.of(), 0, List.of(), 0, 0, /* isOneRow= */ true, /* isAtGateway= */ false);
+
     private double lastRows() {
       return rows.isEmpty() ? 1 : rows.get(rows.size() - 1);
     }
-  }
 
-  private record Condition(Scalar scalar, Set<ValueSlot> needs) {}
+    /** A commit may have to validate all that a branch reads, so the first part must read more. */
+private boolean canTake(Part part) {
+return (inputs & part.inputs()) == 0 && (!part.isBranch() || (!parts.isEmpty() && part.read() < parts.get(0).read()));
+}
+
+/** Of the orders with the same inputs and the same first one, only the best goes on. */
+    private int signature() {
+      return (parts.get(0).inputs() << INPUTS_MAX) | inputs;
+    }
+  }
 
   private final Context context;
   private final IndexChoice indexes;
   private final Estimates estimates;
-  private final List<Condition> conditions;
+  private final JoinGraph graph;
+  private final JoinWidth width;
+  private final boolean hasKnownHomes;
+  private final IdentityHashMap<Part, Map<BitSet, Step>> steps = new IdentityHashMap<>();
 
-  JoinSearch(Context context, IndexChoice indexes, Estimates estimates, List<Scalar> conditions) {
+  JoinSearch(Context context, IndexChoice indexes, Estimates estimates, List<Node> inputs, List<Scalar> conditions) {
     this.context = context;
     this.indexes = indexes;
     this.estimates = estimates;
-    this.conditions =
-        conditions.stream().map(each -> new Condition(each, Scalars.slots(each))).toList();
+    this.graph = new JoinGraph(indexes, estimates, inputs, conditions);
+    this.width = JoinWidth.of(inputs, conditions, indexes);
+    this.hasKnownHomes = JoinLink.hasKnownHomes(inputs);
   }
 
-  /** Empty if the inputs are small or many, or depend on each other. */
-  Optional<Order> best(List<Node> inputs) {
-    if (inputs.size() > INPUTS_MAX
-        || inputs.stream().anyMatch(input -> !input.outerSlots().isEmpty())
-        || inputs.stream()
-            .flatMap(Node::allNodes)
-            .noneMatch(
-                node ->
-                    node instanceof TableScan scan
-                        && estimates.tableRows(scan.table()) >= TABLE_ROWS_MIN)) {
-      return Optional.empty();
-    }
-    JoinWidth width =
-        JoinWidth.of(inputs, conditions.stream().map(Condition::scalar).toList(), indexes);
-    boolean hasKnownHomes = JoinLink.hasKnownHomes(inputs);
-    List<Order> orders = List.of(new Order(List.of(), List.of(), 0, 0, /* isOneRow= */ true));
-    for (int step = 0; step < inputs.size(); step++) {
+  /** False if the inputs are small or many, or depend on each other. */
+  static boolean canOrder(List<Node> inputs, Estimates estimates) {
+    return inputs.size() <= INPUTS_MAX
+        && inputs.stream().allMatch(input -> input.outerSlots().isEmpty())
+        && inputs.stream().flatMap(Node::allNodes)
+            .anyMatch(node -> node instanceof TableScan scan && estimates.tableRows(scan.table()) >= ROWS_MIN);
+  }
+
+  Order best() {
+    List<Part> parts = Cursors.concat(graph.inputs(), graph.branches(this::mayScan));
+    Map<Integer, Order> found = new LinkedHashMap<>();
+    List<Order> orders = List.of(Order.EMPTY);
+    for (int count = 1; count <= graph.inputs().size(); count++) {
       context.checkCancelled();
-      Map<BitSet, Order> longer = new LinkedHashMap<>();
       for (Order order : orders) {
-        BitSet joined = signature(order, inputs);
-        for (int i = joined.nextClearBit(0); i < inputs.size(); i = joined.nextClearBit(i + 1)) {
-          Order next = extend(order, inputs.get(i), width, hasKnownHomes);
-          longer.merge(signature(next, inputs), next, BinaryOperator.minBy(BEST_FIRST));
+        for (Part part : parts) {
+          if (order.canTake(part)) {
+            Order next = extend(order, part);
+            found.merge(next.signature(), next, BinaryOperator.minBy(BEST_FIRST));
+          }
         }
       }
-      orders = longer.values().stream().sorted(BEST_FIRST).limit(BEGINNINGS_MAX).toList();
+      orders = cheapest(found.values(), count);
     }
-    return Optional.of(orders.get(0));
+    return orders.get(0);
   }
 
-  /** A bit for each input of an order, and a further one for its first. */
-  private static BitSet signature(Order order, List<Node> all) {
-    BitSet bits = new BitSet();
-    for (Node input : order.inputs()) {
-      int position = Iterables.indexOf(all, Equivalence.identity().equivalentTo(input));
-      bits.set(position + (bits.isEmpty() ? INPUTS_MAX : 0));
-      bits.set(position);
-    }
-    return bits;
+  private static List<Order> cheapest(Collection<Order> all, int inputCount) {
+    return all.stream().filter(order -> Integer.bitCount(order.inputs()) == inputCount).sorted(BEST_FIRST).limit(BEGINNINGS_MAX).toList();
   }
 
-  private Order extend(Order order, Node input, JoinWidth width, boolean hasKnownHomes) {
-    Set<ValueSlot> own = Set.copyOf(input.outputs());
-    Set<ValueSlot> all = new HashSet<>(own);
-    order.inputs().forEach(each -> all.addAll(each.outputs()));
-    List<Scalar> local = new ArrayList<>();
-    List<Scalar> joining = new ArrayList<>();
-    for (Condition condition : conditions) {
-      if (all.containsAll(condition.needs()) && !Collections.disjoint(own, condition.needs())) {
-        (own.containsAll(condition.needs()) ? local : joining).add(condition.scalar());
-      }
-    }
-    List<Scalar> usable = Cursors.concat(local, joining);
-    int penalty =
-        order.isOneRow()
-            ? 0
-            : JoinLink.of(input, usable, Sets.difference(all, own), indexes).penalty()
-                + width.penalty(all);
-    double outer = order.lastRows();
-    double filtered = estimates.rows(input) * estimates.selectivity(local);
-    double candidates =
-        outer
-            * filtered
-            * estimates.selectivity(joining.stream().filter(Estimates::isEquality).toList());
-    double cost = readCost(input, local, filtered);
-    if (!order.inputs().isEmpty()) {
-      double built =
-          filtered * Costs.HASHED_ROW
-              + (filtered > PushDown.BROADCAST_ROWS_MAX
-                  ? (outer + filtered) * Costs.HASHED_ROW
-                  : 0);
-      cost =
-          Math.min(cost + built + outer * Costs.PROBE, lookupCost(order, input, usable, joining));
-    }
-    double rows = Math.max(1, outer * filtered * estimates.selectivity(joining));
+  /** A branch scans its tables. That must not ask more homes than lookups would. */
+  private boolean mayScan(TableScan scan) {
+    return !Costs.avoidsScans(context)
+        && (scan.table().isGlobal()
+            || (!scan.table().isByRow() && context.store().homes(scan.table().spec(), Optional.empty()).size() == 1));
+  }
+
+  private Order extend(Order order, Part part) {
+    int inputs = order.inputs() | part.inputs();
+    List<Part> parts = Cursors.concat(order.parts(), List.of(part));
+    BitSet joining = graph.within(inputs);
+    joining.andNot(graph.within(order.inputs()));
+    parts.forEach(each -> joining.andNot(each.met()));
+    Step step = steps.computeIfAbsent(part, any -> new HashMap<>()).computeIfAbsent(joining, any -> new Step(part, graph.conditions(joining)));
+    Method method = order.parts().isEmpty() ? new Method(part.cost(), /* isAtGateway= */ false) : step.cheapestAfter(order);
+    double pairs = order.lastRows() * part.rows();
     return new Order(
-        Cursors.concat(order.inputs(), List.of(input)),
-        Cursors.concat(order.rows(), List.of(rows)),
-        order.cost() + cost + candidates * Costs.PROBE,
-        order.penalty()
-            + penalty
-            + (hasKnownHomes ? JoinLink.homePenalty(input, usable, indexes) : 0),
-        order.isOneRow() && JoinLink.isOneRow(input, usable, indexes));
+        parts,
+        inputs,
+        Cursors.concat(order.rows(), List.of(Math.max(1, pairs * step.share))),
+        order.cost() + method.cost() + (order.parts().isEmpty() ? 0 : pairs * step.equalShare * Costs.PAIR),
+        order.penalty() + step.homePenalty + (order.isOneRow() ? 0 : step.link.penalty() + width.penalty(inputs)),
+        order.isOneRow() && step.isOneRow,
+        method.isAtGateway());
   }
 
-  /** The cost of reading an input once. */
-  private double readCost(Node input, List<Scalar> local, double filtered) {
-    if (!(input instanceof TableScan scan)) {
-      return estimates.rows(input) * Costs.HASHED_ROW;
-    }
-    double whole = estimates.rows(scan) * Costs.ROW;
-    return estimates.requestCost(scan)
-        + (indexes.choose(scan, local).isPresent() ? Math.min(whole, filtered * Costs.KEY) : whole);
-  }
+  /** A way to find the partners of the rows so far. */
+  private record Method(double cost, boolean isAtGateway) {}
 
-  private double lookupCost(Order order, Node input, List<Scalar> usable, List<Scalar> joining) {
-    if (!(input instanceof TableScan plain)) {
-      return Double.MAX_VALUE;
+  /** A part with the conditions that join it. Many orders share one. */
+  private final class Step {
+    final Part part;
+    final JoinLink link;
+    final int homePenalty;
+    final boolean isOneRow;
+
+    /** The share of pairs that meet the conditions. */
+    final double share;
+
+    /** The share of pairs that meet the equalities. */
+    final double equalShare;
+
+    /** Its scan by the best index, if it is a table. */
+    final Optional<TableScan> indexed;
+
+    final boolean canLookUp;
+    final double requestCost;
+    final IdentityHashMap<Node, Boolean> isColocatedWith = new IdentityHashMap<>();
+
+    Step(Part part, List<Scalar> joining) {
+      Node node = part.node();
+      List<Scalar> usable = Cursors.concat(graph.conditions(graph.within(part.inputs())), joining);
+      this.part = part;
+      this.link = JoinLink.of(node, usable, Sets.difference(Scalars.slots(joining), Set.copyOf(node.outputs())), indexes);
+      this.homePenalty = hasKnownHomes ? JoinLink.homePenalty(node, usable, indexes) : 0;
+      this.isOneRow = JoinLink.isOneRow(node, usable, indexes);
+      this.share = estimates.selectivity(joining);
+      this.equalShare = estimates.selectivity(joining.stream().filter(Estimates::isEquality).toList());
+      this.indexed = node instanceof TableScan scan ? Optional.of(indexes.apply(scan, usable)) : Optional.empty();
+      this.canLookUp = indexed.filter(KeyLookup::canRun).isPresent();
+      this.requestCost = indexed.map(estimates::requestCost).orElse(0.0);
     }
-    TableScan scan = indexes.apply(plain, usable);
-    double outer = order.lastRows();
-    if (!KeyLookup.canRun(scan)) {
+
+    Method cheapestAfter(Order order) {
+      double outer = order.lastRows();
+      double found = indexed.isEmpty() ? 0 : outer * estimates.rows(part.node()) * share;
+      if (canLookUp && !order.isAtGateway() && isColocatedWith.computeIfAbsent(order.parts().get(0).node(), this::isColocated)) {
+        return new Method(outer * Costs.COLOCATED_KEY + found * Costs.ROW, /* isAtGateway= */ false);
+      }
+      double shipping = order.isAtGateway() ? 0 : outer * Costs.ROW;
+      boolean isLarge = part.rows() > PushDown.BROADCAST_ROWS_MAX;
+      double byHash = part.cost() + part.rows() * Costs.HASHED_ROW + outer * Costs.PROBE
+          + (isLarge ? shipping + (outer + part.rows()) * Costs.HASHED_ROW : 0);
+      double byIndex = shipping + indexCost(outer, found);
+      return new Method(Math.min(byHash, byIndex), order.isAtGateway() || isLarge || byIndex < byHash);
+    }
+
+    private boolean isColocated(Node first) {
+      return first instanceof TableScan
+          && Colocation.of(first).holdsFor(new KeyLookup(indexed.orElseThrow(), List.of(), part.node()), context.store());
+    }
+
+    private double indexCost(double outer, double found) {
+      if (canLookUp) {
+        return outer * Costs.KEY + found * Costs.HASHED_ROW + Math.ceil(outer / 1_000) * requestCost;
+      }
       // Each search asks for entries, and then for rows.
-      return scan.path().filter(path -> path.index().isInverted()).isPresent()
-          ? 2 * outer * estimates.requestCost(scan)
-          : Double.MAX_VALUE;
+      return indexed.flatMap(TableScan::path).filter(path -> path.index().isInverted()).isPresent()
+          ? 2 * outer * requestCost
+          : Double.POSITIVE_INFINITY;
     }
-    double found = outer * estimates.rows(plain) * estimates.selectivity(joining) * Costs.ROW;
-    boolean isColocated =
-        order.inputs().get(0) instanceof TableScan first
-            && Colocation.of(first).holdsFor(new KeyLookup(scan, usable, plain), context.store());
-    return isColocated
-        ? outer * Costs.COLOCATED_KEY + found
-        : outer * Costs.KEY
-            + found * Costs.HASHED_ROW
-            + Math.ceil(outer / 1_000) * estimates.requestCost(scan);
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.optimize;
 
+import com.google.common.collect.Lists;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
@@ -103,7 +104,7 @@ public final class Planner {
       return node;
     }
     homes.add(node);
-    return new Pruning(indexes)
+    return new Pruning(new KeyFilters(indexes, estimates))
         .of(new PushDown(context, indexes, estimates).of(adapt.apply(arrange(node))));
   }
 
@@ -358,15 +359,8 @@ public final class Planner {
         leading.isPresent()
             ? new JoinOrder(indexes, context, inputs, conditions).stepsFrom(leading.get())
             : JoinOrder.best(indexes, context, inputs, conditions);
-    List<Scalar> early = new ArrayList<>(conditions);
-    List<Scalar> costly = take(early, Scalars::isCorrelated);
-    Optional<JoinSearch.Order> cheapest =
-        isRepeated || leading.isPresent() || byRules.stream().allMatch(JoinOrder.Step::isByKey)
-            ? Optional.empty()
-            : new JoinSearch(context, indexes, estimates, early).best(inputs);
-    if (cheapest.isPresent()) {
-      return Filter.of(inOrder(cheapest.get(), early, costly), last);
-    }
+    if (!isRepeated && leading.isEmpty() && !byRules.stream().allMatch(JoinOrder.Step::isByKey) && JoinSearch.canOrder(inputs, estimates)) {
+return Filter.of(byCost(inputs, conditions), last); }
     Node joined = null;
     List<Scalar> above = new ArrayList<>();
     for (JoinOrder.Step step : byRules) {
@@ -394,16 +388,21 @@ public final class Planner {
   }
 
   /** Costly conditions wait for the step with the fewest rows. */
-  private Node inOrder(JoinSearch.Order order, List<Scalar> early, List<Scalar> costly) {
-    List<JoinOrder.Step> steps =
-        new JoinOrder(indexes, context, order.inputs(), early).stepsAsGiven();
-    Set<ValueSlot> missing = new HashSet<>();
-    order.inputs().forEach(input -> missing.addAll(input.outputs()));
-    Node joined = null;
-    for (int i = 0; i < steps.size(); i++) {
-      joined =
-          extend(joined, steps.get(i).input(), steps.get(i).conditions(), /* isRepeated= */ false);
-      steps.get(i).input().outputs().forEach(missing::remove);
+  private Node byCost(List<Node> inputs, List<Scalar> conditions) {
+List<Scalar> early = new ArrayList<>(conditions);
+List<Scalar> costly = take(early, Scalars::isCorrelated);
+inputs.forEach(input -> early.addAll(Simplifier.impliedFor(input.outputs(), conditions)));
+JoinSearch.Order order = new JoinSearch(context, indexes, estimates, inputs, early).best();
+List<JoinOrder.Step> steps = new JoinOrder(indexes, context, Lists.transform(order.parts(), JoinGraph.Part::node), early).stepsAsGiven();
+Set<ValueSlot> missing = new HashSet<>();
+inputs.forEach(input -> missing.addAll(input.outputs()));
+Node joined = null;
+for (int i = 0; i < steps.size(); i++) {
+JoinOrder.Step step = steps.get(i);
+joined = order.parts().get(i).isBranch()
+ ? new Join(requireNonNull(joined), hashed(step.input(), step.conditions()), /* isOuter= */ false)
+ : extend(joined, step.input(), step.conditions(), /* isRepeated= */ false);
+step.input().outputs().forEach(missing::remove);
       if (order.rows().get(i) <= Collections.min(order.rows().subList(i, steps.size()))) {
         joined =
             Filter.of(joined, take(costly, condition -> !Scalars.readsAny(condition, missing)));
@@ -412,7 +411,13 @@ public final class Planner {
     return requireNonNull(joined);
   }
 
-  private Node extend(
+  private Node hashed(Node branch, List<Scalar> conditions) {
+List<Scalar> joining = new ArrayList<>(conditions);
+List<Scalar> local = take(joining, each -> branch.outputs().containsAll(Scalars.slots(each)));
+return leaf(plan(branch, local, /* isRepeated= */ false), joining, /* isRepeated= */ true);
+}
+
+private Node extend(
       @Nullable Node joined, Node input, List<Scalar> conditions, boolean isRepeated) {
     Node next = plan(input, conditions, isRepeated || joined != null);
     return joined == null ? next : new Join(joined, next, /* isOuter= */ false);

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * The last pass over a plan. It drops the values that no node reads from what is hashed, sorted and
  * shipped. On its way back, it lets outer rows be read ahead for joins and subqueries.
  */
-record Pruning(IndexChoice indexes) {
+record Pruning(KeyFilters keyFilters) {
   Node of(Node plan) {
     return prune(plan, Set.copyOf(plan.outputs()));
   }
@@ -54,7 +54,7 @@ record Pruning(IndexChoice indexes) {
           probe.keys(),
           probe.values(),
           among(probe.outputs(), read),
-          canNarrow(probe));
+          keyFilters.outerRowsMax(probe));
     } else if (own instanceof Join join) {
       return new Join(ReadAhead.of(inputs.get(0), inputs.get(1)), inputs.get(1), join.isOuter());
     } else if (own instanceof Filter || own instanceof Project) {
@@ -98,21 +98,5 @@ record Pruning(IndexChoice indexes) {
     return maySkip ? Stream.empty() : scalar.operands().stream().flatMap(Pruning::alwaysRun);
   }
 
-  /** Whether the keys are columns of a scan whose partitions may be sent values from other rows. */
-  private boolean canNarrow(Probe probe) {
-    if (!(probe.input() instanceof Remote remote) || probe.keys().isEmpty()) {
-      return false;
-    }
-    TableScan scan = Remote.source(remote.input());
-    boolean isOpen =
-        remote.input().allNodes().noneMatch(node -> node instanceof Limit || node instanceof Sort);
-    return isOpen
-        && !indexes.isDistant(scan.table())
-        && probe.keys().stream()
-            .allMatch(
-                key ->
-                    scan.outputs().contains(Scalars.withoutRelabels(key))
-                        && key.type().arrayOid() != 0
-                        && Portable.is(key.type()));
-  }
+  
 }

@@ -192,7 +192,7 @@ final class PushDown {
         double rows = estimates.rows(probe.input());
         if ((probe.keys().isEmpty() && rows > CROSS_ROWS_MAX)
             || rows > BROADCAST_ROWS_MAX
-            || (rows > FEW_ROWS && estimates.rows(top) <= FEW_ROWS)) {
+            || (rows > FEW_ROWS && sendsKeys(probe))) {
           return false;
         }
       } else if (!isSmallPerRow(node) || !node.inputs().stream().allMatch(this::canRun)) {
@@ -202,7 +202,12 @@ final class PushDown {
       return canEvaluate(node);
     }
 
-    /** Whether a broadcast would read all homes for a chain that reads only some. */
+    /** It allows for twice the estimated rows. */
+private boolean sendsKeys(Probe probe) {
+return estimates.rows(top) <= Math.max(FEW_ROWS, new KeyFilters(indexes, estimates).outerRowsMax(probe) / 2.0);
+}
+
+/** Whether a broadcast would read all homes for a chain that reads only some. */
     private boolean widensHomes(KeyLookup lookup) {
       return Scans.first(lookup.byHash()).filter(TableScan::readsAllRowHomes).isPresent()
           && !Remote.source(top).readsAllRowHomes();

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.optimize;
 
+import java.util.function.Predicate;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
@@ -70,7 +71,25 @@ final class Simplifier {
     return Stream.concat(common.stream().filter(Simplifier::cannotFail), Stream.of(condition));
   }
 
-  private static boolean cannotFail(Scalar condition) {
+  /**
+ * What each {@code OR} over several inputs of a join demands of one of them: {@code a.x = 1 OR a.x = 2} for {@code (a.x = 1 AND b.y = 2) OR (a.x = 2 AND b.y = 1)}.
+ */
+static List<Scalar> impliedFor(List<ValueSlot> own, List<Scalar> conditions) {
+Predicate<Scalar> isLocal = each -> own.containsAll(Scalars.slots(each));
+Set<Scalar> known = new HashSet<>(conditions);
+Predicate<Scalar> isUseful = isLocal.and(Restrictions::isHarmless).and(each -> !Scalars.isFixed(each) && !known.contains(each));
+return conditions.stream()
+ .filter(each -> Form.OR.isOf(each) && !isLocal.test(each))
+ .map(or -> junction(Form.OR, or.operands().stream().map(each -> weaken(each, isUseful)).toList()))
+ .filter(each -> !each.equals(Constant.TRUE))
+ .toList();
+}
+
+private static Scalar weaken(Scalar condition, Predicate<Scalar> isKept) {
+return junction(Form.AND, Scalars.conjuncts(condition).stream().filter(isKept).toList());
+}
+
+private static boolean cannotFail(Scalar condition) {
     return (Estimates.isEquality(condition)
             || (condition instanceof Quantified each && each.operator().name().equals("=")))
         && condition.operands().stream()

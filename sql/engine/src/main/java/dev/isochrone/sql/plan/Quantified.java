@@ -1,5 +1,8 @@
 package dev.isochrone.sql.plan;
 
+import java.util.function.Supplier;
+import dev.isochrone.sql.plan.Scalar.Constant;
+import com.google.common.base.Suppliers;
 import dev.isochrone.sql.function.Routine;
 import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.Type;
@@ -15,11 +18,12 @@ import org.jspecify.annotations.Nullable;
  * A comparison with {@code ANY} or {@code ALL} elements of an array. {@code IN} is one, too.
  *
  * @param isFixed whether the array is the same for all rows
+ * @param constantKeys the set of a constant array, which all runs and pages share
  */
 public record Quantified(
-    Routine operator, boolean isAll, Scalar left, Scalar array, boolean isFixed) implements Scalar {
+    Routine operator, boolean isAll, Scalar left, Scalar array, boolean isFixed, Supplier<Optional<Set<@Nullable Object>>> constantKeys) implements Scalar {
   public Quantified(Routine operator, boolean isAll, Scalar left, Scalar array) {
-    this(operator, isAll, left, array, Scalars.isFixed(array));
+    this(operator, isAll, left, array, Scalars.isFixed(array), Suppliers.memoize(() -> array instanceof Constant constant ? hash(left.type(), constant.value()) : Optional.empty()));
   }
 
   @Override
@@ -31,7 +35,8 @@ public record Quantified(
   public @Nullable Object evaluate(Execution run) {
     Object value = left.evaluate(run);
     if (isFixed && operator.name().equals(isAll ? "<>" : "=")) {
-      return run.once(this, () -> hash(run)).map(keys -> search(value, keys)).orElse(null);
+      Optional<Set<@Nullable Object>> keys = array instanceof Constant ? constantKeys.get() : run.once(this, () -> hash(left.type(), array.evaluate(run)));
+return keys.isEmpty() ? null : search(value, keys.get());
     }
     if (!(array.evaluate(run) instanceof SqlArray elements)) {
       return null;
@@ -51,14 +56,13 @@ public record Quantified(
     return hasNull ? null : isAll;
   }
 
-  private Optional<Set<@Nullable Object>> hash(Execution run) {
-    if (!(array.evaluate(run) instanceof SqlArray elements)) {
+  private static Optional<Set<@Nullable Object>> hash(Type type, @Nullable Object array) { if (!(array instanceof SqlArray elements)) {
       return Optional.empty();
     }
     Set<@Nullable Object> keys = new HashSet<>();
     elements
         .elements()
-        .forEach(element -> keys.add(element == null ? null : left.type().hashKey(element)));
+        .forEach(element -> keys.add(element == null ? null : type.hashKey(element)));
     return Optional.of(keys);
   }
 

@@ -92,7 +92,7 @@ final class RegionMerge {
             bytes.filter(each -> each.length() <= RESENT_BYTES_MAX),
             pieces,
             moment,
-            call.needsDigests(),
+            call.needsDigests() && rowsRead() <= TransactionLimits.ROWS_MAX,
             Call.Compute.Scope.PAGE);
     return calls
         .toLeader(partition, page, calls.attempt(deadline))
@@ -160,13 +160,15 @@ final class RegionMerge {
         || outputs.stream().mapToLong(Outputs::count).sum() >= call.job().rowsMax();
   }
 
-  private long outputBytes() {
+  private long rowsRead() { return pages.stream().mapToLong(Reply.Computed::rowsRead).sum(); }
+
+private long outputBytes() {
     return outputs.stream().mapToLong(Bytes::length).sum();
   }
 
   /** Too many rows are not validated, so their digests need not travel. */
   private Reply reply() {
-    long rowsRead = pages.stream().mapToLong(Reply.Computed::rowsRead).sum();
+    long rowsRead = rowsRead();
     return new Reply.Computed(
         pages.stream().map(Reply.Computed::at).reduce(HlcTimestamp.MAX, HlcTimestamp::min),
         pages.stream().map(Reply.Computed::since).reduce(HlcTimestamp.MIN, HlcTimestamp::max),

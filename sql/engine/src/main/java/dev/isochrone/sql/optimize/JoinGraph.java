@@ -1,0 +1,162 @@
+package dev.isochrone.sql.optimize;
+
+import java.util.ArrayList;
+import dev.isochrone.sql.operator.Cursors;
+import java.util.BitSet;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Scalar;
+import java.util.stream.IntStream;
+import java.util.List;
+import java.util.HashMap;
+import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.operator.Filter;
+import dev.isochrone.sql.plan.Costs;
+import java.util.TreeMap;
+import dev.isochrone.sql.operator.Join;
+import java.util.Map;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.operator.TableScan;
+import java.util.function.Predicate;
+/** The inputs of inner joins, and the conditions among them. Each input has a bit. */
+final class JoinGraph {
+  /** A branch takes a table only if that leaves at most this share of its rows. */
+  private static final double SHARE_MAX = 0.5;
+
+  /**
+   * What one step joins: an input, or a <b>branch</b>. A branch is a table, joined along unique keys
+   * to the tables that filter it, such as the suppliers of one country. It is hashed as a whole.
+   *
+   * @param met the positions of the conditions that it has tested, or made redundant
+   * @param share the part of its first input's rows that remains
+   * @param read how many rows it reads
+* @param cost of reading it once
+   */
+  record Part(Node node, int inputs, BitSet met, double rows, double share, double read, double cost) {
+    boolean isBranch() {
+      return Integer.bitCount(inputs) > 1;
+    }
+  }
+
+  private final IndexChoice indexes;
+  private final Estimates estimates;
+  private final List<Scalar> conditions;
+  private final Map<ValueSlot, Integer> bits = new HashMap<>();
+  private final List<Part> inputs = new ArrayList<>();
+
+  /** The inputs that each condition reads. */
+  private final int[] needs;
+
+  JoinGraph(IndexChoice indexes, Estimates estimates, List<Node> nodes, List<Scalar> conditions) {
+    this.indexes = indexes;
+    this.estimates = estimates;
+    this.conditions = conditions;
+    for (int i = 0; i < nodes.size(); i++) {
+      for (ValueSlot slot : nodes.get(i).outputs()) { bits.put(slot, 1 << i); }
+    }
+    this.needs = conditions.stream().mapToInt(this::inputsOf).toArray();
+    nodes.forEach(node -> inputs.add(single(node, 1 << inputs.size())));
+  }
+
+  List<Part> inputs() {
+    return inputs;
+  }
+
+  /** No set of inputs provides an outer slot. */
+  private int inputsOf(Scalar scalar) {
+    return Scalars.slots(scalar).stream().mapToInt(slot -> bits.getOrDefault(slot, -1)).reduce(0, (some, more) -> some | more);
+  }
+
+  /** The positions of the conditions that read only these inputs. */
+  BitSet within(int some) {
+    BitSet found = new BitSet();
+    for (int i = 0; i < needs.length; i++) {
+      found.set(i, needs[i] != 0 && (needs[i] & ~some) == 0);
+    }
+    return found;
+  }
+
+  List<Scalar> conditions(BitSet positions) {
+    return positions.stream().mapToObj(conditions::get).toList();
+  }
+
+  private Part single(Node node, int bit) {
+    List<Scalar> local = conditions(within(bit));
+    double all = estimates.rows(node);
+    double share = estimates.selectivity(local);
+    if (!(node instanceof TableScan scan)) { return new Part(node, bit, within(bit), all * share, share, all, all * Costs.HASHED_ROW); }
+boolean hasIndex = indexes.choose(scan, local).isPresent();
+double read = hasIndex ? all * share : all;
+double cost = estimates.requestCost(scan) + Math.min(all * Costs.BATCH_ROW, read * Costs.KEY);
+return new Part(node, bit, within(bit), all * share, share, read, cost);
+  }
+
+  /** The largest branch that begins at each table. Branches have only tables that pass the test. */
+  List<Part> branches(Predicate<TableScan> test) {
+    List<Part> tables = inputs.stream().filter(each -> each.node() instanceof TableScan scan && test.test(scan)).toList();
+    return tables.stream().map(root -> grow(root, new ArrayList<>(tables))).filter(Part::isBranch).toList();
+  }
+
+  /** Removes the tables that it visits from the list. */
+  private Part grow(Part root, List<Part> unvisited) {
+    unvisited.remove(root);
+    Part branch = root;
+    for (Part table : List.copyOf(unvisited)) {
+      Map<Integer, Scalar> implied = implied(root, table);
+      List<Scalar> added = List.copyOf(implied.values());
+      List<Scalar> usable = Cursors.concat(conditions(within(root.inputs() | table.inputs())), added);
+      if (unvisited.contains(table)
+          && usable.stream().anyMatch(each -> JoinLink.isKey(each, table.node().outputs()))
+          && JoinLink.isOneRow(table.node(), usable, indexes)) {
+        Part twig = grow(table, unvisited);
+        branch = twig.share() > SHARE_MAX ? branch : join(branch, twig, implied);
+      }
+    }
+    return branch;
+  }
+
+  private Part join(Part branch, Part twig, Map<Integer, Scalar> implied) {
+    int both = branch.inputs() | twig.inputs();
+    BitSet met = within(both);
+    met.or(branch.met());
+    met.or(twig.met());
+    implied.keySet().forEach(met::set);
+    return new Part(
+        new Join(branch.node(), Filter.of(twig.node(), List.copyOf(implied.values())), /* isOuter= */ false),
+        both,
+        met,
+        branch.rows() * twig.share(),
+        branch.share() * twig.share(),
+        branch.read() + twig.read(), branch.cost() + twig.cost() + twig.rows() * Costs.HASHED_ROW);
+  }
+
+  /**
+   * The equalities {@code from.a = to.c} that follow from {@code from.a = b AND b = to.c}, by the
+   * position of the latter condition.
+   */
+  private Map<Integer, Scalar> implied(Part from, Part to) {
+    Map<Scalar, Scalar> equal = new HashMap<>();
+    for (int i : equalities(from, to)) {
+      List<Scalar> sides = conditions.get(i).operands();
+      int own = inputsOf(sides.get(0)) == from.inputs() ? 0 : 1;
+      equal.put(sides.get(1 - own), sides.get(own));
+    }
+    Map<Integer, Scalar> implied = new TreeMap<>();
+    for (int i : equalities(to, from)) {
+      if (conditions.get(i).operands().stream().anyMatch(equal::containsKey)) {
+        implied.put(i, Scalars.replace(conditions.get(i), equal));
+      }
+    }
+    return implied;
+  }
+
+  /** The equalities between a column of one input and a column of the same type in a third input. */
+  private int[] equalities(Part of, Part without) {
+    return IntStream.range(0, needs.length)
+        .filter(i -> Integer.bitCount(needs[i]) == 2 && (needs[i] & (of.inputs() | without.inputs())) == of.inputs())
+        .filter(i -> Estimates.isEquality(conditions.get(i))
+            && conditions.get(i).operands().get(0) instanceof ValueSlot left
+            && conditions.get(i).operands().get(1) instanceof ValueSlot right
+            && left.type().equals(right.type()))
+        .toArray();
+  }
+}

@@ -1,0 +1,42 @@
+package dev.isochrone.sql.optimize;
+
+import dev.isochrone.sql.operator.Sort;
+import dev.isochrone.sql.fragment.Reduction;
+import com.google.common.primitives.Ints;
+import dev.isochrone.sql.operator.Probe;
+import dev.isochrone.sql.fragment.Remote;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.operator.Limit;
+import java.util.List;
+import dev.isochrone.sql.fragment.Portable;
+import dev.isochrone.sql.operator.TableScan;
+/** Decides when the keys of a hash join's outer rows filter the scan of its other side. */
+record KeyFilters(IndexChoice indexes, Estimates estimates) {
+  /** So few outer rows always send their keys. */
+  private static final int FEW_ROWS = 1_000;
+
+  private static final int ROWS_MAX = 50_000;
+
+  /** The scan must have so many rows for each outer row. */
+  private static final int GAIN_MIN = 4;
+
+  /** The most outer rows whose keys are worth sending; 0 if none may be sent. */
+  int outerRowsMax(Probe probe) {
+    if (!(probe.input() instanceof Remote remote) || !canFilter(remote.input(), probe.keys())) {
+      return 0;
+    }
+    Node rows = Reduction.of(remote.input()).map(top -> top.node().input()).orElse(remote.input());
+    return Ints.constrainToRange((int) (estimates.rows(rows) / GAIN_MIN), FEW_ROWS, ROWS_MAX);
+  }
+
+  /** Whether the keys are columns of a scan whose partitions may be sent values from other rows. */
+  private boolean canFilter(Node chain, List<Scalar> keys) {
+    TableScan scan = Remote.source(chain);
+    return !keys.isEmpty()
+        && chain.allNodes().noneMatch(node -> node instanceof Limit || node instanceof Sort)
+        && !indexes.isDistant(scan.table())
+        && keys.stream().allMatch(key -> scan.outputs().contains(Scalars.withoutRelabels(key)) && key.type().arrayOid() != 0 && Portable.is(key.type()));
+  }
+}
