@@ -101,7 +101,7 @@ public final class Batch {
   }
 
   /** The number of all rows. */
-  int size() {
+  public int size() {
     return stored.size();
   }
 

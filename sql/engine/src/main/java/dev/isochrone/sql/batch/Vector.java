@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Vector {
   /** What small values mean. Dates are days, and timestamps are microseconds, as in documents. */
-  enum Kind {
+  public enum Kind {
     INTEGER,
     DECIMAL,
     DATE,
@@ -66,7 +66,7 @@ public final class Vector {
     return all;
   }
 
-  Kind kind() {
+  public Kind kind() {
     return kind;
   }
 

@@ -13,6 +13,7 @@ import dev.isochrone.sql.fragment.Tags.OfType;
 import dev.isochrone.sql.function.Routine;
 import dev.isochrone.sql.operator.Aggregate;
 import dev.isochrone.sql.operator.AggregateCall;
+import dev.isochrone.sql.operator.Broadcast;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Distinct;
 import dev.isochrone.sql.operator.Filter;
@@ -145,10 +146,10 @@ final class FragmentReader {
             LongStream.range(0, in.varint()).iterator(),
             any -> ValueCodec.readRow(in, columns.size()));
     Execution run = new Execution(environment(), Memory.withoutFile(), new Object[0], slots.size());
-    return new Broadcast(
+    HashTable table =
         HashTable.build(
-            Cursors.over(rows, columns, run), columns, keys, run, run.memory().open(this)),
-        values);
+            Cursors.over(rows, columns, run), columns, keys, run, run.memory().open(this));
+    return new Broadcast(table, values, table.hasUniqueKeys(run));
   }
 
   private Scalar scalar() throws FormatException {

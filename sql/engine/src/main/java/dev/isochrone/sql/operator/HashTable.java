@@ -1,9 +1,10 @@
 package dev.isochrone.sql.operator;
 
-import com.google.common.collect.Iterators;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.sql.batch.Batch;
+import dev.isochrone.sql.batch.Vector;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
@@ -11,7 +12,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.spill.ValueCodec;
-import java.util.Arrays;
+import dev.isochrone.sql.type.Type;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys) {
   /** Spreads the hash codes of small numbers: 2^32 divided by the golden ratio. */
   private static final int SPREAD = 0x9E3779B9;
+
+  private static final int COLLISIONS_MAX = 1_000;
 
   /** Collects the rows that pass through the slots. */
   record Builder(RowIndex.Builder rows, List<ValueSlot> slots, List<Scalar> keys) {
@@ -54,24 +57,71 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
 
   /** The rows whose keys equal these values. Null equals nothing. */
   public Node.Cursor find(List<Scalar> values, Execution run) {
-    if (rows.isEmpty()) {
-      return () -> false;
+    return rows.isEmpty() ? () -> false : find(run.evaluate(values), run);
+  }
+
+  Node.Cursor find(@Nullable Object[] wanted, Execution run) {
+    for (Object value : wanted) {
+      if (value == null) {
+        return () -> false;
+      }
     }
-    @Nullable Object[] wanted = run.evaluate(values);
-    return Arrays.asList(wanted).contains(null)
-        ? () -> false
-        : Cursors.where(load(rows.find(hash(keys, wanted)), run), () -> hasKeys(wanted, run));
+    Iterator<Bytes> candidates = rows.find(hash(keys, wanted));
+    return () -> {
+      while (loadNext(candidates, run)) {
+        if (hasKeys(wanted, run)) {
+          return true;
+        }
+      }
+      return false;
+    };
+  }
+
+  /** Keeps the rows of a batch whose values have the hash of a key. It decodes no row. */
+  void retainCandidates(Batch batch, Vector[] values) {
+    int[] hashes = new int[batch.size()];
+    for (int key = 0; key < values.length; key++) {
+      Vector column = values[key];
+      Type type = keys.get(key).type();
+      boolean isInteger = column.kind() == Vector.Kind.INTEGER;
+      for (int i = 0; i < batch.count(); i++) {
+        int row = batch.row(i);
+        hashes[row] =
+            mix(
+                hashes[row],
+                isInteger && column.isSmall(row)
+                    ? Long.hashCode(column.number(row))
+                    : hash(type, column.get(row)));
+      }
+    }
+    batch.retain(row -> rows.mayHave(hashes[row]));
+  }
+
+  /** Whether each search is known to find at most one row. It gives up if many hashes collide. */
+  public boolean hasUniqueKeys(Execution run) {
+    Iterator<Bytes> suspects = rows.colliding();
+    for (int count = 0; loadNext(suspects, run); count++) {
+      Node.Cursor equal = find(keys, run);
+      boolean hasFirst = equal.next();
+      if (count == COLLISIONS_MAX || (hasFirst && equal.next())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   Node.Cursor all(Execution run) {
-    return load(rows.all(), run);
+    Iterator<Bytes> all = rows.all();
+    return () -> loadNext(all, run);
   }
 
-  private Node.Cursor load(Iterator<Bytes> some, Execution run) {
-    return Cursors.over(
-        Iterators.transform(some, row -> ValueCodec.readRow(new ByteReader(row), slots.size())),
-        slots,
-        run);
+  private boolean loadNext(Iterator<Bytes> some, Execution run) {
+    run.environment().checkCancelled();
+    if (!some.hasNext()) {
+      return false;
+    }
+    run.load(slots, ValueCodec.readRow(new ByteReader(some.next()), slots.size()));
+    return true;
   }
 
   private boolean hasKeys(@Nullable Object[] wanted, Execution run) {
@@ -86,12 +136,16 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
   private static int hash(List<Scalar> keys, @Nullable Object[] values) {
     int hash = 0;
     for (int i = 0; i < values.length; i++) {
-      Object value = values[i];
-      hash =
-          Integer.rotateLeft(
-              (hash + (value == null ? 0 : keys.get(i).type().hashKey(value).hashCode())) * SPREAD,
-              15);
+      hash = mix(hash, hash(keys.get(i).type(), values[i]));
     }
     return hash;
+  }
+
+  private static int hash(Type type, @Nullable Object value) {
+    return value == null ? 0 : type.hashKey(value).hashCode();
+  }
+
+  private static int mix(int hash, int next) {
+    return Integer.rotateLeft((hash + next) * SPREAD, 15);
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.operator;
 
+import dev.isochrone.sql.batch.Batches;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
@@ -18,12 +19,21 @@ public record Join(Node left, Node right, boolean isOuter) implements Node {
   @Override
   public Cursor open(Execution run) {
     Cursor lefts = left.open(run);
+    if (lefts instanceof Batches batches && joinBatches(batches, run)) {
+      return batches;
+    }
     List<ValueSlot> nullable = isOuter ? right.outputs() : List.of();
     return Cursors.flatten(
         () ->
             !lefts.next()
                 ? null
                 : isOuter ? orNulls(right.open(run), nullable, run) : right.open(run));
+  }
+
+  private boolean joinBatches(Batches lefts, Execution run) {
+    Filter filter = right instanceof Filter given ? given : new Filter(right, List.of());
+    return filter.input() instanceof Broadcast broadcast
+        && broadcast.join(lefts, filter.scalars(), isOuter, run);
   }
 
   static Cursor orNulls(Cursor partners, List<ValueSlot> slots, Execution run) {

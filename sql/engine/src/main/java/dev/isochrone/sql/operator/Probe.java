@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param input reads no outer slot
  * @param outputs those of the input that its keys or later nodes read
- * @param outerRowsMax up to so many outer rows, their keys become a filter on the scan at the bottom of the input
+ * @param outerRowsMax up to so many outer rows, their keys become a filter on the scan at the
+ *     bottom of the input
  */
 public record Probe(
     Node input, List<Scalar> keys, List<Scalar> values, List<ValueSlot> outputs, int outerRowsMax)
@@ -107,7 +108,8 @@ public record Probe(
         /* isAll= */ false,
         keys.get(position),
         new Scalar.Constant(
-            type.array(), SqlArray.of(wanted.stream().map(row -> row[position]).distinct().toList())));
+            type.array(),
+            SqlArray.of(wanted.stream().map(row -> row[position]).distinct().toList())));
   }
 
   private static Node filtered(Node node, List<Scalar> conditions) {

@@ -23,8 +23,8 @@ public record ReadAhead(Node input, Node inner) implements Stage {
   private static final int GROWTH = 8;
   private static final int BATCH_BYTES_MAX = 1 << 20;
 
-/** For the only batch of a large key filter, if the statement has that much memory to spare. */
-private static final int LARGE_BATCH_BYTES_MAX = 8 << 20;
+  /** For the only batch of a large key filter, if the statement has that much memory to spare. */
+  private static final int LARGE_BATCH_BYTES_MAX = 8 << 20;
 
   /** The outer node, reading ahead if the inner one gains by that. */
   public static Node of(Node outer, Node inner) {
@@ -83,17 +83,21 @@ private static final int LARGE_BATCH_BYTES_MAX = 8 << 20;
         return true;
       } else if (!batch.isEmpty()) { // The input continues from the row that it gave last.
         run.load(slots, batch.get(batch.size() - 1));
-        batch.clear(); run.memory().open(ReadAhead.this).clear();
+        batch.clear();
+        run.memory().open(ReadAhead.this).clear();
         replay = () -> false;
       }
       return batchRows == 0 ? source.next() : fill();
     }
 
     private boolean hasRoom(Memory.Account memory) {
-return memory.bytes() < BATCH_BYTES_MAX || (batchRows > Prefetcher.BATCH_ROWS_MAX && memory.bytes() < LARGE_BATCH_BYTES_MAX && !memory.isFull());
-}
+      return memory.bytes() < BATCH_BYTES_MAX
+          || (batchRows > Prefetcher.BATCH_ROWS_MAX
+              && memory.bytes() < LARGE_BATCH_BYTES_MAX
+              && !memory.isFull());
+    }
 
-private boolean fill() {
+    private boolean fill() {
       Memory.Account memory = run.memory().open(ReadAhead.this);
       boolean isLast = false;
       while (!isLast && batch.size() < batchRows && hasRoom(memory)) {

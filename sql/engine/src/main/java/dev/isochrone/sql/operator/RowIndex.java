@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,16 @@ public abstract class RowIndex {
 
   /** The rows with this hash, whose keys may still differ. */
   abstract Iterator<Bytes> find(int hash);
+
+  /** False only if no row has this hash. */
+  boolean mayHave(int hash) {
+    return true;
+  }
+
+  /** At least the rows that have the hash of a later row. */
+  Iterator<Bytes> colliding() {
+    return all();
+  }
 
   public abstract Iterator<Bytes> all();
 
@@ -106,21 +117,43 @@ public abstract class RowIndex {
       return hash & (heads.length - 1);
     }
 
+    /** The first link of a chain whose row has this hash. */
+    private int seek(int first, int hash) {
+      int link = first;
+      while (link != 0 && hashes[link - 1] != hash) {
+        link = links[link - 1];
+      }
+      return link;
+    }
+
+    @Override
+    boolean mayHave(int hash) {
+      return seek(heads[bucket(hash)], hash) != 0;
+    }
+
+    @Override
+    Iterator<Bytes> colliding() {
+      return IntStream.range(0, hashes.length)
+          .filter(row -> seek(links[row], hashes[row]) != 0)
+          .mapToObj(rows::get)
+          .iterator();
+    }
+
     @Override
     Iterator<Bytes> find(int hash) {
-      return new AbstractIterator<>() {
-        private int link = heads[bucket(hash)];
+      return new Iterator<>() {
+        private int link = seek(heads[bucket(hash)], hash);
 
         @Override
-        protected @Nullable Bytes computeNext() {
-          while (link != 0) {
-            int row = link - 1;
-            link = links[row];
-            if (hashes[row] == hash) {
-              return rows.get(row);
-            }
-          }
-          return endOfData();
+        public boolean hasNext() {
+          return link != 0;
+        }
+
+        @Override
+        public Bytes next() {
+          int row = link - 1;
+          link = seek(links[row], hash);
+          return rows.get(row);
         }
       };
     }

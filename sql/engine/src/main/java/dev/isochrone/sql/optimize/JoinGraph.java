@@ -1,37 +1,40 @@
 package dev.isochrone.sql.optimize;
 
-import java.util.ArrayList;
 import dev.isochrone.sql.operator.Cursors;
-import java.util.BitSet;
-import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Scalar;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.HashMap;
-import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.operator.Filter;
-import dev.isochrone.sql.plan.Costs;
-import java.util.TreeMap;
 import dev.isochrone.sql.operator.Join;
-import java.util.Map;
-import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.Costs;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.ValueSlot;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
 /** The inputs of inner joins, and the conditions among them. Each input has a bit. */
 final class JoinGraph {
   /** A branch takes a table only if that leaves at most this share of its rows. */
   private static final double SHARE_MAX = 0.5;
 
   /**
-   * What one step joins: an input, or a <b>branch</b>. A branch is a table, joined along unique keys
-   * to the tables that filter it, such as the suppliers of one country. It is hashed as a whole.
+   * What one step joins: an input, or a <b>branch</b>. A branch is a table, joined along unique
+   * keys to the tables that filter it, such as the suppliers of one country. It is hashed as a
+   * whole.
    *
    * @param met the positions of the conditions that it has tested, or made redundant
    * @param share the part of its first input's rows that remains
    * @param read how many rows it reads
-* @param cost of reading it once
+   * @param cost of reading it once
    */
-  record Part(Node node, int inputs, BitSet met, double rows, double share, double read, double cost) {
+  record Part(
+      Node node, int inputs, BitSet met, double rows, double share, double read, double cost) {
     boolean isBranch() {
       return Integer.bitCount(inputs) > 1;
     }
@@ -51,7 +54,9 @@ final class JoinGraph {
     this.estimates = estimates;
     this.conditions = conditions;
     for (int i = 0; i < nodes.size(); i++) {
-      for (ValueSlot slot : nodes.get(i).outputs()) { bits.put(slot, 1 << i); }
+      for (ValueSlot slot : nodes.get(i).outputs()) {
+        bits.put(slot, 1 << i);
+      }
     }
     this.needs = conditions.stream().mapToInt(this::inputsOf).toArray();
     nodes.forEach(node -> inputs.add(single(node, 1 << inputs.size())));
@@ -63,7 +68,9 @@ final class JoinGraph {
 
   /** No set of inputs provides an outer slot. */
   private int inputsOf(Scalar scalar) {
-    return Scalars.slots(scalar).stream().mapToInt(slot -> bits.getOrDefault(slot, -1)).reduce(0, (some, more) -> some | more);
+    return Scalars.slots(scalar).stream()
+        .mapToInt(slot -> bits.getOrDefault(slot, -1))
+        .reduce(0, (some, more) -> some | more);
   }
 
   /** The positions of the conditions that read only these inputs. */
@@ -83,17 +90,25 @@ final class JoinGraph {
     List<Scalar> local = conditions(within(bit));
     double all = estimates.rows(node);
     double share = estimates.selectivity(local);
-    if (!(node instanceof TableScan scan)) { return new Part(node, bit, within(bit), all * share, share, all, all * Costs.HASHED_ROW); }
-boolean hasIndex = indexes.choose(scan, local).isPresent();
-double read = hasIndex ? all * share : all;
-double cost = estimates.requestCost(scan) + Math.min(all * Costs.BATCH_ROW, read * Costs.KEY);
-return new Part(node, bit, within(bit), all * share, share, read, cost);
+    if (!(node instanceof TableScan scan)) {
+      return new Part(node, bit, within(bit), all * share, share, all, all * Costs.HASHED_ROW);
+    }
+    boolean hasIndex = indexes.choose(scan, local).isPresent();
+    double read = hasIndex ? all * share : all;
+    double cost = estimates.requestCost(scan) + Math.min(all * Costs.BATCH_ROW, read * Costs.KEY);
+    return new Part(node, bit, within(bit), all * share, share, read, cost);
   }
 
   /** The largest branch that begins at each table. Branches have only tables that pass the test. */
   List<Part> branches(Predicate<TableScan> test) {
-    List<Part> tables = inputs.stream().filter(each -> each.node() instanceof TableScan scan && test.test(scan)).toList();
-    return tables.stream().map(root -> grow(root, new ArrayList<>(tables))).filter(Part::isBranch).toList();
+    List<Part> tables =
+        inputs.stream()
+            .filter(each -> each.node() instanceof TableScan scan && test.test(scan))
+            .toList();
+    return tables.stream()
+        .map(root -> grow(root, new ArrayList<>(tables)))
+        .filter(Part::isBranch)
+        .toList();
   }
 
   /** Removes the tables that it visits from the list. */
@@ -103,7 +118,8 @@ return new Part(node, bit, within(bit), all * share, share, read, cost);
     for (Part table : List.copyOf(unvisited)) {
       Map<Integer, Scalar> implied = implied(root, table);
       List<Scalar> added = List.copyOf(implied.values());
-      List<Scalar> usable = Cursors.concat(conditions(within(root.inputs() | table.inputs())), added);
+      List<Scalar> usable =
+          Cursors.concat(conditions(within(root.inputs() | table.inputs())), added);
       if (unvisited.contains(table)
           && usable.stream().anyMatch(each -> JoinLink.isKey(each, table.node().outputs()))
           && JoinLink.isOneRow(table.node(), usable, indexes)) {
@@ -121,12 +137,16 @@ return new Part(node, bit, within(bit), all * share, share, read, cost);
     met.or(twig.met());
     implied.keySet().forEach(met::set);
     return new Part(
-        new Join(branch.node(), Filter.of(twig.node(), List.copyOf(implied.values())), /* isOuter= */ false),
+        new Join(
+            branch.node(),
+            Filter.of(twig.node(), List.copyOf(implied.values())),
+            /* isOuter= */ false),
         both,
         met,
         branch.rows() * twig.share(),
         branch.share() * twig.share(),
-        branch.read() + twig.read(), branch.cost() + twig.cost() + twig.rows() * Costs.HASHED_ROW);
+        branch.read() + twig.read(),
+        branch.cost() + twig.cost() + twig.rows() * Costs.HASHED_ROW);
   }
 
   /**
@@ -149,14 +169,21 @@ return new Part(node, bit, within(bit), all * share, share, read, cost);
     return implied;
   }
 
-  /** The equalities between a column of one input and a column of the same type in a third input. */
+  /**
+   * The equalities between a column of one input and a column of the same type in a third input.
+   */
   private int[] equalities(Part of, Part without) {
     return IntStream.range(0, needs.length)
-        .filter(i -> Integer.bitCount(needs[i]) == 2 && (needs[i] & (of.inputs() | without.inputs())) == of.inputs())
-        .filter(i -> Estimates.isEquality(conditions.get(i))
-            && conditions.get(i).operands().get(0) instanceof ValueSlot left
-            && conditions.get(i).operands().get(1) instanceof ValueSlot right
-            && left.type().equals(right.type()))
+        .filter(
+            i ->
+                Integer.bitCount(needs[i]) == 2
+                    && (needs[i] & (of.inputs() | without.inputs())) == of.inputs())
+        .filter(
+            i ->
+                Estimates.isEquality(conditions.get(i))
+                    && conditions.get(i).operands().get(0) instanceof ValueSlot left
+                    && conditions.get(i).operands().get(1) instanceof ValueSlot right
+                    && left.type().equals(right.type()))
         .toArray();
   }
 }

@@ -1,31 +1,32 @@
 package dev.isochrone.sql.optimize;
 
-import dev.isochrone.sql.operator.Cursors;
-import java.util.BitSet;
-import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Scalar;
-import java.util.Comparator;
+import com.google.common.collect.Sets;
 import dev.isochrone.sql.fragment.Colocation;
-import java.util.List;
-import java.util.HashMap;
+import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.KeyLookup;
-import java.util.Optional;
+import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.optimize.JoinGraph.Part;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Costs;
-import java.util.Set;
-import java.util.Map;
-import java.util.function.BinaryOperator;
-import java.util.IdentityHashMap;
 import dev.isochrone.sql.plan.Node;
-import java.util.LinkedHashMap;
-import com.google.common.collect.Sets;
-import dev.isochrone.sql.optimize.JoinGraph.Part;
-import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+
 /**
  * Searches for the cheapest order of inner joins, by {@link Costs}, among those with the best
- * {@link JoinLink}s and {@link JoinWidth}. The first input is streamed, and each further {@link Part} is
- * hashed or looked up. For each number of inputs it keeps only the cheapest beginnings.
+ * {@link JoinLink}s and {@link JoinWidth}. The first input is streamed, and each further {@link
+ * Part} is hashed or looked up. For each number of inputs it keeps only the cheapest beginnings.
  */
 final class JoinSearch {
   private static final int INPUTS_MAX = 12;
@@ -45,19 +46,28 @@ final class JoinSearch {
    * @param isOneRow whether they certainly have at most one row
    * @param isAtGateway whether the rows have left their partitions
    */
-  record Order(List<Part> parts, int inputs, List<Double> rows, double cost, int penalty, boolean isOneRow, boolean isAtGateway) {
-    private static final Order EMPTY = new Order(List.of(), 0, List.of(), 0, 0, /* isOneRow= */ true, /* isAtGateway= */ false);
+  record Order(
+      List<Part> parts,
+      int inputs,
+      List<Double> rows,
+      double cost,
+      int penalty,
+      boolean isOneRow,
+      boolean isAtGateway) {
+    private static final Order EMPTY =
+        new Order(List.of(), 0, List.of(), 0, 0, /* isOneRow= */ true, /* isAtGateway= */ false);
 
     private double lastRows() {
       return rows.isEmpty() ? 1 : rows.get(rows.size() - 1);
     }
 
     /** A commit may have to validate all that a branch reads, so the first part must read more. */
-private boolean canTake(Part part) {
-return (inputs & part.inputs()) == 0 && (!part.isBranch() || (!parts.isEmpty() && part.read() < parts.get(0).read()));
-}
+    private boolean canTake(Part part) {
+      return (inputs & part.inputs()) == 0
+          && (!part.isBranch() || (!parts.isEmpty() && part.read() < parts.get(0).read()));
+    }
 
-/** Of the orders with the same inputs and the same first one, only the best goes on. */
+    /** Of the orders with the same inputs and the same first one, only the best goes on. */
     private int signature() {
       return (parts.get(0).inputs() << INPUTS_MAX) | inputs;
     }
@@ -71,7 +81,12 @@ return (inputs & part.inputs()) == 0 && (!part.isBranch() || (!parts.isEmpty() &
   private final boolean hasKnownHomes;
   private final IdentityHashMap<Part, Map<BitSet, Step>> steps = new IdentityHashMap<>();
 
-  JoinSearch(Context context, IndexChoice indexes, Estimates estimates, List<Node> inputs, List<Scalar> conditions) {
+  JoinSearch(
+      Context context,
+      IndexChoice indexes,
+      Estimates estimates,
+      List<Node> inputs,
+      List<Scalar> conditions) {
     this.context = context;
     this.indexes = indexes;
     this.estimates = estimates;
@@ -84,8 +99,12 @@ return (inputs & part.inputs()) == 0 && (!part.isBranch() || (!parts.isEmpty() &
   static boolean canOrder(List<Node> inputs, Estimates estimates) {
     return inputs.size() <= INPUTS_MAX
         && inputs.stream().allMatch(input -> input.outerSlots().isEmpty())
-        && inputs.stream().flatMap(Node::allNodes)
-            .anyMatch(node -> node instanceof TableScan scan && estimates.tableRows(scan.table()) >= ROWS_MIN);
+        && inputs.stream()
+            .flatMap(Node::allNodes)
+            .anyMatch(
+                node ->
+                    node instanceof TableScan scan
+                        && estimates.tableRows(scan.table()) >= ROWS_MIN);
   }
 
   Order best() {
@@ -108,14 +127,19 @@ return (inputs & part.inputs()) == 0 && (!part.isBranch() || (!parts.isEmpty() &
   }
 
   private static List<Order> cheapest(Collection<Order> all, int inputCount) {
-    return all.stream().filter(order -> Integer.bitCount(order.inputs()) == inputCount).sorted(BEST_FIRST).limit(BEGINNINGS_MAX).toList();
+    return all.stream()
+        .filter(order -> Integer.bitCount(order.inputs()) == inputCount)
+        .sorted(BEST_FIRST)
+        .limit(BEGINNINGS_MAX)
+        .toList();
   }
 
   /** A branch scans its tables. That must not ask more homes than lookups would. */
   private boolean mayScan(TableScan scan) {
     return !Costs.avoidsScans(context)
         && (scan.table().isGlobal()
-            || (!scan.table().isByRow() && context.store().homes(scan.table().spec(), Optional.empty()).size() == 1));
+            || (!scan.table().isByRow()
+                && context.store().homes(scan.table().spec(), Optional.empty()).size() == 1));
   }
 
   private Order extend(Order order, Part part) {
@@ -124,15 +148,25 @@ return (inputs & part.inputs()) == 0 && (!part.isBranch() || (!parts.isEmpty() &
     BitSet joining = graph.within(inputs);
     joining.andNot(graph.within(order.inputs()));
     parts.forEach(each -> joining.andNot(each.met()));
-    Step step = steps.computeIfAbsent(part, any -> new HashMap<>()).computeIfAbsent(joining, any -> new Step(part, graph.conditions(joining)));
-    Method method = order.parts().isEmpty() ? new Method(part.cost(), /* isAtGateway= */ false) : step.cheapestAfter(order);
+    Step step =
+        steps
+            .computeIfAbsent(part, any -> new HashMap<>())
+            .computeIfAbsent(joining, any -> new Step(part, graph.conditions(joining)));
+    Method method =
+        order.parts().isEmpty()
+            ? new Method(part.cost(), /* isAtGateway= */ false)
+            : step.cheapestAfter(order);
     double pairs = order.lastRows() * part.rows();
     return new Order(
         parts,
         inputs,
         Cursors.concat(order.rows(), List.of(Math.max(1, pairs * step.share))),
-        order.cost() + method.cost() + (order.parts().isEmpty() ? 0 : pairs * step.equalShare * Costs.PAIR),
-        order.penalty() + step.homePenalty + (order.isOneRow() ? 0 : step.link.penalty() + width.penalty(inputs)),
+        order.cost()
+            + method.cost()
+            + (order.parts().isEmpty() ? 0 : pairs * step.equalShare * Costs.PAIR),
+        order.penalty()
+            + step.homePenalty
+            + (order.isOneRow() ? 0 : step.link.penalty() + width.penalty(inputs)),
         order.isOneRow() && step.isOneRow,
         method.isAtGateway());
   }
@@ -164,12 +198,21 @@ return (inputs & part.inputs()) == 0 && (!part.isBranch() || (!parts.isEmpty() &
       Node node = part.node();
       List<Scalar> usable = Cursors.concat(graph.conditions(graph.within(part.inputs())), joining);
       this.part = part;
-      this.link = JoinLink.of(node, usable, Sets.difference(Scalars.slots(joining), Set.copyOf(node.outputs())), indexes);
+      this.link =
+          JoinLink.of(
+              node,
+              usable,
+              Sets.difference(Scalars.slots(joining), Set.copyOf(node.outputs())),
+              indexes);
       this.homePenalty = hasKnownHomes ? JoinLink.homePenalty(node, usable, indexes) : 0;
       this.isOneRow = JoinLink.isOneRow(node, usable, indexes);
       this.share = estimates.selectivity(joining);
-      this.equalShare = estimates.selectivity(joining.stream().filter(Estimates::isEquality).toList());
-      this.indexed = node instanceof TableScan scan ? Optional.of(indexes.apply(scan, usable)) : Optional.empty();
+      this.equalShare =
+          estimates.selectivity(joining.stream().filter(Estimates::isEquality).toList());
+      this.indexed =
+          node instanceof TableScan scan
+              ? Optional.of(indexes.apply(scan, usable))
+              : Optional.empty();
       this.canLookUp = indexed.filter(KeyLookup::canRun).isPresent();
       this.requestCost = indexed.map(estimates::requestCost).orElse(0.0);
     }
@@ -177,25 +220,36 @@ return (inputs & part.inputs()) == 0 && (!part.isBranch() || (!parts.isEmpty() &
     Method cheapestAfter(Order order) {
       double outer = order.lastRows();
       double found = indexed.isEmpty() ? 0 : outer * estimates.rows(part.node()) * share;
-      if (canLookUp && !order.isAtGateway() && isColocatedWith.computeIfAbsent(order.parts().get(0).node(), this::isColocated)) {
-        return new Method(outer * Costs.COLOCATED_KEY + found * Costs.ROW, /* isAtGateway= */ false);
+      if (canLookUp
+          && !order.isAtGateway()
+          && isColocatedWith.computeIfAbsent(order.parts().get(0).node(), this::isColocated)) {
+        return new Method(
+            outer * Costs.COLOCATED_KEY + found * Costs.ROW, /* isAtGateway= */ false);
       }
       double shipping = order.isAtGateway() ? 0 : outer * Costs.ROW;
       boolean isLarge = part.rows() > PushDown.BROADCAST_ROWS_MAX;
-      double byHash = part.cost() + part.rows() * Costs.HASHED_ROW + outer * Costs.PROBE
-          + (isLarge ? shipping + (outer + part.rows()) * Costs.HASHED_ROW : 0);
+      double byHash =
+          part.cost()
+              + part.rows() * Costs.HASHED_ROW
+              + outer * Costs.PROBE
+              + (isLarge ? shipping + (outer + part.rows()) * Costs.HASHED_ROW : 0);
       double byIndex = shipping + indexCost(outer, found);
-      return new Method(Math.min(byHash, byIndex), order.isAtGateway() || isLarge || byIndex < byHash);
+      return new Method(
+          Math.min(byHash, byIndex), order.isAtGateway() || isLarge || byIndex < byHash);
     }
 
     private boolean isColocated(Node first) {
       return first instanceof TableScan
-          && Colocation.of(first).holdsFor(new KeyLookup(indexed.orElseThrow(), List.of(), part.node()), context.store());
+          && Colocation.of(first)
+              .holdsFor(
+                  new KeyLookup(indexed.orElseThrow(), List.of(), part.node()), context.store());
     }
 
     private double indexCost(double outer, double found) {
       if (canLookUp) {
-        return outer * Costs.KEY + found * Costs.HASHED_ROW + Math.ceil(outer / 1_000) * requestCost;
+        return outer * Costs.KEY
+            + found * Costs.HASHED_ROW
+            + Math.ceil(outer / 1_000) * requestCost;
       }
       // Each search asks for entries, and then for rows.
       return indexed.flatMap(TableScan::path).filter(path -> path.index().isInverted()).isPresent()

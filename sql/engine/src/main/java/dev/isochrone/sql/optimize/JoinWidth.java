@@ -65,10 +65,13 @@ final class JoinWidth {
 
   /** 1 if the inputs with these slots are wider than all inputs together, and otherwise 0. */
   int penalty(Set<ValueSlot> joined) {
-    return penalty(bitsOf(outputs, joined)); }
+    return penalty(bitsOf(outputs, joined));
+  }
 
-/** The same for a bit for each input. */
-int penalty(int inputs) { return !outputs.isEmpty() && width(inputs) > whole ? 1 : 0; }
+  /** The same for a bit for each input. */
+  int penalty(int inputs) {
+    return !outputs.isEmpty() && width(inputs) > whole ? 1 : 0;
+  }
 
   private static int bitsOf(List<List<ValueSlot>> outputs, Set<ValueSlot> slots) {
     return IntStream.range(0, outputs.size())

@@ -1,17 +1,18 @@
 package dev.isochrone.sql.optimize;
 
-import dev.isochrone.sql.operator.Sort;
-import dev.isochrone.sql.fragment.Reduction;
 import com.google.common.primitives.Ints;
-import dev.isochrone.sql.operator.Probe;
-import dev.isochrone.sql.fragment.Remote;
-import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.Node;
-import dev.isochrone.sql.operator.Limit;
-import java.util.List;
 import dev.isochrone.sql.fragment.Portable;
+import dev.isochrone.sql.fragment.Reduction;
+import dev.isochrone.sql.fragment.Remote;
+import dev.isochrone.sql.operator.Limit;
+import dev.isochrone.sql.operator.Probe;
+import dev.isochrone.sql.operator.Sort;
 import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import java.util.List;
+
 /** Decides when the keys of a hash join's outer rows filter the scan of its other side. */
 record KeyFilters(IndexChoice indexes, Estimates estimates) {
   /** So few outer rows always send their keys. */
@@ -37,6 +38,11 @@ record KeyFilters(IndexChoice indexes, Estimates estimates) {
     return !keys.isEmpty()
         && chain.allNodes().noneMatch(node -> node instanceof Limit || node instanceof Sort)
         && !indexes.isDistant(scan.table())
-        && keys.stream().allMatch(key -> scan.outputs().contains(Scalars.withoutRelabels(key)) && key.type().arrayOid() != 0 && Portable.is(key.type()));
+        && keys.stream()
+            .allMatch(
+                key ->
+                    scan.outputs().contains(Scalars.withoutRelabels(key))
+                        && key.type().arrayOid() != 0
+                        && Portable.is(key.type()));
   }
 }

@@ -1,8 +1,8 @@
 package dev.isochrone.sql.optimize;
 
-import com.google.common.collect.Lists;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import dev.isochrone.sql.operator.Aggregate;
 import dev.isochrone.sql.operator.CatalogScan;
@@ -359,8 +359,12 @@ public final class Planner {
         leading.isPresent()
             ? new JoinOrder(indexes, context, inputs, conditions).stepsFrom(leading.get())
             : JoinOrder.best(indexes, context, inputs, conditions);
-    if (!isRepeated && leading.isEmpty() && !byRules.stream().allMatch(JoinOrder.Step::isByKey) && JoinSearch.canOrder(inputs, estimates)) {
-return Filter.of(byCost(inputs, conditions), last); }
+    if (!isRepeated
+        && leading.isEmpty()
+        && !byRules.stream().allMatch(JoinOrder.Step::isByKey)
+        && JoinSearch.canOrder(inputs, estimates)) {
+      return Filter.of(byCost(inputs, conditions), last);
+    }
     Node joined = null;
     List<Scalar> above = new ArrayList<>();
     for (JoinOrder.Step step : byRules) {
@@ -389,20 +393,26 @@ return Filter.of(byCost(inputs, conditions), last); }
 
   /** Costly conditions wait for the step with the fewest rows. */
   private Node byCost(List<Node> inputs, List<Scalar> conditions) {
-List<Scalar> early = new ArrayList<>(conditions);
-List<Scalar> costly = take(early, Scalars::isCorrelated);
-inputs.forEach(input -> early.addAll(Simplifier.impliedFor(input.outputs(), conditions)));
-JoinSearch.Order order = new JoinSearch(context, indexes, estimates, inputs, early).best();
-List<JoinOrder.Step> steps = new JoinOrder(indexes, context, Lists.transform(order.parts(), JoinGraph.Part::node), early).stepsAsGiven();
-Set<ValueSlot> missing = new HashSet<>();
-inputs.forEach(input -> missing.addAll(input.outputs()));
-Node joined = null;
-for (int i = 0; i < steps.size(); i++) {
-JoinOrder.Step step = steps.get(i);
-joined = order.parts().get(i).isBranch()
- ? new Join(requireNonNull(joined), hashed(step.input(), step.conditions()), /* isOuter= */ false)
- : extend(joined, step.input(), step.conditions(), /* isRepeated= */ false);
-step.input().outputs().forEach(missing::remove);
+    List<Scalar> early = new ArrayList<>(conditions);
+    List<Scalar> costly = take(early, Scalars::isCorrelated);
+    inputs.forEach(input -> early.addAll(Simplifier.impliedFor(input.outputs(), conditions)));
+    JoinSearch.Order order = new JoinSearch(context, indexes, estimates, inputs, early).best();
+    List<JoinOrder.Step> steps =
+        new JoinOrder(indexes, context, Lists.transform(order.parts(), JoinGraph.Part::node), early)
+            .stepsAsGiven();
+    Set<ValueSlot> missing = new HashSet<>();
+    inputs.forEach(input -> missing.addAll(input.outputs()));
+    Node joined = null;
+    for (int i = 0; i < steps.size(); i++) {
+      JoinOrder.Step step = steps.get(i);
+      joined =
+          order.parts().get(i).isBranch()
+              ? new Join(
+                  requireNonNull(joined),
+                  hashed(step.input(), step.conditions()),
+                  /* isOuter= */ false)
+              : extend(joined, step.input(), step.conditions(), /* isRepeated= */ false);
+      step.input().outputs().forEach(missing::remove);
       if (order.rows().get(i) <= Collections.min(order.rows().subList(i, steps.size()))) {
         joined =
             Filter.of(joined, take(costly, condition -> !Scalars.readsAny(condition, missing)));
@@ -412,12 +422,12 @@ step.input().outputs().forEach(missing::remove);
   }
 
   private Node hashed(Node branch, List<Scalar> conditions) {
-List<Scalar> joining = new ArrayList<>(conditions);
-List<Scalar> local = take(joining, each -> branch.outputs().containsAll(Scalars.slots(each)));
-return leaf(plan(branch, local, /* isRepeated= */ false), joining, /* isRepeated= */ true);
-}
+    List<Scalar> joining = new ArrayList<>(conditions);
+    List<Scalar> local = take(joining, each -> branch.outputs().containsAll(Scalars.slots(each)));
+    return leaf(plan(branch, local, /* isRepeated= */ false), joining, /* isRepeated= */ true);
+  }
 
-private Node extend(
+  private Node extend(
       @Nullable Node joined, Node input, List<Scalar> conditions, boolean isRepeated) {
     Node next = plan(input, conditions, isRepeated || joined != null);
     return joined == null ? next : new Join(joined, next, /* isOuter= */ false);

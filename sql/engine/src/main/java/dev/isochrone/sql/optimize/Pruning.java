@@ -1,12 +1,10 @@
 package dev.isochrone.sql.optimize;
 
 import com.google.common.collect.Streams;
-import dev.isochrone.sql.fragment.Portable;
 import dev.isochrone.sql.fragment.Remote;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.KeyLookup;
-import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.OrderedRead;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
@@ -16,7 +14,6 @@ import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
-import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Subquery;
 import dev.isochrone.sql.plan.ValueSlot;
 import java.util.HashSet;
@@ -97,6 +94,4 @@ record Pruning(KeyFilters keyFilters) {
             || (scalar instanceof Scalar.Special special && special.form() != Form.NOT);
     return maySkip ? Stream.empty() : scalar.operands().stream().flatMap(Pruning::alwaysRun);
   }
-
-  
 }

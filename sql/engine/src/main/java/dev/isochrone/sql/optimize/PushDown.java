@@ -203,11 +203,12 @@ final class PushDown {
     }
 
     /** It allows for twice the estimated rows. */
-private boolean sendsKeys(Probe probe) {
-return estimates.rows(top) <= Math.max(FEW_ROWS, new KeyFilters(indexes, estimates).outerRowsMax(probe) / 2.0);
-}
+    private boolean sendsKeys(Probe probe) {
+      return estimates.rows(top)
+          <= Math.max(FEW_ROWS, new KeyFilters(indexes, estimates).outerRowsMax(probe) / 2.0);
+    }
 
-/** Whether a broadcast would read all homes for a chain that reads only some. */
+    /** Whether a broadcast would read all homes for a chain that reads only some. */
     private boolean widensHomes(KeyLookup lookup) {
       return Scans.first(lookup.byHash()).filter(TableScan::readsAllRowHomes).isPresent()
           && !Remote.source(top).readsAllRowHomes();

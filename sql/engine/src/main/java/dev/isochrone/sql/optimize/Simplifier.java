@@ -1,6 +1,5 @@
 package dev.isochrone.sql.optimize;
 
-import java.util.function.Predicate;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Quantified;
 import dev.isochrone.sql.plan.Scalar;
@@ -12,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -72,24 +72,31 @@ final class Simplifier {
   }
 
   /**
- * What each {@code OR} over several inputs of a join demands of one of them: {@code a.x = 1 OR a.x = 2} for {@code (a.x = 1 AND b.y = 2) OR (a.x = 2 AND b.y = 1)}.
- */
-static List<Scalar> impliedFor(List<ValueSlot> own, List<Scalar> conditions) {
-Predicate<Scalar> isLocal = each -> own.containsAll(Scalars.slots(each));
-Set<Scalar> known = new HashSet<>(conditions);
-Predicate<Scalar> isUseful = isLocal.and(Restrictions::isHarmless).and(each -> !Scalars.isFixed(each) && !known.contains(each));
-return conditions.stream()
- .filter(each -> Form.OR.isOf(each) && !isLocal.test(each))
- .map(or -> junction(Form.OR, or.operands().stream().map(each -> weaken(each, isUseful)).toList()))
- .filter(each -> !each.equals(Constant.TRUE))
- .toList();
-}
+   * What each {@code OR} over several inputs of a join demands of one of them: {@code a.x = 1 OR
+   * a.x = 2} for {@code (a.x = 1 AND b.y = 2) OR (a.x = 2 AND b.y = 1)}.
+   */
+  static List<Scalar> impliedFor(List<ValueSlot> own, List<Scalar> conditions) {
+    Predicate<Scalar> isLocal = each -> own.containsAll(Scalars.slots(each));
+    Set<Scalar> known = new HashSet<>(conditions);
+    Predicate<Scalar> isUseful =
+        isLocal
+            .and(Restrictions::isHarmless)
+            .and(each -> !Scalars.isFixed(each) && !known.contains(each));
+    return conditions.stream()
+        .filter(each -> Form.OR.isOf(each) && !isLocal.test(each))
+        .map(
+            or ->
+                junction(
+                    Form.OR, or.operands().stream().map(each -> weaken(each, isUseful)).toList()))
+        .filter(each -> !each.equals(Constant.TRUE))
+        .toList();
+  }
 
-private static Scalar weaken(Scalar condition, Predicate<Scalar> isKept) {
-return junction(Form.AND, Scalars.conjuncts(condition).stream().filter(isKept).toList());
-}
+  private static Scalar weaken(Scalar condition, Predicate<Scalar> isKept) {
+    return junction(Form.AND, Scalars.conjuncts(condition).stream().filter(isKept).toList());
+  }
 
-private static boolean cannotFail(Scalar condition) {
+  private static boolean cannotFail(Scalar condition) {
     return (Estimates.isEquality(condition)
             || (condition instanceof Quantified each && each.operator().name().equals("=")))
         && condition.operands().stream()

@@ -11,9 +11,9 @@ public final class Costs {
   public static final double REQUEST = 100;
 
   /** A row that a partition scans and filters in a batch. */
-public static final double BATCH_ROW = 0.25;
+  public static final double BATCH_ROW = 0.25;
 
-/** A row that is decoded by itself. */
+  /** A row that is decoded by itself. */
   public static final double ROW = 1;
 
   /** A row that travels to the gateway, and enters a hash table. */
@@ -22,8 +22,8 @@ public static final double BATCH_ROW = 0.25;
   /** A search in a hash table. */
   public static final double PROBE = 0.05;
 
-/** A partner that a join has found. */
-public static final double PAIR = 0.3;
+  /** A partner that a join has found. */
+  public static final double PAIR = 0.3;
 
   /** A key that the gateway looks up among many. */
   public static final double KEY = 15;

@@ -1,9 +1,8 @@
 package dev.isochrone.sql.plan;
 
-import java.util.function.Supplier;
-import dev.isochrone.sql.plan.Scalar.Constant;
 import com.google.common.base.Suppliers;
 import dev.isochrone.sql.function.Routine;
+import dev.isochrone.sql.plan.Scalar.Constant;
 import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +21,25 @@ import org.jspecify.annotations.Nullable;
  * @param constantKeys the set of a constant array, which all runs and pages share
  */
 public record Quantified(
-    Routine operator, boolean isAll, Scalar left, Scalar array, boolean isFixed, Supplier<Optional<Set<@Nullable Object>>> constantKeys) implements Scalar {
+    Routine operator,
+    boolean isAll,
+    Scalar left,
+    Scalar array,
+    boolean isFixed,
+    Supplier<Optional<Set<@Nullable Object>>> constantKeys)
+    implements Scalar {
   public Quantified(Routine operator, boolean isAll, Scalar left, Scalar array) {
-    this(operator, isAll, left, array, Scalars.isFixed(array), Suppliers.memoize(() -> array instanceof Constant constant ? hash(left.type(), constant.value()) : Optional.empty()));
+    this(
+        operator,
+        isAll,
+        left,
+        array,
+        Scalars.isFixed(array),
+        Suppliers.memoize(
+            () ->
+                array instanceof Constant constant
+                    ? hash(left.type(), constant.value())
+                    : Optional.empty()));
   }
 
   @Override
@@ -35,8 +51,11 @@ public record Quantified(
   public @Nullable Object evaluate(Execution run) {
     Object value = left.evaluate(run);
     if (isFixed && operator.name().equals(isAll ? "<>" : "=")) {
-      Optional<Set<@Nullable Object>> keys = array instanceof Constant ? constantKeys.get() : run.once(this, () -> hash(left.type(), array.evaluate(run)));
-return keys.isEmpty() ? null : search(value, keys.get());
+      Optional<Set<@Nullable Object>> keys =
+          array instanceof Constant
+              ? constantKeys.get()
+              : run.once(this, () -> hash(left.type(), array.evaluate(run)));
+      return keys.isEmpty() ? null : search(value, keys.get());
     }
     if (!(array.evaluate(run) instanceof SqlArray elements)) {
       return null;
@@ -56,7 +75,8 @@ return keys.isEmpty() ? null : search(value, keys.get());
     return hasNull ? null : isAll;
   }
 
-  private static Optional<Set<@Nullable Object>> hash(Type type, @Nullable Object array) { if (!(array instanceof SqlArray elements)) {
+  private static Optional<Set<@Nullable Object>> hash(Type type, @Nullable Object array) {
+    if (!(array instanceof SqlArray elements)) {
       return Optional.empty();
     }
     Set<@Nullable Object> keys = new HashSet<>();

@@ -1,29 +1,32 @@
 package dev.isochrone.sql.optimize;
 
-import java.util.Random;
-import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.stream.Collectors;
-import dev.isochrone.sql.write.TestSession;
-import dev.isochrone.sql.store.MemoryStore;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.write.TestSession;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+
 /** Branches, key filters and joins over batches give the answers of the plan as written. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JoinPlansTest {
-  private static final List<String> JOINS = List.of(
-      "JOIN shops s ON s.id = f.shop JOIN lands l ON l.id = s.land AND l.name < 'l#'",
-      "JOIN items i ON i.id = f.item AND i.size = # JOIN stock k ON k.item = f.item AND k.shop = f.shop",
-      "JOIN items j ON j.id = f.item AND (j.size = # AND f.id < 200 OR j.size IS NULL AND f.shop > #)",
-      "LEFT JOIN items a ON a.id = f.item AND a.size > #",
-      "LEFT JOIN items b ON b.id = f.item AND b.size > f.shop",
-      "JOIN items c ON c.price = f.price AND c.id > #",
-      "JOIN shops d ON d.land = f.shop AND d.id < 1#",
-      "JOIN lands e ON e.name = 'l' || f.shop AND e.id + # > f.item",
-      "JOIN lands g ON g.day = f.day",
-      // These have equal hashes.
-      "JOIN (VALUES (1), (4294967296), (8589934592)) h (id) ON h.id = f.shop");
+  private static final List<String> JOINS =
+      List.of(
+          "JOIN shops s ON s.id = f.shop JOIN lands l ON l.id = s.land AND l.name < 'l#'",
+          "JOIN items i ON i.id = f.item AND i.size = # JOIN stock k ON k.item = f.item AND k.shop = f.shop",
+          "JOIN items j ON j.id = f.item AND (j.size = # AND f.id < 200 OR j.size IS NULL AND f.shop > #)",
+          "LEFT JOIN items a ON a.id = f.item AND a.size > #",
+          "LEFT JOIN items b ON b.id = f.item AND b.size > f.shop",
+          "JOIN items c ON c.price = f.price AND c.id > #",
+          "JOIN shops d ON d.land = f.shop AND d.id < 1#",
+          "JOIN lands e ON e.name = 'l' || f.shop AND e.id + # > f.item",
+          "JOIN lands g ON g.day = f.day",
+          // These have equal hashes.
+          "JOIN (VALUES (1), (4294967296), (8589934592)) h (id) ON h.id = f.shop");
 
   private final MemoryStore store = new MemoryStore();
   private final TestSession session = new TestSession(store, TestSession.node(1));
@@ -48,10 +51,18 @@ class JoinPlansTest {
   void joins_whateverTheEstimates_giveTheRowsAsWritten() {
     for (int seed = 0; seed < 120; seed++) {
       Random random = new Random(seed);
-      String joins = random.ints(0, JOINS.size()).distinct().limit(1 + seed % 3).mapToObj(JOINS::get).collect(Collectors.joining(" "));
+      String joins =
+          random
+              .ints(0, JOINS.size())
+              .distinct()
+              .limit(1 + seed % 3)
+              .mapToObj(JOINS::get)
+              .collect(Collectors.joining(" "));
       String query = "SELECT DISTINCT * FROM sales f " + joins.replace("#", "" + random.nextInt(7));
       inflate(Math.pow(10, 1 + seed % 4));
-      assertThat(session.run(query)).as("seed %s: %s", seed, query).containsExactlyInAnyOrderElementsOf(asWritten(query));
+      assertThat(session.run(query))
+          .as("seed %s: %s", seed, query)
+          .containsExactlyInAnyOrderElementsOf(asWritten(query));
     }
   }
 
@@ -66,7 +77,8 @@ class JoinPlansTest {
   void alternativesOverTwoTables_filterEachScan() {
     inflate(100);
     assertThat(plan("SELECT count(*) FROM sales f " + JOINS.get(2).replace("#", "1")))
-        .containsPattern("Filter .*\\s+Scan sales").containsPattern("Filter .*\\s+Scan items");
+        .containsPattern("Filter .*\\s+Scan sales")
+        .containsPattern("Filter .*\\s+Scan items");
   }
 
   /** The division fails for the rows that the keys keep from the hash table. */

@@ -160,9 +160,11 @@ final class RegionMerge {
         || outputs.stream().mapToLong(Outputs::count).sum() >= call.job().rowsMax();
   }
 
-  private long rowsRead() { return pages.stream().mapToLong(Reply.Computed::rowsRead).sum(); }
+  private long rowsRead() {
+    return pages.stream().mapToLong(Reply.Computed::rowsRead).sum();
+  }
 
-private long outputBytes() {
+  private long outputBytes() {
     return outputs.stream().mapToLong(Bytes::length).sum();
   }
 
