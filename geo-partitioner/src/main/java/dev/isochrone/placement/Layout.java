@@ -29,7 +29,7 @@ public record Layout(long version, List<PartitionEntry> entries) {
     for (PartitionEntry partition : entries) {
       checkLog(partition, entries);
     }
-    checkSlotOwners(entries);
+    entries = new IndexedPartitions(entries);
   }
 
   private static void checkLog(PartitionEntry partition, List<PartitionEntry> all) {
@@ -42,7 +42,7 @@ public record Layout(long version, List<PartitionEntry> entries) {
 
   /** The partitions that exist, ascending by id. */
   public List<PartitionEntry> partitions() {
-    return entries.stream().filter(partition -> !partition.isMerged()).toList();
+    return ((IndexedPartitions) entries).unmerged();
   }
 
   /** The entry with this id, also if the partition has merged. */
@@ -96,33 +96,6 @@ public record Layout(long version, List<PartitionEntry> entries) {
 
   /** The partition to which the slot belongs. */
   public PartitionEntry owner(Slot slot) {
-    for (PartitionEntry partition : entries) {
-      for (SlotRange range : partition.slots()) {
-        if (range.contains(slot)) {
-          return partition;
-        }
-      }
-    }
-    // The constructor checks that every slot has an owner.
-    throw new AssertionError(slot + " without an owner");
-  }
-
-  private static void checkSlotOwners(List<PartitionEntry> entries) {
-    boolean[] owned = new boolean[Slot.COUNT];
-    for (PartitionEntry partition : entries) {
-      for (SlotRange range : partition.slots()) {
-        for (int slot = range.first(); slot <= range.last(); slot++) {
-          if (owned[slot]) {
-            throw new IllegalArgumentException("slot " + slot + " belongs to two partitions");
-          }
-          owned[slot] = true;
-        }
-      }
-    }
-    for (int slot = 0; slot < owned.length; slot++) {
-      if (!owned[slot]) {
-        throw new IllegalArgumentException("slot " + slot + " belongs to no partition");
-      }
-    }
+    return ((IndexedPartitions) entries).owner(slot);
   }
 }

@@ -250,9 +250,9 @@ final class NodeFeatures {
       ReplicaManager replicas, Watchdog watchdog, ComparisonRounds comparisons) {
     return new ClusterView.MonitoringSources(
         replicas::stats,
-        watchdog::laggingMembers,
-        partition -> watchdog.missing(partition).leaderless(),
-        partition -> watchdog.missing(partition).silentMembers(),
+        partition -> watchdog.laggingMembers(replicas.firstOfLog(partition)),
+        partition -> watchdog.missing(replicas.firstOfLog(partition)).leaderless(),
+        partition -> watchdog.missing(replicas.firstOfLog(partition)).silentMembers(),
         partition -> comparisons.addTo(partition, replicas.links(partition)),
         node.controllers()::status,
         () -> node.clockProber().measurements().suspecting(gossip.suspected()),

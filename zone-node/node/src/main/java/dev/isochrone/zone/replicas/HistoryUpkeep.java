@@ -47,6 +47,9 @@ public final class HistoryUpkeep implements NodeFeature {
   private final ScheduledExecutorService thread;
   private final AtomicLong evictedBytes = new AtomicLong();
 
+  /** The version of the directory whose windows all histories know. Only the thread uses it. */
+  private long expiredVersion = -1;
+
   public HistoryUpkeep(NodeParts node, ReplicaManager replicas, Supplier<Directory> directory) {
     this.node = node;
     this.directory = directory;
@@ -100,7 +103,11 @@ public final class HistoryUpkeep implements NodeFeature {
     do {
       Collection<HistoryLog> logs = replicas.histories().values();
       HlcTimestamp now = HlcTimestamp.of(node.clockProber().clock().millis(), 0);
-      expire(logs, directory.get(), now);
+      Directory current = directory.get();
+      boolean hasChanged = current.version() != expiredVersion;
+      expire(
+          logs.stream().filter(log -> hasChanged || log.isExpiryDue(now)).toList(), current, now);
+      expiredVersion = current.version();
       limitDisk(logs);
       logs.forEach(HistoryLog::syncBacklog);
     } while (fetch.run(replicas.histories()) && !thread.isShutdown());

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.replicas;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.ratis.RatisNode;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.placement.PartitionEntry;
@@ -8,8 +9,10 @@ import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
 import dev.isochrone.zone.store.PartitionStore;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +26,22 @@ final class ReplicaLimits {
   /** Enough for members that run. One that is away fetches the state when it is back. */
   private static final long KEPT_ENTRIES_ON_FULL_DISK = 64;
 
+  /** Without writes only the caches change, and they can wait for this many calls. */
+  private static final int SKIPPED_DIVISIONS_MAX = 15;
+
   private final NodeId self;
   private final MemoryBudget budget;
   private final RatisNode ratis;
   private final DiskUsageMonitor disk;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+  @GuardedBy("this")
+  private @Nullable Demand lastDemand;
+
+  @GuardedBy("this")
+  private int skippedDivisions;
+
+  private record Demand(int stores, long memtableBytes, long scanBytes, boolean isDiskFull) {}
 
   /** How many partitions and logs the directory gives to this node; at least one of each. */
   private record Hosted(int partitions, int logs) {}
@@ -53,13 +67,17 @@ final class ReplicaLimits {
    *
    * @param scanBytes what scans keep of flushed memtables
    */
-  void divide(RegionEntry region, List<PartitionStore> stores, long scanBytes) {
+  synchronized void divide(RegionEntry region, List<PartitionStore> stores, long scanBytes) {
+    long[] used = stores.stream().mapToLong(PartitionStore::memoryBytes).toArray();
+    Demand demand = new Demand(stores.size(), Arrays.stream(used).sum(), scanBytes, disk.isFull());
+    if (demand.equals(lastDemand) && ++skippedDivisions <= SKIPPED_DIVISIONS_MAX) {
+      return;
+    }
+    lastDemand = demand;
+    skippedDivisions = 0;
     int logs = hosted(region).logs();
     limitLogs(logs, stores);
-    long[] memtables =
-        MemoryBudget.divide(
-            budget.memtableBytes(logs, scanBytes),
-            stores.stream().mapToLong(PartitionStore::memoryBytes).toArray());
+    long[] memtables = MemoryBudget.divide(budget.memtableBytes(logs, scanBytes), used);
     long[] caches =
         MemoryBudget.divide(
             budget.rowCacheBytes(),

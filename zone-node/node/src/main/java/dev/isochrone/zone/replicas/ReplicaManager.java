@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import dev.isochrone.consensus.DismissedException;
+import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.model.NodeId;
@@ -383,17 +384,23 @@ public final class ReplicaManager implements LocalReplicas {
   /** The current figures of this node's replicas by partition. */
   public SortedMap<Integer, ReplicaStats> stats() {
     SortedMap<Integer, ReplicaStats> stats = new TreeMap<>();
-    published().forEach((partition, open) -> stats.put(partition, stats(open)));
+    Map<GroupId, Long> logSizes = new HashMap<>();
+    published().forEach((partition, open) -> stats.put(partition, stats(open, logSizes)));
     return stats;
   }
 
-  private static ReplicaStats stats(OpenReplica open) {
+  /** Lists the files of a log only for the first of its partitions. */
+  private static long logBytes(PartitionReplica replica, Map<GroupId, Long> logSizes) {
+    return logSizes.computeIfAbsent(replica.groupId(), any -> replica.group().logBytes());
+  }
+
+  private static ReplicaStats stats(OpenReplica open, Map<GroupId, Long> logSizes) {
     PartitionReplica replica = open.replica();
     return new ReplicaStats(
         replica.queue(),
         replica.store().cacheCounts(),
         replica.store().memoryBytes(),
-        replica.group().logBytes(),
+        logBytes(replica, logSizes),
         Math.max(0, replica.checkpointed().index()),
         open.safeguards().overdue(),
         open.arrival().content(replica.store().storedBytes()));
@@ -406,6 +413,7 @@ public final class ReplicaManager implements LocalReplicas {
 
   /** Checks whether the replicas flush, make checkpoints and purge; called once a second. */
   public void checkSafeguards() {
+    Map<GroupId, Long> logSizes = new HashMap<>();
     long nanos = context.ticker().nanos();
     for (OpenReplica open : openReplicas.values()) {
       PartitionReplica replica = open.replica();
@@ -416,7 +424,7 @@ public final class ReplicaManager implements LocalReplicas {
                   replica.store().isFlushPending(),
                   replica.durable().index(),
                   replica.store().recoveryPoints().isFailing(),
-                  isLogTooLarge(open)));
+                  isLogTooLarge(open, logSizes)));
     }
   }
 
@@ -424,10 +432,10 @@ public final class ReplicaManager implements LocalReplicas {
    * Whether purging can't have left so large a log. Checkpoints leave up to twice their interval;
    * the factor covers those that take long.
    */
-  private boolean isLogTooLarge(OpenReplica open) {
+  private boolean isLogTooLarge(OpenReplica open, Map<GroupId, Long> logSizes) {
     long unpurgedMax = UNPURGED_ENTRIES_MAX * context.config().group().entryBytesMax();
     try {
-      long excess = (open.replica().group().logBytes() - unpurgedMax) / 4;
+      long excess = (logBytes(open.replica(), logSizes) - unpurgedMax) / 4;
       long every = context.config().store().checkpointEveryBytes();
       return excess > every // The store's size takes longer to find.
           && excess
@@ -520,7 +528,19 @@ public final class ReplicaManager implements LocalReplicas {
     }
     Runnable all = () -> openReplicas.values().forEach(open -> open.replica().tick());
     context.replicaContext().responseBatch().run(all); // One entry for all partitions of a log.
-    openReplicas.values().forEach(open -> open.links().tick());
+    active().forEach(open -> open.links().tick());
+  }
+
+  /** The replicas that need periodic work: all while rows change their regions. */
+  private List<OpenReplica> active() {
+    Directory current = directory;
+    boolean areRowsMoving =
+        current.relocation().isPresent()
+            || !current.overrides().versions().failovers().isEmpty()
+            || current.departures().stream().anyMatch(Departure::isPending);
+    return openReplicas.values().stream()
+        .filter(open -> areRowsMoving || !open.replica().isIdle())
+        .toList();
   }
 
   /** DDL needs none, and quick polls would slow it down. */
@@ -554,7 +574,7 @@ public final class ReplicaManager implements LocalReplicas {
 
   private void copyRows() {
     boolean hadWork = false;
-    for (OpenReplica open : openReplicas.values()) {
+    for (OpenReplica open : active()) {
       hadWork |= open.links().copyRows(context.stalls());
     }
     context
@@ -571,7 +591,7 @@ public final class ReplicaManager implements LocalReplicas {
           copies.execute(task);
           quietCopies.wake();
         };
-    openReplicas.values().forEach(open -> open.links().correctLateWrites(disk, context.stalls()));
+    active().forEach(open -> open.links().correctLateWrites(disk, context.stalls()));
   }
 
   /** Waits for the disk, so the thread of the ticks must not call it. */
@@ -582,11 +602,22 @@ public final class ReplicaManager implements LocalReplicas {
             () -> !(open.replica().status().role() instanceof MemberStatus.Disconnected));
   }
 
-  /** The replicas for the watchdog to monitor. */
+  /** The first open partition with the same log. The watchdog knows the log by that number. */
+  public int firstOfLog(int partition) {
+    Optional<GroupId> log = find(partition).map(PartitionReplica::groupId);
+    int first = 0;
+    while (first < partition && !find(first).map(PartitionReplica::groupId).equals(log)) {
+      first++;
+    }
+    return first;
+  }
+
+  /** The replicas for the watchdog to monitor: one of each log. */
   public List<Watchdog.Target> watchdogTargets() {
     RegionEntry region = planned();
     boolean lacksKey = context.replicaContext().keys().isAwaited();
     return openReplicas.entrySet().stream()
+        .filter(open -> firstOfLog(open.getKey()) == open.getKey())
         // A restart brings a follower no key. A leader without it must make way, though.
         .filter(
             open ->
@@ -607,21 +638,24 @@ public final class ReplicaManager implements LocalReplicas {
     return new Watchdog.Target(
         partition,
         PartitionReplica.member(context.config().node()),
-        () ->
-            new ProgressSample(
-                replica.status(),
-                replica.isLeader(),
-                replica.queue().entriesInFlight() > 0,
-                isFlushing()),
+        () -> sampleLog(replica),
         () -> replica.group().resign());
   }
 
-  /** Looks at all replicas, because the apply thread of a shared log waits for each of them. */
-  private boolean isFlushing() {
-    return openReplicas.values().stream()
-        .anyMatch(
-            open ->
-                open.replica().store().isFull() && open.safeguards().overdue().flush().isZero());
+  private ProgressSample sampleLog(PartitionReplica first) {
+    List<OpenReplica> sharing =
+        openReplicas.values().stream()
+            .filter(open -> open.replica().groupId().equals(first.groupId()))
+            .toList();
+    return new ProgressSample(
+        first.status(),
+        sharing.stream().allMatch(open -> open.replica().isLeader()),
+        sharing.stream().anyMatch(open -> open.replica().queue().entriesInFlight() > 0),
+        sharing.stream()
+            .anyMatch(
+                open ->
+                    open.replica().store().isFull()
+                        && open.safeguards().overdue().flush().isZero()));
   }
 
   public void close() {

@@ -4,10 +4,12 @@ import dev.isochrone.server.Stalls;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.store.kv.RunStatus;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -58,15 +60,12 @@ public final class StoreMonitor implements NodeFeature {
   }
 
   private void check() {
-    replicas
-        .byPartition()
-        .forEach(
-            (partition, replica) ->
-                report(
-                    "the upkeep of the store of partition " + partition,
-                    replica.store().runStatus().obstacle()));
-    double mergeBytes =
-        stores().mapToDouble(store -> (double) store.mergeBytesMax()).max().orElse(0);
+    double mergeBytes = 0;
+    for (Map.Entry<Integer, PartitionReplica> replica : replicas.byPartition().entrySet()) {
+      RunStatus status = replica.getValue().store().runStatus();
+      report("the upkeep of the store of partition " + replica.getKey(), status.obstacle());
+      mergeBytes = Math.max(mergeBytes, (double) status.mergeBytesMax());
+    }
     long diskBytes = node.config().dataDir().toFile().getTotalSpace();
     replicas.disk().reserveForMerge(diskBytes > 0 ? mergeBytes / diskBytes : 0);
   }

@@ -85,6 +85,7 @@ class PartitionSweeperTest {
   private PartitionReplica replica;
   private final LongAdder removed = new LongAdder();
   private PartitionSweeper sweeper;
+  private int slices; // Each reads the clock once.
   private int formatLevel = FormatFeature.RETENTION.level();
   private HlcTimestamp peerComplete = HlcTimestamp.MIN;
 
@@ -139,7 +140,10 @@ class PartitionSweeperTest {
             replica,
             () -> formatLevel,
             CONFIG,
-            () -> HlcTimestamp.of(wallMillis, 0),
+            () -> {
+              slices++;
+              return HlcTimestamp.of(wallMillis, 0);
+            },
             () -> wallMillis * 1_000_000,
             partition ->
                 CompletableFuture.completedFuture(
@@ -406,6 +410,24 @@ class PartitionSweeperTest {
     }
     wallMillis += 2 * HOUR_MILLIS;
     receive(Entries.change(1, rows, Entries.version(wallMillis, PEER), 3), /* settled= */ 1);
+  }
+
+  @Test
+  void step_partitionIsUnchanged_readsOnlyTablesWithDeletions() {
+    write(Entries.put(1, 1));
+    assertThat(countSlicesOfPass()).isEqualTo(2 * RULES.size());
+    assertThat(countSlicesOfPass()).isZero();
+
+    write(Entries.delete(1));
+    assertThat(countSlicesOfPass()).isEqualTo(2 * RULES.size());
+    assertThat(countSlicesOfPass()).isEqualTo(2);
+  }
+
+  private int countSlicesOfPass() {
+    wallMillis += HOUR_MILLIS / 10;
+    slices = 0;
+    sweep();
+    return slices;
   }
 
   @Test

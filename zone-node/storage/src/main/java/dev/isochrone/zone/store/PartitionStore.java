@@ -2,6 +2,7 @@ package dev.isochrone.zone.store;
 
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
@@ -36,6 +37,7 @@ import dev.isochrone.zone.store.transfer.StateInstall;
 import dev.isochrone.zone.store.transfer.StoreExports;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +74,12 @@ public final class PartitionStore implements AutoCloseable {
   /** A share of the node's memory has room for this many memtables. */
   private static final int MEMTABLES_PER_SHARE = 4;
 
+  /** A store without changes flushes after this many log entries, which a restart would replay. */
+  private static final int IDLE_ENTRIES_MAX = 4_096;
+
+  /** It also flushes this often between two checkpoints, which only follow flushes. */
+  private static final int IDLE_FLUSHES_PER_CHECKPOINT = 8;
+
   private final KvEngine engine;
   private final StoreConfig config;
   private final Ticker ticker;
@@ -104,9 +112,9 @@ public final class PartitionStore implements AutoCloseable {
   private boolean insideEntry;
   // The last completed entry, unless its memtable is frozen.
   private @Nullable CompletedEntry completedEntry;
-  private long firstEndNanos;
-  private long flushDelayNanos;
+  private @Nullable TimeLimit flushDeadline; // Null while a flush would gain nothing.
   private LogPosition lastFrozen;
+  private long lastFrozenLoggedBytes;
 
   /** Metadata and session changes as of the last completed log entry. */
   private record CompletedEntry(
@@ -394,6 +402,13 @@ public final class PartitionStore implements AutoCloseable {
     return conflicts;
   }
 
+  /**
+   * Apply thread: the present entry needs a flush, even if it changes only metadata or sessions.
+   */
+  public void noteChange() {
+    insideEntry = true;
+  }
+
   /** Apply thread: appends a change; see {@link OutboxStore#append}. */
   public void appendOutbox(OutboxRecord change) {
     insideEntry = true;
@@ -412,9 +427,8 @@ public final class PartitionStore implements AutoCloseable {
    * Apply thread: ends an entry. Its changes can be flushed from now on, all together. Waits for
    * the flusher if the memtables are far above the memory limit.
    *
-   * @param metadata returns the metadata at this entry. It is called now if the memtable is frozen
-   *     now; otherwise later by {@link #flush}, {@link #close} or, on any thread, {@link
-   *     #snapshot}. It must always return the same value
+   * @param metadata returns the metadata at this entry. It may be called now, and later on any
+   *     thread. It must always return the same value
    * @param sessions returns the session changes since its previous call; called once each time a
    *     memtable is frozen, together with {@code metadata}
    * @throws StoreException if a flush has failed
@@ -422,9 +436,8 @@ public final class PartitionStore implements AutoCloseable {
   public void endEntry(Supplier<PartitionMetadata> metadata, Supplier<SessionChanges> sessions) {
     flusher.requireNotFailed();
     MemtableView view = source.readableView();
-    if (completedEntry == null) {
-      firstEndNanos = ticker.nanos();
-      flushDelayNanos = flushJitter.nextDelayNanos();
+    if (flushDeadline == null && (insideEntry || holdsLogBack(metadata.get().applied()))) {
+      flushDeadline = TimeLimit.in(Duration.ofNanos(flushJitter.nextDelayNanos()), ticker);
     }
     completedEntry = new CompletedEntry(metadata, sessions);
     completeEntry(metadata);
@@ -436,6 +449,18 @@ public final class PartitionStore implements AutoCloseable {
     long share = memoryShare;
     flusher.awaitBelow(
         Math.min(STALL_FACTOR * config.memoryBytesMax(), share + share / MEMTABLES_PER_SHARE));
+  }
+
+  /**
+   * Whether the log needs a flush, even if no record has changed. A member whose log was cut votes
+   * freely only once it has stored a later term.
+   */
+  private boolean holdsLogBack(LogPosition applied) {
+    return applied.term() != lastFrozen.term()
+        || applied.index() - lastFrozen.index() >= IDLE_ENTRIES_MAX
+        || loggedBytes.get() - lastFrozenLoggedBytes
+            >= config.checkpointEveryBytes() / IDLE_FLUSHES_PER_CHECKPOINT
+        || recoveryPoints.isUrgent();
   }
 
   /**
@@ -461,7 +486,7 @@ public final class PartitionStore implements AutoCloseable {
             >= Math.min(config.memtableBytesMax(), memoryShare / MEMTABLES_PER_SHARE)
         // No need to freeze a small memtable while another one is being flushed.
         || (view.frozen().isEmpty()
-            && (isFlushRequested || ticker.nanos() - firstEndNanos >= flushDelayNanos));
+            && (isFlushRequested || (flushDeadline != null && flushDeadline.isExpired())));
   }
 
   private void freeze(CompletedEntry completed) {
@@ -475,6 +500,8 @@ public final class PartitionStore implements AutoCloseable {
           "metadata has " + metadata.outbox() + ", but the store has " + outbox.marks());
     }
     lastFrozen = metadata.applied();
+    lastFrozenLoggedBytes = loggedBytes.get();
+    flushDeadline = null;
     isFlushRequested = false;
     completedEntry = null;
     flusher.rotate(metadata, completed.sessions().get());

@@ -60,6 +60,11 @@ public interface RecoveryPoints {
     return false;
   }
 
+  /** Whether the next checkpoint may be due early, so that idle stores must flush. Thread-safe. */
+  default boolean isUrgent() {
+    return false;
+  }
+
   /**
    * The engine's files may differ from what was written, so the next start must not use them.
    * Thread-safe.

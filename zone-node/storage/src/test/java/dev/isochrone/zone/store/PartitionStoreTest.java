@@ -82,12 +82,30 @@ class PartitionStoreTest {
   }
 
   @Test
-  void entry_withoutChanges_isFlushedToo() {
-    endEntry();
-    nanos.addAndGet(CONFIG.flushInterval().toNanos());
-    endEntry();
-
+  void entry_withoutChangesInNewTerm_isFlushed() {
+    idle(2);
     awaitDurable(index);
+  }
+
+  @Test
+  void entry_withoutChanges_isFlushedOnlyOnceTheLogHasGrown() {
+    entry(1, 100);
+    flush();
+    idle(4_097);
+    awaitDurable(index);
+    assertThat(engine.written()).hasSize(2);
+
+    store.addLoggedBytes(CONFIG.checkpointEveryBytes() / 8);
+    idle(2);
+    awaitDurable(index);
+    assertThat(engine.written()).hasSize(3);
+  }
+
+  private void idle(int entries) {
+    for (int i = 0; i < entries; i++) {
+      nanos.addAndGet(CONFIG.flushInterval().toNanos());
+      endEntry();
+    }
   }
 
   @Test

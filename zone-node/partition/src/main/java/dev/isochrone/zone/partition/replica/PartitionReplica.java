@@ -52,6 +52,7 @@ import dev.isochrone.zone.partition.transaction.TransactionHandler;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.PeerProgress;
 import dev.isochrone.zone.store.transfer.StateReceiver;
 import java.io.IOException;
 import java.time.Duration;
@@ -591,6 +592,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
    */
   public void follow(LogPreamble preamble) {
     this.preamble = preamble;
+    stateMachine.activity().wake();
     if (preamble.split().isGiveDue(metadata())) {
       resumePrepares(); // From now on the plan refuses them.
     }
@@ -601,17 +603,51 @@ public final class PartitionReplica implements Replica, AutoCloseable {
    * for peers and locks whose time is over. Call it about every 200 ms.
    */
   public void tick() {
-    context.responseBatch().run(() -> stateMachine.peerWaits().tick(group.isLeader()));
+    Activity activity = stateMachine.activity();
+    activity.tick();
     stateMachine.lockWaits().endDue();
+    if (!stateMachine.peerWaits().isEmpty() || stateMachine.isFarBehindLog()) {
+      activity.wake();
+    } else if (activity.isIdle()) {
+      return;
+    }
+    context.responseBatch().run(() -> stateMachine.peerWaits().tick(group.isLeader()));
     replay.update();
-    if (!group.isLeader() || checkClock().isPresent()) {
+    if (!replay.isComplete() || hasWorkForPeers()) {
+      activity.wake();
+    }
+    if (group.isLeader()) {
+      proposeMissing();
+    }
+  }
+
+  /** Whether the replica has no periodic work. It still closes timestamps and serves requests. */
+  public boolean isIdle() {
+    return stateMachine.activity().isIdle();
+  }
+
+  /** Such work can wait for other regions, or read for long without a log entry. */
+  private boolean hasWorkForPeers() {
+    PartitionMetadata metadata = metadata();
+    return metadata.outbox().last() > metadata.outbox().trimmed()
+        || metadata.lineage().loss().isPresent()
+        || metadata.parts().departures().relayed().isPresent()
+        || metadata.parts().peers().values().stream().anyMatch(PeerProgress::isCopying)
+        || startCheck().isPresent();
+  }
+
+  private void proposeMissing() {
+    List<Command> missing = preamble.missingCommands(metadata(), missingRules);
+    if (!missing.isEmpty()) {
+      stateMachine.activity().wake();
+    }
+    if (checkClock().isPresent()) {
       return; // A clock that is ahead of wall time must not advance the clocks of the region.
     }
     Optional<StartCheck> start = startCheck();
     start.flatMap(StartCheck::next).ifPresent(commit::submitAndForget);
-    LogPreamble current = preamble;
     boolean mayGive = start.flatMap(StartCheck::checkGive).isEmpty() && !isOlderThanLayout();
-    current.missingCommands(metadata(), missingRules).stream()
+    missing.stream()
         .filter(command -> mayGive || !(command instanceof SlotCommand.Split))
         .forEach(commit::submitAndForget);
     if (stateMachine.isFarBehindLog() || checkStart().isPresent()) {

@@ -43,6 +43,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   private final TimestampAssigner timestampAssigner;
   private final PeerWaits peerWaits = new PeerWaits();
   private final LockWaits lockWaits;
+  private final Activity activity = new Activity();
   private final HlcTimestamp openedAt;
 
   /** What other partitions have added to a shared log since the last entry. Only for apply. */
@@ -54,9 +55,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   private volatile TimeGaps timeGaps;
 
-  @GuardedBy("this") private PartitionReplica.@Nullable Listener listener;
+  @GuardedBy("this")
+  private PartitionReplica.@Nullable Listener listener;
 
-  @GuardedBy("this") private boolean isLeader;
+  @GuardedBy("this")
+  private boolean isLeader;
 
   PartitionStateMachine(PartitionStore store, PartitionReplica.Context context) {
     this.store = store;
@@ -104,6 +107,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   /** Thread-safe. */
   LockWaits lockWaits() {
     return lockWaits;
+  }
+
+  /** Thread-safe. */
+  Activity activity() {
+    return activity;
   }
 
   /** Thread-safe. */
@@ -159,6 +167,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     if (!state.metadata().parts().split().since().equals(lastSplit)) {
       var unused = store.flush(); // The other partition copies its rows from the disk.
     }
+    if (!decoded.hasOnlyTimes()) {
+      activity.wake();
+    }
     if (!time.announced().equals(before)) {
       notifyAnnounced();
     }
@@ -212,6 +223,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   @Override
   public synchronized void onLeadershipChange(long term, boolean isLeader) {
     this.isLeader = isLeader;
+    activity.wake();
     if (listener != null) {
       listener.onLeadershipChange(isLeader);
     }
@@ -238,6 +250,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
       state.restart(store.install(in));
     }
     timeGaps = TimeGaps.of(state.metadata(), timeGaps.start());
+    activity.wake();
     lastChange = state.metadata().time().announced().closed();
     clock.ratchet(state.metadata().time().last());
   }

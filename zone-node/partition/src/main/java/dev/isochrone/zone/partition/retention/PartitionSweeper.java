@@ -4,6 +4,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Summary;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -25,6 +26,11 @@ public final class PartitionSweeper {
   private static final Duration DROPPED_INTERVAL = Duration.ofSeconds(10);
 
   private static final Duration INTERVAL_MAX = Duration.ofHours(1);
+
+  private static final Summary<ActiveRule, Long> TABLES =
+      Summary.sum(rule -> rule.isDropped() ? 0 : 1);
+  private static final Summary<ActiveRule, Long> MULTI_MASTER_TABLES =
+      Summary.sum(rule -> rule.isDropped() || rule.policy().isEmpty() ? 0 : 1);
 
   private final Replica replica;
   private final IntSupplier formatLevel;
@@ -126,7 +132,6 @@ public final class PartitionSweeper {
   private boolean needsHorizon(PartitionMetadata metadata) {
     boolean hasMoves = metadata.parts().freeze().homeVersion() > 0;
     return !config.deletedRows().isZero()
-        && metadata.parts().rules().values().stream()
-            .anyMatch(rule -> !rule.isDropped() && (rule.policy().isPresent() || hasMoves));
+        && (hasMoves ? TABLES : MULTI_MASTER_TABLES).of(metadata.parts().rules().values()) > 0;
   }
 }

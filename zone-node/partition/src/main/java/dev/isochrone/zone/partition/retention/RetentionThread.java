@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.LongAdder;
@@ -77,7 +78,7 @@ public final class RetentionThread implements AutoCloseable {
       return;
     }
     Collection<? extends Replica> open = replicas.get();
-    sweepers.keySet().retainAll(open);
+    sweepers.keySet().retainAll(new HashSet<>(open));
     Deque<PartitionSweeper> behind = new ArrayDeque<>();
     for (Replica replica : open) {
       attempt(

@@ -4,6 +4,7 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.row.ConflictId;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.store.memory.BoundedRows;
@@ -21,12 +22,14 @@ import java.util.Optional;
  *
  * @param rule the table's rule at that time
  * @param expired what can be removed once all regions are past {@code point}
+ * @param hasCandidates whether it has anything that can expire, now or later
  * @param next where the next slice begins; empty if this is the table's last one
  */
 record Slice(
     ActiveRule rule,
     RetentionCommand.Remove expired,
     ReplicationPoint point,
+    boolean hasCandidates,
     Optional<Place> next) {
   /** Reading so many rows takes a few milliseconds. */
   static final int READ_MAX = 1_000;
@@ -71,8 +74,10 @@ record Slice(
     try (StoreSnapshot snapshot = replica.store().snapshot()) {
       Origin self = snapshot.metadata().identity().orElseThrow().self().origin();
       BoundedRows rows = new BoundedRows(snapshot.rows(range), READ_MAX);
+      boolean hasCandidates = false;
       while (rows.hasNext() && expired.size() < EXPIRED_MAX) {
         KeyedRow row = rows.next();
+        hasCandidates |= from.rule().isDropped() || RecordCodec.isTombstone(row.row().record());
         if (expiry.hasExpired(from.rule(), row.row(), self)
             && !hasConflicts(replica, from.rule(), row)) {
           expired.add(new RowKey(row.key(), row.row().version()));
@@ -82,6 +87,7 @@ record Slice(
           from.rule(),
           new RetentionCommand.Remove(expired, List.of()),
           ReplicationPoint.of(snapshot.metadata()),
+          hasCandidates,
           Optional.of(rows.resumeAfter().map(from::after).orElseGet(from::afterRows)));
     }
   }
@@ -103,6 +109,7 @@ record Slice(
         from.rule(),
         new RetentionCommand.Remove(List.of(), expired),
         ReplicationPoint.of(replica.metadata()), // Not before they were read.
+        !conflicts.isEmpty(),
         conflicts.size() < EXPIRED_MAX
             ? Optional.empty()
             : Optional.of(from.after(conflicts.get(conflicts.size() - 1).id())));

@@ -9,9 +9,13 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -24,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Goes through tables of one partition, slice by slice, and removes what has expired. Each pass
  * begins some time after the previous one began. A slice with expired data waits until every region
  * has applied all changes that the partition had when the slice was read; meanwhile the sweep
- * stands still, since nothing else could be removed either. Not thread-safe.
+ * stands still, since nothing else could be removed either. While the partition does not change, a
+ * pass reads only the tables in which something can still expire. Not thread-safe.
  */
 final class Sweep {
   /** Each removed row pays for reading this many rows sooner than the steps would. */
@@ -42,6 +47,16 @@ final class Sweep {
   private @Nullable CompletableFuture<Outcome<ApplyResult.Acknowledged>> removal;
   private long passBeganNanos;
   private long readsEarned;
+
+  /** What the partition had when the last pass over all tables began. */
+  private @Nullable Content surveyed;
+
+  /** The tables in which that pass has found something that can expire. */
+  private final Set<Integer> withCandidates = new HashSet<>();
+
+  private boolean isUnchanged;
+
+  private record Content(Digest digest, Map<Integer, ActiveRule> rules, int homeVersion) {}
 
   /**
    * Creates a sweep that begins its first pass immediately.
@@ -117,6 +132,9 @@ final class Sweep {
   }
 
   private void finish(Slice slice) {
+    if (slice.hasCandidates()) {
+      withCandidates.add(slice.rule().tableId());
+    }
     place = slice.next().or(() -> nextTable(slice.rule().tableId() + 1));
     waiting = null;
   }
@@ -125,15 +143,29 @@ final class Sweep {
     long nanos = ticker.nanos();
     if (place.isEmpty() && nanos - passBeganNanos >= interval.toNanos()) {
       passBeganNanos = nanos;
-      readsEarned = 0;
-      place = nextTable(0);
+      beginPass();
     }
     return place.map(from -> Slice.read(replica, from, expiry.get())).orElse(null);
+  }
+
+  private void beginPass() {
+    PartitionMetadata metadata = replica.metadata();
+    Content content =
+        new Content(
+            metadata.digest(), metadata.parts().rules(), metadata.parts().freeze().homeVersion());
+    isUnchanged = content.equals(surveyed);
+    if (!isUnchanged) {
+      surveyed = content;
+      withCandidates.clear();
+    }
+    readsEarned = 0;
+    place = nextTable(0);
   }
 
   private Optional<Slice.Place> nextTable(int from) {
     return Streams.stream(SharedMap.copyOf(replica.metadata().parts().rules()).from(from))
         .map(Map.Entry::getValue)
+        .filter(rule -> !isUnchanged || withCandidates.contains(rule.tableId()))
         .filter(includes)
         .findFirst()
         .map(Slice.Place::beginOf);

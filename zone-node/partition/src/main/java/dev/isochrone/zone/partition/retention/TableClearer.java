@@ -2,6 +2,8 @@ package dev.isochrone.zone.partition.retention;
 
 import com.google.common.collect.Maps;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.SharedMap;
+import dev.isochrone.model.Summary;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.zone.partition.Replica;
 import dev.isochrone.zone.store.kv.KvSnapshot;
@@ -9,8 +11,10 @@ import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PartitionMetadataCodec;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -33,6 +37,11 @@ public final class TableClearer {
 
   private static final int TABLES_PER_COMMAND_MAX = 2_000;
   private static final long STEP_BYTES_MAX = 16L << 20;
+
+  private static final Summary<ActiveRule, SharedMap<Integer, ActiveRule>> UNCLEARED =
+      Summary.byId(
+          ActiveRule::tableId,
+          rule -> Optional.of(rule).filter(any -> rule.isDropped() && !rule.isCleared()));
 
   private final Replica replica;
   private final Ticker ticker;
@@ -58,7 +67,7 @@ public final class TableClearer {
 
   /** Reads a bounded amount, and proposes at most one command. May wait for the disk. */
   public void step() {
-    if (!proposal.isDone()) {
+    if (!proposal.isDone() || uncleared(replica.metadata()).isEmpty()) {
       return;
     }
     List<Integer> detached = tables(replica.metadata(), TableClearer::awaitsClearing);
@@ -120,12 +129,16 @@ public final class TableClearer {
     }
   }
 
+  private static Collection<ActiveRule> uncleared(PartitionMetadata metadata) {
+    return UNCLEARED.of(metadata.parts().rules().values()).values();
+  }
+
   private static boolean awaitsClearing(ActiveRule rule) {
     return rule.isDetached() && !rule.isCleared();
   }
 
   private static List<Integer> tables(PartitionMetadata metadata, Predicate<ActiveRule> includes) {
-    return metadata.parts().rules().values().stream()
+    return uncleared(metadata).stream()
         .filter(includes)
         .limit(TABLES_PER_COMMAND_MAX)
         .map(ActiveRule::tableId)

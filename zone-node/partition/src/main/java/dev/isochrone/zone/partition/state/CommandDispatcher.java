@@ -119,6 +119,9 @@ final class CommandDispatcher implements StateView {
     List<ApplyResult> results =
         entry.at().isAfter(time.last()) ? applyEntry(entry) : refuseTooLate(entry);
     PartitionMetadata next = current();
+    if (!entry.hasOnlyTimes()) {
+      store.noteChange();
+    }
     store.historyLog().endEntry(next);
     store.endEntry(() -> next, sessions::takeChanges);
     before = next;

@@ -73,6 +73,16 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
                         && remote.batch().changes().isEmpty()));
   }
 
+  /** Whether the entry only closes a time or advances frontiers, as those of idle partitions do. */
+  public boolean hasOnlyTimes() {
+    for (Command command : commands) {
+      if (!(command instanceof RowCommand.Remote remote && remote.batch().changes().isEmpty())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   public boolean hasWrites() {
     return hasWrites(commands);
   }

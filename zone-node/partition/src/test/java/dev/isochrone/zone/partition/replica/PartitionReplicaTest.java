@@ -145,6 +145,37 @@ class PartitionReplicaTest {
   }
 
   @Test
+  void tick_onlyTimesAdvance_worksOnlyBrieflyInEachCycle() {
+    countAwakeTicks();
+    assertThat(countAwakeTicks()).isEqualTo(Activity.AWAKE_TICKS + 1);
+  }
+
+  @Test
+  void tick_workThatMustWait_keepsTheReplicaAwake() {
+    countAwakeTicks();
+    assertThat(replica.isIdle()).isTrue();
+    replica.follow(preamble(Samples.multiMaster(3, 1, 1, ConflictPolicy.LWW)));
+    wallMillis -= 10_000;
+    assertThat(countAwakeTicks()).as("the clock stalls a rule").isEqualTo(Activity.CYCLE_TICKS);
+
+    wallMillis += 10_000;
+    countAwakeTicks();
+    var unused = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
+    assertThat(countAwakeTicks()).as("a peer lacks a change").isEqualTo(Activity.CYCLE_TICKS);
+  }
+
+  private int countAwakeTicks() {
+    int awake = 0;
+    for (int i = 0; i < Activity.CYCLE_TICKS; i++) {
+      replica.tick();
+      replica.closeTimestamp();
+      replica.receive(emptyRemoteBatch()).join();
+      awake += replica.isIdle() ? 0 : 1;
+    }
+    return awake;
+  }
+
+  @Test
   void follow_newTable_holdsUpNoOtherTable() {
     replica.tick();
     assertThat(replica.isReadyForWrites()).isTrue();

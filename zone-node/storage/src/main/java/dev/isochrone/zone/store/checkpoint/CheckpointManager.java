@@ -94,9 +94,11 @@ public final class CheckpointManager implements RecoveryPoints {
 
   private final Object verifierLock = new Object();
 
-  @GuardedBy("verifierLock") private @Nullable Thread verifier;
+  @GuardedBy("verifierLock")
+  private @Nullable Thread verifier;
 
-  @GuardedBy("verifierLock") private boolean isVerifierAwaited;
+  @GuardedBy("verifierLock")
+  private boolean isVerifierAwaited;
 
   private CheckpointManager(
       ReplicaFiles replica,
@@ -291,6 +293,11 @@ public final class CheckpointManager implements RecoveryPoints {
   @Override
   public boolean isFailing() {
     return failing;
+  }
+
+  @Override
+  public boolean isUrgent() {
+    return isDiskFull || failing;
   }
 
   private boolean isVerifying() {

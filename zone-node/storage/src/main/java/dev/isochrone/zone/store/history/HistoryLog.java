@@ -98,6 +98,13 @@ public final class HistoryLog {
   private int bufferedBytes;
 
   @GuardedBy("this")
+  private long segmentBytes;
+
+  /** No segment leaves its window before this time, unless a window changes. */
+  @GuardedBy("this")
+  private long nextExpiryMillis;
+
+  @GuardedBy("this")
   private Optional<Gap> gap = Optional.empty();
 
   @GuardedBy("this")
@@ -127,6 +134,7 @@ public final class HistoryLog {
     this.applied = stored;
     this.seen = manifest.position();
     manifest.tables().forEach((id, series) -> table(id).series = series);
+    segmentBytes = manifest.segments().mapToLong(Segment::bytes).sum();
   }
 
   // Apply
@@ -172,7 +180,10 @@ public final class HistoryLog {
   /** Refuses reads of the table before this time from now on, and drops what only they need. */
   public synchronized void raiseFloor(int tableId, HlcTimestamp to) {
     Table table = table(tableId);
-    table.series.endingBy(to).forEach(dropped::add);
+    for (Segment segment : table.series.endingBy(to)) {
+      dropped.add(segment);
+      segmentBytes -= segment.bytes();
+    }
     table.series = table.series.withFloor(to);
   }
 
@@ -226,6 +237,7 @@ public final class HistoryLog {
     seen = installed.applied();
     dropped.addAll(allSegments());
     tables.clear();
+    segmentBytes = 0;
     bufferedBytes = 0;
     gap = Optional.of(new Gap(installed.time().last(), installed.time().last(), Optional.empty()));
   }
@@ -295,6 +307,8 @@ public final class HistoryLog {
       table.series = table.series.with(longer);
       unsynced.put(longer.number(), longer);
       unsyncedBytes += longer.bytes() - segment.bytes();
+      segmentBytes += longer.bytes() - segment.bytes();
+      noteExpiry(longer);
       return longer;
     } catch (IOException | UncheckedIOException e) {
       dropped.add(segment);
@@ -427,6 +441,7 @@ public final class HistoryLog {
   public void expire(IntFunction<HlcTimestamp> windowEnds) {
     synchronized (this) {
       gap.filter(any -> !keepsAnyHistory()).ifPresent(this::abandonGap);
+      nextExpiryMillis = Long.MAX_VALUE;
       for (int id : gap.isPresent() ? tableIds() : idsWithEntries()) {
         long windowMillis = config.windows().apply(id).toMillis();
         HlcTimestamp begin =
@@ -437,9 +452,20 @@ public final class HistoryLog {
         } else if (!expired.isEmpty()) {
           raiseFloor(id, expired.get(expired.size() - 1).span().latest());
         }
+        table(id).series.segments().stream().findFirst().ifPresent(this::noteExpiry);
       }
     }
     deleteDropped();
+  }
+
+  /** Whether {@link #expire} may have work, if the windows are still those of its last call. */
+  public synchronized boolean isExpiryDue(HlcTimestamp now) {
+    return now.millis() >= nextExpiryMillis || gap.isPresent() || !dropped.isEmpty();
+  }
+
+  private synchronized void noteExpiry(Segment segment) {
+    long windowMillis = config.windows().apply(segment.tableId()).toMillis();
+    nextExpiryMillis = Math.min(nextExpiryMillis, segment.span().latest().millis() + windowMillis);
   }
 
   /** Deletes all history of a table, durably. Blocks on the disk. */
@@ -488,6 +514,7 @@ public final class HistoryLog {
   /** Drops a segment whose entries were written again. */
   synchronized void dropCopied(Segment segment) {
     Table table = table(segment.tableId());
+    segmentBytes -= table.series.segments().contains(segment) ? segment.bytes() : 0;
     table.series = table.series.without(segment);
     dropped.add(segment);
   }
@@ -535,8 +562,8 @@ public final class HistoryLog {
   }
 
   /** The size of all segments. */
-  public long bytes() {
-    return allSegments().stream().mapToLong(Segment::bytes).sum();
+  public synchronized long bytes() {
+    return segmentBytes;
   }
 
   /** The metadata after the last log entry that apply has passed to history. */

@@ -102,6 +102,16 @@ public interface KvEngine extends AutoCloseable {
     return false;
   }
 
+  /** Whether the last {@link #maintain} has left no work for the next minute. Never blocks. */
+  default boolean isSettled() {
+    return true;
+  }
+
+  /**
+   * Sets what a reader calls after it has given work to a {@linkplain #isSettled settled} engine.
+   */
+  default void onUnsettled(Runnable listener) {}
+
   /** Does a merge for which the next batch would wait; false if there is none. */
   default boolean mergeOverdue(Runnable step) {
     return false;

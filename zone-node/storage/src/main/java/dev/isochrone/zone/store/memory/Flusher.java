@@ -74,6 +74,9 @@ public final class Flusher {
   /** Readers and Xodus' cleaner free files unnoticed, so the listener hears of idle rounds too. */
   private static final int IDLE_ROUNDS_PER_NOTICE = 10;
 
+  /** The pause after such a notice if the engine is settled. It only delays the daily scrub. */
+  private static final Duration SETTLED_INTERVAL = Duration.ofMinutes(1);
+
   private final KvEngine engine;
   private final FlushListener listener;
 
@@ -81,13 +84,16 @@ public final class Flusher {
   private volatile MemtableView view;
   private volatile PartitionMetadata flushedMetadata;
   private volatile @Nullable Throwable failure;
-  private int idleRounds; // Only the thread uses it.
+  private long idleRounds; // In a row. Only the thread uses it.
 
-  @GuardedBy("this") private boolean writing;
+  @GuardedBy("this")
+  private boolean writing;
 
-  @GuardedBy("this") private boolean isAwaited;
+  @GuardedBy("this")
+  private boolean isAwaited;
 
-  @GuardedBy("this") private @Nullable StopMode stopMode;
+  @GuardedBy("this")
+  private @Nullable StopMode stopMode;
 
   /**
    * Creates a flusher without a thread.
@@ -105,6 +111,7 @@ public final class Flusher {
   public void startThread(String name) {
     Thread starting = Threads.daemon("flusher-" + name, this::flushUntilStopped);
     thread = starting;
+    engine.onUnsettled(this::wake);
     starting.start();
   }
 
@@ -112,7 +119,9 @@ public final class Flusher {
     while (isRunning()) {
       // In turns, or a stream of flushes would starve scrubs and conversions.
       boolean hasFlushed = flushNext();
-      if (!maintain() && !hasFlushed) {
+      if (maintain() || hasFlushed) {
+        idleRounds = 0;
+      } else {
         awaitWork();
       }
     }
@@ -131,7 +140,7 @@ public final class Flusher {
       boolean hasMore =
           engine.maintain(
               new Pace(MERGE_DELAY_MAX, () -> !isRunning() || !view.frozen().isEmpty())::step);
-      if (hasMore || ++idleRounds % IDLE_ROUNDS_PER_NOTICE == 0) {
+      if (hasMore || ++idleRounds % IDLE_ROUNDS_PER_NOTICE == 0 || isSettled()) {
         listener.onMaintained(flushedMetadata);
       }
       finishWriting();
@@ -221,6 +230,7 @@ public final class Flusher {
   public synchronized void resume(PartitionMetadata installed) {
     flushedMetadata = installed;
     view = view.resumed(installed);
+    notifyAll();
   }
 
   /** Stops the flusher and waits for its thread, unless the caller is that thread. */
@@ -242,11 +252,20 @@ public final class Flusher {
         new StoreException(Problem.CLOSED, "the store was closed before the memtable was flushed"));
   }
 
+  private boolean isSettled() {
+    return idleRounds >= IDLE_ROUNDS_PER_NOTICE && engine.isSettled();
+  }
+
+  private synchronized void wake() {
+    notifyAll();
+  }
+
   /** Waits a limited time for a memtable to flush. */
   private synchronized void awaitWork() {
     try {
       if (isRunning() && view.frozen().isEmpty()) {
-        TimeUnit.NANOSECONDS.timedWait(this, IDLE_INTERVAL.toNanos());
+        TimeUnit.NANOSECONDS.timedWait(
+            this, (isSettled() ? SETTLED_INTERVAL : IDLE_INTERVAL).toNanos());
       }
     } catch (InterruptedException e) {
       // Only stop() ends the thread.
@@ -316,7 +335,8 @@ public final class Flusher {
     return writing ? view.frozen().get(0) : null;
   }
 
-  @GuardedBy("this") private boolean hasWork() {
+  @GuardedBy("this")
+  private boolean hasWork() {
     return failure == null && stopMode != StopMode.ABANDONED && !view.frozen().isEmpty();
   }
 

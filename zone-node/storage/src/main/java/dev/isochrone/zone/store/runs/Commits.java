@@ -148,6 +148,11 @@ final class Commits {
     deleteUnusedFiles();
   }
 
+  /** Whether {@link #deleteUnusedFiles} waits for readers, or has failed. */
+  boolean hasFilesToDelete() {
+    return mayHaveUnusedFiles || !former.isEmpty();
+  }
+
   /** Deletes the files that only former lists without readers name, or no list at all. */
   void deleteUnusedFiles() {
     mayHaveUnusedFiles |= former.removeIf(shared -> shared.users.get() == 0);

@@ -108,6 +108,11 @@ final class Maintenance {
         step);
   }
 
+  /** Whether no work waits for room, for its turn or for the format level. */
+  boolean isSettled() {
+    return commits.list().isComplete() && obstacle.isEmpty() && !isScrubbing();
+  }
+
   private boolean attempt(Work work, Runnable step) {
     if (failedMillis.isPresent() && !budget.hasPassed(RETRY_AFTER, failedMillis.getAsLong())) {
       return false;

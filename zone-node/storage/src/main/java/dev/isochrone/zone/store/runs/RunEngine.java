@@ -42,7 +42,10 @@ final class RunEngine implements FileEngine {
   private final Maintenance maintenance;
 
   /** Whether the engine is closed, or a write is running or has failed. */
-  @GuardedBy("this") private boolean refusesWrites;
+  @GuardedBy("this")
+  private boolean refusesWrites;
+
+  private volatile boolean isSettled;
 
   /**
    * What the engines of a node have in common.
@@ -124,11 +127,13 @@ final class RunEngine implements FileEngine {
     refusesWrites = false;
   }
 
-  @GuardedBy("this") private void beginWrite() {
+  @GuardedBy("this")
+  private void beginWrite() {
     if (refusesWrites) {
       throw new StoreException(Problem.CLOSED, "engine");
     }
     refusesWrites = true;
+    isSettled = false;
     files.requireIntact();
   }
 
@@ -171,8 +176,19 @@ final class RunEngine implements FileEngine {
     beginWrite();
     commits.deleteUnusedFiles();
     boolean hasWorked = maintenance.next(step);
+    isSettled = !hasWorked && maintenance.isSettled() && !commits.hasFilesToDelete();
     refusesWrites = false;
     return hasWorked;
+  }
+
+  @Override
+  public boolean isSettled() {
+    return isSettled && files.isIntact();
+  }
+
+  @Override
+  public void onUnsettled(Runnable listener) {
+    files.onRepairArranged(listener);
   }
 
   @Override

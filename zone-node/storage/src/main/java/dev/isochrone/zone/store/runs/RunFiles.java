@@ -38,6 +38,7 @@ final class RunFiles {
   private final Set<Path> inUse = ConcurrentHashMap.newKeySet();
 
   private volatile Predicate<Path> arrangeRepair = file -> true;
+  private volatile Runnable onRepairArranged = () -> {};
   private volatile @Nullable StoreException damage;
   private volatile Optional<String> unrepairedDamage = Optional.empty();
   private long lastNumber;
@@ -141,10 +142,19 @@ final class RunFiles {
     arrangeRepair = listener;
   }
 
+  void onRepairArranged(Runnable listener) {
+    onRepairArranged = listener;
+  }
+
+  boolean isIntact() {
+    return damage == null;
+  }
+
   /** Reports a damaged file, and returns the exception. */
   synchronized StoreException damaged(Path file, StoreException found) {
     if (damage != null || arrangeRepair.test(file)) {
       damage = found;
+      onRepairArranged.run();
     } else if (unrepairedDamage.isEmpty()) {
       String message = file + " is damaged, and no other replica has its rows";
       unrepairedDamage = Optional.of(message);

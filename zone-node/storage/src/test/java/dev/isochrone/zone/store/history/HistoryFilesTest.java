@@ -188,6 +188,27 @@ class HistoryFilesTest {
   }
 
   @Test
+  void isExpiryDue_rareWrites_onlyOnceForEachSegment() {
+    HistoryLog log = open();
+    List<Long> due = new ArrayList<>();
+    for (long second = 1; second <= 400; second++) {
+      if (second == 10 || second == 50 || second == 200) {
+        put(log, second * 1_000);
+        log.sync();
+      }
+      HlcTimestamp now = HlcTimestamp.of(second * 1_000, 0);
+      if (log.isExpiryDue(now)) {
+        due.add(second);
+        log.expire(now);
+      }
+      assertThat(log.bytes()).isEqualTo(log.allSegments().stream().mapToLong(Segment::bytes).sum());
+    }
+
+    assertThat(due).containsExactly(1L, 90L, 130L, 280L);
+    assertThat(log.bytes()).isZero();
+  }
+
+  @Test
   void expire_steadyWrites_keepsTheWindowAndAnEighthAtMost() {
     HistoryLog log = open();
     for (long millis = 1_000; millis <= 200_000; millis += 1_000) {

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -123,6 +124,20 @@ class RunDamageTest {
     assertDamaged(() -> replica.write(IntStream.of(0)));
 
     assertStartsEmpty();
+  }
+
+  @Test
+  void read_damagedBlockOfSettledEngine_wakesItsWriter() throws IOException {
+    flip(fill(20), 9);
+    replica.maintain();
+    AtomicInteger wakeUps = new AtomicInteger();
+    replica.engine().onUnsettled(wakeUps::incrementAndGet);
+    assertThat(replica.engine().isSettled()).isTrue();
+
+    assertDamaged(() -> replica.store().newest(DiskReplica.key(0)));
+
+    assertThat(wakeUps).hasValue(1);
+    assertThat(replica.engine().isSettled()).isFalse();
   }
 
   @Test
