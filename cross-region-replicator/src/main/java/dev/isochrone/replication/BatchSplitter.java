@@ -1,57 +1,41 @@
 package dev.isochrone.replication;
 
-import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.placement.Layout;
-import dev.isochrone.placement.PartitionEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/** Splits a batch by slot into one part per partition; see docs/formats.md, section 10. */
-public final class BatchSplitter {
+/** Splits a batch by slot into parts for partitions; see docs/formats.md, section 10. */
+final class BatchSplitter {
   /** Partition of rows without a slot. This release does not split range-partitioned tables. */
   private static final int SLOTLESS = 0;
 
   private BatchSplitter() {}
 
-  /**
-   * Returns one part per entry of the layout, ordered by partition id from 0. Every part covers the
-   * interval of the batch, even if it has no changes; {@code Interval.elsewhere} counts the changes
-   * in the other parts.
-   *
-   * @throws IllegalArgumentException if the batch is itself a part
-   */
-  public static List<ChangeBatch> split(ChangeBatch batch, Layout layout) {
-    ChangeBatch.Interval interval = batch.interval();
-    if (interval.elsewhere() != 0) {
-      throw new IllegalArgumentException("the batch is already a part: " + interval);
-    }
-    List<List<Change>> changes = new ArrayList<>();
-    for (PartitionEntry unused : layout.entries()) {
-      changes.add(new ArrayList<>());
-    }
+  /** The changes of each partition that has any. */
+  static SortedMap<Integer, List<Change>> split(ChangeBatch batch, Layout layout) {
+    SortedMap<Integer, List<Change>> changes = new TreeMap<>();
     for (Change change : batch.changes()) {
-      changes.get(owner(change, layout)).add(change);
+      int owner = change.key().slot().map(slot -> layout.owner(slot).id()).orElse(SLOTLESS);
+      changes.computeIfAbsent(owner, any -> new ArrayList<>()).add(change);
     }
-    return changes.stream().map(partChanges -> part(batch, partChanges)).toList();
+    return changes;
   }
 
-  private static int owner(Change change, Layout layout) {
-    return change.key().slot().map((Slot slot) -> layout.owner(slot).id()).orElse(SLOTLESS);
-  }
-
-  private static ChangeBatch part(ChangeBatch batch, List<Change> changes) {
-    ChangeBatch.Interval interval = batch.interval();
-    long elsewhere = (long) batch.changes().size() - changes.size();
+  /**
+   * A part that ends like the batch.
+   *
+   * @param changes all that the partition gets after {@code from}; the others count as elsewhere
+   */
+  static ChangeBatch part(ChangeBatch batch, long from, List<Change> changes) {
+    long to = batch.interval().to();
     return new ChangeBatch(
         batch.source(),
         new ChangeBatch.Interval(
-            interval.from(),
-            interval.to(),
-            interval.heldBack(),
-            elsewhere,
-            interval.isPartOfCopy()),
+            from, to, 0, to - from - changes.size(), batch.interval().isPartOfCopy()),
         batch.endsInsideEntry(),
         batch.closed(),
         batch.resolved(),

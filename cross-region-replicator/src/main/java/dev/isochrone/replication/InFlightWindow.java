@@ -9,7 +9,7 @@ import java.util.Deque;
  * peer gave credits for, and each begins where the previous one ended.
  */
 final class InFlightWindow {
-  private record Batch(long from, long to, HlcTimestamp closed) {
+  private record Batch(long from, long to, HlcTimestamp closed, boolean isFull) {
     boolean carriesOnlyTime() {
       return from == to;
     }
@@ -19,6 +19,9 @@ final class InFlightWindow {
       return to <= sequence && closed.compareTo(frontier) <= 0;
     }
   }
+
+  /** 16 batches of 1 MiB fill a link with a round trip of 200 ms at 80 MiB/s, and fit in memory. */
+  static final int FULL_BATCHES_MAX = 16;
 
   private static final int UNPACED_BATCHES = 4;
   private static final long PAUSE_STEP_NANOS = 2_000_000;
@@ -42,7 +45,9 @@ final class InFlightWindow {
   }
 
   boolean isFull() {
-    return unacknowledged.size() >= credits;
+    return unacknowledged.size() >= credits
+        || (unacknowledged.size() >= FULL_BATCHES_MAX
+            && unacknowledged.stream().filter(Batch::isFull).count() >= FULL_BATCHES_MAX);
   }
 
   /**
@@ -73,8 +78,8 @@ final class InFlightWindow {
         && 4 * unacknowledged.stream().filter(Batch::carriesOnlyTime).count() < credits;
   }
 
-  void sent(long to, HlcTimestamp closed) {
-    unacknowledged.addLast(new Batch(sent, to, closed));
+  void sent(long to, HlcTimestamp closed, boolean isFull) {
+    unacknowledged.addLast(new Batch(sent, to, closed, isFull));
     sent = to;
     closedSent = closedSent.max(closed);
   }

@@ -29,6 +29,10 @@ public interface Inbox {
       HlcTimestamp greatestFrontier,
       boolean hasRestarted,
       HlcTimestamp resolved) {
+    /** The progress of no partitions at all: {@link #and} returns the other one. */
+    public static final Applied NEUTRAL =
+        new Applied(Long.MAX_VALUE, HlcTimestamp.MAX, 0, HlcTimestamp.MAX, false, HlcTimestamp.MAX);
+
     /** Progress without a resolved time. */
     public Applied(
         long cursor,
@@ -42,6 +46,20 @@ public interface Inbox {
     /** What a single partition has applied. */
     public Applied(long cursor, HlcTimestamp frontier) {
       this(cursor, frontier, cursor, frontier, /* hasRestarted= */ false);
+    }
+
+    /** The progress of these partitions and the other ones together. */
+    public Applied and(Applied other) {
+      Applied furthest = greatestCursor > other.greatestCursor ? this : other;
+      return new Applied(
+          Math.min(cursor, other.cursor),
+          frontier.min(other.frontier),
+          furthest.greatestCursor,
+          greatestCursor == other.greatestCursor
+              ? greatestFrontier.min(other.greatestFrontier)
+              : furthest.greatestFrontier,
+          hasRestarted || other.hasRestarted,
+          resolved.min(other.resolved));
     }
 
     /** Returns a copy that says whether a partition has restarted. */

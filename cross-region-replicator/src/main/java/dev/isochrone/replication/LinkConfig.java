@@ -50,7 +50,7 @@ public record LinkConfig(
   public static final LinkConfig DEFAULT =
       new LinkConfig(
           1 << 20,
-          16,
+          LinkTarget.CREDITS,
           256,
           Duration.ofSeconds(10),
           new Retry(Duration.ofMillis(100), Duration.ofSeconds(5)));

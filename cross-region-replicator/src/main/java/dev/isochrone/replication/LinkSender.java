@@ -428,7 +428,7 @@ public final class LinkSender {
     if (window.isEmpty()) {
       startAnswerTimeout();
     }
-    window.sent(slice.to(), closed);
+    window.sent(slice.to(), closed, /* isFull= */ hasBacklog);
     nextBatchNanos = nowNanos + (hasBacklog ? 0 : window.pauseNanos());
     Freeze freeze = announced.freeze().later(slice.freeze());
     boolean isWithheld = announced.freeze().isWithheld() || slice.freeze().isWithheld();

@@ -11,10 +11,10 @@ import dev.isochrone.model.ClusterId;
  */
 public record LinkTarget(ClusterId cluster, Peer self, FeatureLevels levels, int creditsMax) {
   /**
-   * Default for {@code creditsMax}. 16 batches of 1 MiB fill a link with 200 ms round-trip time at
-   * 80 MiB/s, and all of them fit in memory.
+   * Default for {@code creditsMax}. With the sender's pauses, these last for over three seconds
+   * without an acknowledgement, and so for the hand-over of a split or merge.
    */
-  public static final int CREDITS = 16;
+  public static final int CREDITS = 64;
 
   public LinkTarget {
     if (creditsMax < 1 || creditsMax > 1024) {

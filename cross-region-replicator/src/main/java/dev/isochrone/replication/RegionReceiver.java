@@ -1,180 +1,303 @@
 package dev.isochrone.replication;
 
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
+import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Layout;
-import dev.isochrone.placement.PartitionEntry;
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
+import java.util.function.Consumer;
 
 /**
- * Delivers the batches of one stream to all partitions of a region, as a pure state machine.
+ * Takes the batches of one link to the partitions of a region, as a pure state machine. After each
+ * event, its driver takes the parts that are due. It takes an advance whenever it can send one.
  *
- * <p>Each round, a batch or a progress query, goes to every partition. A partition works on one
- * round at a time and gets the next one after it has answered. It therefore receives the batches of
- * a stream in order, whatever path they take to its leader. A round is complete when all partitions
- * have answered; its result is the minimum of their answers, and the greatest cursor.
+ * <p>A round is a batch or a progress query. A partition with rows in a batch gets a part, one at a
+ * time. The part begins where the partition's previous one ended, so the partition can find gaps.
+ * All other partitions get an {@link Advance}, which can cover many rounds. A round is complete
+ * when every partition has reached its end in one of these two ways.
  *
- * <p>The first refusal, or the end of the stream, ends everything: all open rounds are refused, and
- * undelivered parts are dropped. The sender then opens a new stream. It does no harm that some
- * partitions have received a batch and others have not, because each compares it with the cursor in
- * its own log.
+ * <pre>
+ *   a partition answers   then
+ *   its cursor            it gets its next part
+ *   HANDING_OVER          its rounds stay open until {@link #retry}; the other partitions continue
+ *   a gap, or a refusal   the link ends: all rounds are refused, and nothing more is delivered
+ * </pre>
  *
- * <p>The number of open rounds is not limited here; the caller must limit it. Not thread-safe.
+ * <p>The caller must limit the number of open rounds. Not thread-safe.
  */
 public final class RegionReceiver {
-  private static final Refusal STREAM_ENDED =
-      Refusal.of(RefusalCode.NOT_READY, "the stream has ended");
+  /** The answer of a partition whose slots are not those of the receiver's layout. */
+  public static final Refusal HANDING_OVER =
+      Refusal.later(
+          RefusalCode.REGION_BUSY,
+          "a partition of the receiving region is being split or merged",
+          Duration.ofMillis(50));
 
-  private record Queued(long round, Optional<ChangeBatch> part) {}
+  /** The link ends after about five seconds, so that its sender can report the reason. */
+  private static final int RETRIES_MAX = 100;
 
-  /** The queued rounds of each partition that has slots; the first one has been delivered. */
-  private final SortedMap<Integer, Queue<Queued>> queues = new TreeMap<>();
+  private static final Refusal GAP =
+      Refusal.of(RefusalCode.NOT_READY, "a partition lacks earlier changes of the link");
 
-  /** An open round: how many answers are missing, and the combination of those received. */
-  private record Round(int missing, Optional<Inbox.Applied> combined) {
-    Round withAnswer(Inbox.Applied answer) {
-      return new Round(
-          missing - 1, Optional.of(combined.map(l -> combine(l, answer)).orElse(answer)));
-    }
+  /** Rows for a partition, and where its answer goes. */
+  public record Part(int partition, ChangeBatch batch, Consumer<Outcome<Inbox.Applied>> onAnswer) {}
 
-    private static Inbox.Applied combine(Inbox.Applied applied, Inbox.Applied other) {
-      Inbox.Applied furthest = applied.greatestCursor() > other.greatestCursor() ? applied : other;
-      HlcTimestamp greatestFrontier =
-          applied.greatestCursor() == other.greatestCursor()
-              ? applied.greatestFrontier().min(other.greatestFrontier())
-              : furthest.greatestFrontier();
-      return new Inbox.Applied(
-          Math.min(applied.cursor(), other.cursor()),
-          applied.frontier().min(other.frontier()),
-          furthest.greatestCursor(),
-          greatestFrontier,
-          applied.hasRestarted() || other.hasRestarted(),
-          applied.resolved().min(other.resolved()));
-    }
-  }
+  /** An advance, and where the joined answer of all partitions goes. */
+  public record DueAdvance(Advance advance, Consumer<Outcome<Inbox.Applied>> onAnswer) {}
 
-  private final Layout layout;
-  private final SortedMap<Long, Round> openRounds = new TreeMap<>();
-  private final List<RegionReceiverAction> actions = new ArrayList<>();
-  private Optional<Refusal> ended = Optional.empty();
+  private static final class Round {
+    final Optional<ChangeBatch> batch;
+    final Consumer<Outcome<Inbox.Applied>> onEnd;
+    final SortedMap<Integer, List<Change>> rows;
+    final Map<Integer, Inbox.Applied> answers = new HashMap<>();
 
-  /** Creates the receiver of a region with this layout. */
-  public RegionReceiver(Layout layout) {
-    this.layout = layout;
-    for (PartitionEntry partition : layout.partitions()) {
-      if (!partition.isMerging()) {
-        queues.put(partition.id(), new ArrayDeque<>());
+    /** The answer of the partitions without rows. */
+    Optional<Inbox.Applied> ofOthers = Optional.empty();
+
+    boolean isAdvanceSent;
+
+    Round(Optional<ChangeBatch> batch, Consumer<Outcome<Inbox.Applied>> onEnd, Layout layout) {
+      this.batch = batch;
+      this.onEnd = onEnd;
+      this.rows = batch.map(each -> BatchSplitter.split(each, layout)).orElseGet(TreeMap::new);
+      if (!rows.isEmpty() && rows.size() == layout.partitions().size()) {
+        ofOthers = Optional.of(Inbox.Applied.NEUTRAL);
       }
     }
-  }
 
-  /** Handles an event and returns the resulting actions. */
-  public List<RegionReceiverAction> on(RegionReceiverEvent event) {
-    actions.clear();
-    if (event instanceof RegionReceiverEvent.ProgressRequested progressRequested) {
-      begin(progressRequested.round(), partition -> Optional.empty());
-    } else if (event instanceof RegionReceiverEvent.BatchSubmitted submitted) {
-      onBatch(submitted);
-    } else if (event instanceof RegionReceiverEvent.PartitionAnswered answered) {
-      onAnswer(answered);
-    } else if (event instanceof RegionReceiverEvent.Ended) {
-      end(STREAM_ENDED);
-    } else {
-      throw new AssertionError(event);
+    long to() {
+      return batch.map(each -> each.interval().to()).orElse(0L);
     }
-    return List.copyOf(actions);
+
+    boolean lacksAnswers() {
+      return answers.size() < rows.size();
+    }
   }
 
-  private void onBatch(RegionReceiverEvent.BatchSubmitted submitted) {
-    if (submitted.batch().interval().elsewhere() != 0) {
-      // Senders send whole batches. A part was split by another region's layout.
+  private final OriginPartition sender;
+  private final List<Round> rounds = new ArrayList<>();
+  private final Set<Integer> inFlight = new HashSet<>();
+  private final Set<Integer> handingOver = new HashSet<>();
+  private Layout layout;
+  private boolean needsRetry;
+  private int retries; // since the last complete round
+  private Optional<Refusal> ended = Optional.empty();
+
+  public RegionReceiver(OriginPartition sender, Layout layout) {
+    this.sender = sender;
+    this.layout = layout;
+  }
+
+  /**
+   * Begins a round.
+   *
+   * @param batch empty to query the progress
+   * @param onEnd gets what the region has applied; must not call this receiver
+   */
+  public void submit(Optional<ChangeBatch> batch, Consumer<Outcome<Inbox.Applied>> onEnd) {
+    rounds.add(new Round(batch, onEnd, layout));
+    if (ended.isPresent()) {
+      end(ended.get());
+    } else if (batch.filter(each -> each.interval().elsewhere() != 0).isPresent()) {
       end(
           Refusal.of(
               RefusalCode.INVALID_REQUEST, "the batch is only a part; send the whole batch"));
     }
-    List<ChangeBatch> parts =
-        ended.isPresent() ? List.of() : BatchSplitter.split(submitted.batch(), layout);
-    begin(submitted.round(), partition -> Optional.of(parts.get(partition)));
   }
 
-  private void begin(long round, IntFunction<Optional<ChangeBatch>> parts) {
-    if (ended.isPresent()) {
-      actions.add(new RegionReceiverAction.RoundCompleted(round, Outcome.refused(ended.get())));
+  /**
+   * Splits the open batches again if slots have moved. Only unchanged partitions keep their
+   * answers.
+   */
+  public void follow(Layout next) {
+    if (next.version() == layout.version()) {
       return;
     }
-    if (openRounds.put(round, new Round(queues.size(), Optional.empty())) != null) {
-      throw new IllegalStateException("round " + round + " was already started");
-    }
-    queues.forEach(
-        (partition, queue) -> {
-          queue.add(new Queued(round, parts.apply(partition)));
-          if (queue.size() == 1) {
-            deliver(partition, queue.element());
-          }
+    rounds.replaceAll(
+        former -> {
+          Round round = new Round(former.batch, former.onEnd, next);
+          round.answers.putAll(former.answers);
+          round
+              .answers
+              .keySet()
+              .removeIf(
+                  id ->
+                      !next.contains(id)
+                          || !next.partition(id).slots().equals(layout.partition(id).slots()));
+          return round;
         });
+    layout = next;
+    completeRounds();
   }
 
-  private void onAnswer(RegionReceiverEvent.PartitionAnswered answer) {
-    if (ended.isPresent()) {
-      return; // The delivery was under way when the stream ended.
+  /** The parts to deliver now. */
+  public List<Part> takeParts() {
+    List<Part> parts = new ArrayList<>();
+    Map<Integer, Long> ends = new HashMap<>();
+    for (Round round : joinable()) {
+      round.rows.forEach(
+          (partition, changes) -> {
+            if (!round.answers.containsKey(partition)
+                && !handingOver.contains(partition)
+                && inFlight.add(partition)) {
+              ChangeBatch part =
+                  BatchSplitter.part(
+                      round.batch.orElseThrow(), ends.getOrDefault(partition, start()), changes);
+              parts.add(
+                  new Part(partition, part, answer -> onPartAnswer(round, partition, answer)));
+            }
+            ends.put(partition, round.to());
+          });
     }
-    Queue<Queued> queue = queues.get(answer.partition());
-    if (queue == null || queue.isEmpty() || queue.element().round() != answer.round()) {
-      throw new IllegalStateException("unexpected answer: " + answer);
-    }
-    if (answer.outcome() instanceof Outcome.Refused<Inbox.Applied> refused) {
-      end(refused.refusal());
-    } else if (answer.outcome() instanceof Outcome.Done<Inbox.Applied> done) {
-      queue.remove();
-      if (!queue.isEmpty()) { // First deliver: completing a round may end the stream.
-        deliver(answer.partition(), queue.element());
+    return parts;
+  }
+
+  /** An advance up to the first round whose parts are under way; empty if none is needed. */
+  public Optional<DueAdvance> takeAdvance() {
+    List<Round> open = joinable();
+    SortedMap<Integer, Long> after = new TreeMap<>();
+    boolean expectsGap = false;
+    for (int i = 0; i < open.size(); i++) {
+      Round round = open.get(i);
+      boolean isLast =
+          i == open.size() - 1
+              || round.rows.keySet().stream()
+                  .anyMatch(id -> !round.answers.containsKey(id) && !handingOver.contains(id));
+      round.rows.keySet().forEach(id -> after.put(id, isLast ? Advance.LEFT_OUT : round.to()));
+      if (isLast) {
+        return advanceTo(round, after, expectsGap);
       }
-      recordAnswer(answer.round(), done.value());
-    } else {
-      throw new AssertionError(answer);
+      expectsGap |= round.lacksAnswers();
+    }
+    return Optional.empty();
+  }
+
+  /** Whether a hand-over holds a round up, so that the driver must call {@link #retry} later. */
+  public boolean needsRetry() {
+    return needsRetry;
+  }
+
+  /** Makes everything due again that a hand-over has refused. */
+  public void retry() {
+    needsRetry = false;
+    handingOver.clear();
+    rounds.forEach(round -> round.isAdvanceSent = false);
+    if (++retries > RETRIES_MAX) {
+      end(HANDING_OVER);
     }
   }
 
-  private void recordAnswer(long number, Inbox.Applied answer) {
-    Round before = openRounds.get(number);
-    if (before == null) {
-      throw new IllegalStateException("round " + number + " is already complete");
+  /** Refuses all open and later rounds with the first reason that was given. */
+  public void end(Refusal refusal) {
+    Refusal first = ended.orElse(refusal);
+    ended = Optional.of(first);
+    complete(rounds.size(), Outcome.refused(first));
+  }
+
+  private Optional<DueAdvance> advanceTo(
+      Round round, SortedMap<Integer, Long> after, boolean expectsGap) {
+    if (round.isAdvanceSent || round.ofOthers.isPresent()) {
+      return Optional.empty();
     }
-    Round round = before.withAnswer(answer);
-    if (round.missing() > 0) {
-      openRounds.put(number, round);
-    } else {
-      openRounds.remove(number);
-      actions.add(
-          new RegionReceiverAction.RoundCompleted(
-              number, Outcome.done(round.combined().orElseThrow())));
+    round.isAdvanceSent = true;
+    Optional<ChangeBatch> empty =
+        round.batch.map(batch -> BatchSplitter.part(batch, start(), List.of()));
+    return Optional.of(
+        new DueAdvance(
+            new Advance(sender, empty, after),
+            answer -> {
+              round.ofOthers = check(round, answer, expectsGap);
+              completeRounds();
+            }));
+  }
+
+  private void onPartAnswer(Round round, int partition, Outcome<Inbox.Applied> answer) {
+    inFlight.remove(partition);
+    if (rounds.contains(round)) {
+      check(round, answer, /* expectsGap= */ false)
+          .ifPresentOrElse(
+              applied -> round.answers.put(partition, applied), () -> handingOver.add(partition));
+      completeRounds();
     }
   }
 
-  private void deliver(int partition, Queued next) {
-    actions.add(new RegionReceiverAction.Deliver(partition, next.round(), next.part()));
+  /**
+   * Returns an answer that reaches the end of an open round. Any other asks for a retry, or ends
+   * the link.
+   */
+  private Optional<Inbox.Applied> check(
+      Round round, Outcome<Inbox.Applied> answer, boolean expectsGap) {
+    Optional<Inbox.Applied> reached =
+        answer.toOptional().filter(applied -> applied.cursor() >= round.to());
+    if (reached.isEmpty() && rounds.contains(round)) {
+      Refusal refusal = answer.fold(behind -> expectsGap ? HANDING_OVER : GAP, refused -> refused);
+      if (refusal.code() == HANDING_OVER.code()) {
+        needsRetry = true;
+      } else {
+        end(refusal);
+      }
+    }
+    return reached;
   }
 
-  /** Refuses all open rounds. Later calls have no effect. */
-  private void end(Refusal refusal) {
-    if (ended.isPresent()) {
-      return;
+  /** A round that all partitions have reached completes the earlier ones, too. */
+  private void completeRounds() {
+    int reached = 0;
+    for (int i = 0; i < rounds.size() && !rounds.get(i).lacksAnswers(); i++) {
+      reached = rounds.get(i).ofOthers.isPresent() ? i + 1 : reached;
     }
-    ended = Optional.of(refusal);
-    for (long round : openRounds.keySet()) {
-      actions.add(new RegionReceiverAction.RoundCompleted(round, Outcome.refused(refusal)));
+    if (reached > 0) {
+      Round last = rounds.get(reached - 1);
+      retries = 0;
+      complete(
+          reached,
+          Outcome.done(
+              last.answers.values().stream()
+                  .reduce(last.ofOthers.orElseThrow(), Inbox.Applied::and)));
     }
-    openRounds.clear();
-    queues.values().forEach(Queue::clear);
+  }
+
+  private void complete(int count, Outcome<Inbox.Applied> outcome) {
+    List<Round> completed = rounds.subList(0, count);
+    completed.forEach(round -> round.onEnd.accept(outcome));
+    completed.clear();
+  }
+
+  /** The sequence that all partitions have reached. */
+  private long start() {
+    return rounds.get(0).batch.orElseThrow().interval().from();
+  }
+
+  /** The first rounds, as far as each one supersedes the one before it. The others wait. */
+  private List<Round> joinable() {
+    for (int i = 1; i < rounds.size(); i++) {
+      Optional<ChangeBatch> earlier = rounds.get(i - 1).batch;
+      Optional<ChangeBatch> later = rounds.get(i).batch;
+      if (earlier.isEmpty() || later.isEmpty() || !supersedes(later.get(), earlier.get())) {
+        return rounds.subList(0, i);
+      }
+    }
+    return rounds;
+  }
+
+  /** Whether a partition without rows in the earlier batch learns all of it from the later one. */
+  private static boolean supersedes(ChangeBatch later, ChangeBatch earlier) {
+    return later.interval().from() == earlier.interval().to()
+        && !earlier.closed().isAfter(later.closed())
+        && !earlier.resolved().isAfter(later.resolved())
+        && later.freeze().isWithheld() == earlier.freeze().isWithheld()
+        && later.source().equals(earlier.source());
   }
 }

@@ -12,7 +12,7 @@ class InFlightWindowTest {
     window.open(0, 16);
     for (int millis = 1; millis <= 4; millis++) {
       assertThat(window.shouldSendTime(HlcTimestamp.of(millis, 0))).isTrue();
-      window.sent(0, HlcTimestamp.of(millis, 0));
+      window.sent(0, HlcTimestamp.of(millis, 0), /* isFull= */ false);
     }
     assertThat(window.shouldSendTime(HlcTimestamp.of(5, 0))).isFalse();
 

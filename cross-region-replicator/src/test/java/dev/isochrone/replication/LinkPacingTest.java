@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long changes wait at a sender whose peer is 80 ms away, in virtual time. */
 class LinkPacingTest {
-  private static final long ROUND_TRIP_MICROS = 80_000;
+  private long roundTripMicros = 80_000;
 
   private final LinkTestScheduler scheduler = new LinkTestScheduler(1);
   private final ModelOutbox outbox = new ModelOutbox(new Origin(1));
@@ -54,12 +54,23 @@ class LinkPacingTest {
   }
 
   @Test
-  void send_backlog_usesAllCreditsAtOnce() {
+  void send_backlog_sendsFullBatchesAtOnce() {
     batchBytesMax = 1;
 
     write(100);
 
-    assertThat(sent).isEqualTo(LinkTarget.CREDITS);
+    assertThat(sent).isEqualTo(InFlightWindow.FULL_BATCHES_MAX);
+  }
+
+  @Test
+  void send_handOverDelaysAcknowledgements_changesKeepLeaving() {
+    roundTripMicros = 3_000_000;
+    for (int i = 0; i < 300; i++) {
+      scheduler.after(i * 10_000L, () -> write(1));
+    }
+    scheduler.runUntil(() -> sent == 300, 100_000);
+
+    assertThat(Duration.ofNanos(waitNanosMax)).isLessThan(Duration.ofMillis(130));
   }
 
   private void write(int changes) {
@@ -87,7 +98,7 @@ class LinkPacingTest {
       waitNanosMax = Math.max(waitNanosMax, scheduler.nowNanos() - writtenNanos.get((int) sent));
       sent = send.batch().interval().to();
       SenderEvent ack = new SenderEvent.Acked(send.session(), sent, send.batch().closed());
-      scheduler.after(ROUND_TRIP_MICROS, () -> handle(ack));
+      scheduler.after(roundTripMicros, () -> handle(ack));
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.isochrone.replication;
 
+import dev.isochrone.replication.driver.LinkLoop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,7 +14,7 @@ import java.util.random.RandomGeneratorFactory;
  * Virtual time, random generator and event queue of link tests. The same seed always produces the
  * same trace.
  */
-final class LinkTestScheduler {
+final class LinkTestScheduler implements LinkLoop {
   private record Pending(long atMicros, long sequence, Runnable action) {}
 
   private final PriorityQueue<Pending> pending =
@@ -43,6 +45,22 @@ final class LinkTestScheduler {
   /** Runs the action after a delay. */
   void after(long micros, Runnable action) {
     pending.add(new Pending(nowMicros + micros, sequence++, action));
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    after(0, task);
+  }
+
+  @Override
+  public void executeAfter(Duration delay, Runnable task) {
+    after(delay.toNanos() / 1_000, task);
+  }
+
+  void runFor(Duration time) {
+    boolean[] isOver = {false};
+    executeAfter(time, () -> isOver[0] = true);
+    runUntil(() -> isOver[0], 1_000_000);
   }
 
   /** A random number from min to max, inclusive. */

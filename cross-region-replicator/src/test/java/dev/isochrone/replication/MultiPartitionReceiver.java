@@ -12,13 +12,16 @@ import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.replication.driver.RegionInbox;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * A receiving region with several partitions. Each has its own log, whose leader changes at random.
@@ -36,6 +39,7 @@ final class MultiPartitionReceiver implements LinkSimulation.ReceivingRegion {
   private final Layout layout;
   private final Map<OriginPartition, List<ModelInbox>> inboxes = new HashMap<>();
   private final int[] moves;
+  private final RegionInbox region;
   private boolean hasFaults = true;
 
   /** Creates a region whose slots are assigned to the partitions in ranges of random size. */
@@ -43,6 +47,7 @@ final class MultiPartitionReceiver implements LinkSimulation.ReceivingRegion {
     this.scheduler = scheduler;
     this.layout = layout(scheduler, partitions);
     this.moves = new int[partitions];
+    this.region = new RegionInbox(() -> new RegionInbox.Route(layout, this::deliver), scheduler);
   }
 
   private static Layout layout(LinkTestScheduler scheduler, int partitions) {
@@ -83,7 +88,7 @@ final class MultiPartitionReceiver implements LinkSimulation.ReceivingRegion {
 
   @Override
   public StreamReceiver stream(OriginPartition origin) {
-    return new Stream(partitionsOf(origin));
+    return new Stream(origin);
   }
 
   private List<ModelInbox> partitionsOf(OriginPartition origin) {
@@ -108,103 +113,90 @@ final class MultiPartitionReceiver implements LinkSimulation.ReceivingRegion {
                 partition.cursor() == all.sequence() && partition.frontier().equals(all.closed()));
   }
 
-  private final class Stream implements StreamReceiver {
-    private final RegionReceiver receiver = new RegionReceiver(layout);
-    private final List<ModelInbox> partitions;
-    private final Map<Long, Consumer<Outcome<Inbox.Applied>>> rounds = new HashMap<>();
-    private long lastRound;
-    private boolean gone;
-    private boolean over;
+  private CompletableFuture<Outcome<Inbox.Applied>> deliver(
+      int partition, OriginPartition origin, Optional<ChangeBatch> part) {
+    CompletableFuture<Outcome<Inbox.Applied>> answer = new CompletableFuture<>();
+    ModelInbox inbox = partitionsOf(origin).get(partition);
+    Supplier<Inbox.Applied> apply =
+        () -> {
+          Inbox.Applied applied = part.map(inbox::apply).orElseGet(inbox::applied);
+          scheduler.log(partition + " " + applied);
+          return applied;
+        };
+    int moved = moves[partition];
+    scheduler.after(
+        scheduler.between(100, 5_000),
+        () ->
+            arrives(
+                apply,
+                moves[partition] != moved,
+                outcome ->
+                    scheduler.after(
+                        scheduler.between(100, 5_000), () -> answer.complete(outcome))));
+    return answer;
+  }
 
-    Stream(List<ModelInbox> partitions) {
-      this.partitions = partitions;
+  private void arrives(
+      Supplier<Inbox.Applied> apply, boolean hasMoved, Consumer<Outcome<Inbox.Applied>> answer) {
+    if (hasMoved) {
+      answer.accept(Outcome.refused(Refusal.of(RefusalCode.NO_LEADER, "an election")));
+    } else if (hasFaults && scheduler.chance(3)) {
+      scheduler.after(50_000, () -> answer.accept(Outcome.refused(LOST)));
+    } else if (hasFaults && scheduler.chance(10)) {
+      answer.accept(Outcome.refused(RegionReceiver.HANDING_OVER));
+    } else {
+      scheduler.after(
+          scheduler.between(500, 10_000), () -> answer.accept(Outcome.done(apply.get())));
+    }
+    if (hasFaults && scheduler.chance(25)) {
+      scheduler.after(scheduler.between(0, 300_000), () -> scheduler.log("late " + apply.get()));
+    }
+  }
+
+  private final class Stream implements StreamReceiver {
+    private final Inbox inbox;
+    private final List<ModelInbox> partitions;
+    private boolean gone;
+
+    Stream(OriginPartition origin) {
+      this.inbox = region.open(origin);
+      this.partitions = partitionsOf(origin);
     }
 
     @Override
     public void requestProgress(Consumer<Outcome<Inbox.Applied>> answer) {
-      rounds.put(++lastRound, answer);
-      step(new RegionReceiverEvent.ProgressRequested(lastRound));
+      whenDone(inbox.progress(), answer);
     }
 
     @Override
     public void propose(ChangeBatch batch, Consumer<Outcome<Inbox.Applied>> answer) {
-      rounds.put(++lastRound, answer);
-      step(new RegionReceiverEvent.BatchSubmitted(lastRound, batch));
+      whenDone(inbox.propose(batch), answer);
     }
 
     @Override
     public void abandon() {
-      over = true;
-      step(new RegionReceiverEvent.Ended());
+      inbox.endStream();
     }
 
     @Override
     public void onCrash() {
       gone = true;
+      inbox.endStream();
     }
 
-    private void step(RegionReceiverEvent event) {
-      if (!gone) {
-        receiver.on(event).forEach(this::perform);
-      }
-    }
-
-    private void perform(RegionReceiverAction effect) {
-      if (effect instanceof RegionReceiverAction.Deliver deliver) {
-        if (over) {
-          throw new AssertionError(deliver + " for a stream that has ended");
-        }
-        int moved = moves[deliver.partition()];
-        scheduler.after(scheduler.between(100, 5_000), () -> arrives(deliver, moved));
-      } else if (effect instanceof RegionReceiverAction.RoundCompleted settled) {
-        if (settled.outcome() instanceof Outcome.Done<Inbox.Applied> done) {
-          requireTrue(done.value());
-        }
-        Optional.ofNullable(rounds.remove(settled.round())).orElseThrow().accept(settled.outcome());
-      } else {
-        throw new AssertionError(effect);
-      }
-    }
-
-    private void arrives(RegionReceiverAction.Deliver deliver, int moved) {
-      if (moves[deliver.partition()] != moved) {
-        answer(deliver, Outcome.refused(Refusal.of(RefusalCode.NO_LEADER, "an election")));
-        if (scheduler.chance(50)) {
-          scheduler.after(scheduler.between(0, 300_000), () -> apply(deliver));
-        }
-      } else if (hasFaults && scheduler.chance(3)) {
-        boolean applied = scheduler.chance(50);
-        if (applied) {
-          apply(deliver);
-        }
-        scheduler.after(50_000, () -> answer(deliver, Outcome.refused(LOST)));
-      } else {
-        scheduler.after(
-            scheduler.between(500, 10_000), () -> answer(deliver, Outcome.done(apply(deliver))));
-        if (hasFaults && scheduler.chance(3)) {
-          scheduler.after(scheduler.between(0, 300_000), () -> apply(deliver));
-        }
-      }
-    }
-
-    private Inbox.Applied apply(RegionReceiverAction.Deliver deliver) {
-      ModelInbox partition = partitions.get(deliver.partition());
-      Optional<ChangeBatch> part = deliver.part();
-      Inbox.Applied applied =
-          part.isPresent()
-              ? partition.apply(part.get())
-              : new Inbox.Applied(partition.cursor(), partition.frontier());
-      scheduler.log(deliver.partition() + " " + applied);
-      return applied;
-    }
-
-    private void answer(RegionReceiverAction.Deliver deliver, Outcome<Inbox.Applied> outcome) {
-      scheduler.after(
-          scheduler.between(100, 5_000),
-          () ->
-              step(
-                  new RegionReceiverEvent.PartitionAnswered(
-                      deliver.partition(), deliver.round(), outcome)));
+    /** Continues outside of the future, which would swallow a failed check. */
+    private void whenDone(
+        CompletableFuture<Outcome<Inbox.Applied>> result, Consumer<Outcome<Inbox.Applied>> answer) {
+      var unused =
+          result.thenAccept(
+              outcome ->
+                  scheduler.execute(
+                      () -> {
+                        outcome.toOptional().ifPresent(this::requireTrue);
+                        if (!gone) {
+                          answer.accept(outcome);
+                        }
+                      }));
     }
 
     private void requireTrue(Inbox.Applied applied) {

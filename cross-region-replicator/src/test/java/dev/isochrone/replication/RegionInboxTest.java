@@ -7,91 +7,236 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.replication.driver.PartitionDelivery;
 import dev.isochrone.replication.driver.RegionInbox;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests what a region still delivers after its stream has ended. */
-class RegionInboxTest {
-  private static final OriginPartition ORIGIN = new OriginPartition(new Origin(1), 0);
-  private static final int HALF = Slot.COUNT / 2;
-  private static final Layout LAYOUT =
-      new Layout(
-          1,
-          List.of(
-              partition(0, new SlotRange(0, HALF - 1)),
-              partition(1, new SlotRange(HALF, Slot.COUNT - 1))));
+/** Counts what an inbox delivers; {@code RegionSimulationTest} tests it under faults. */
+class RegionInboxTest implements PartitionDelivery {
+  private static final Origin ORIGIN = new Origin(1);
+  private static final OriginPartition SENDER = new OriginPartition(ORIGIN, 0);
+  private static final Duration MOMENT = Duration.ofMillis(1);
 
-  private final List<CompletableFuture<Outcome<Inbox.Applied>>> delivered = new ArrayList<>();
-  private final RegionInbox inbox =
-      new RegionInbox(
-          ORIGIN,
-          LAYOUT,
-          (partition, origin, part) -> {
-            CompletableFuture<Outcome<Inbox.Applied>> answer = new CompletableFuture<>();
-            delivered.add(answer);
-            return answer;
-          });
+  private final LinkTestScheduler scheduler = new LinkTestScheduler(1);
+  private final ModelOutbox outbox = new ModelOutbox(ORIGIN, 1);
+  private Layout layout = layout(1, 0, Slot.COUNT / 2);
+  private final RegionInbox region =
+      new RegionInbox(() -> new RegionInbox.Route(layout, this), scheduler);
+  private final Inbox inbox = region.open(SENDER);
+
+  /** By the slots of the partition, so that a new layout begins with nothing. */
+  private final Map<List<SlotRange>, ModelInbox> partitions = new HashMap<>();
+
+  private final Map<Integer, Refusal> refusals = new HashMap<>();
+  private final List<ChangeBatch> parts = new ArrayList<>();
+  private final List<List<Advance>> advances = new ArrayList<>();
 
   @Test
-  void endStream_dropsQueuedPartsAndRefusesPendingCalls() {
-    List<CompletableFuture<Outcome<Inbox.Applied>>> proposed =
-        List.of(inbox.propose(batch(0)), inbox.propose(batch(1)), inbox.propose(batch(2)));
-    assertThat(delivered).hasSize(2); // one part of the first batch for each partition
+  void propose_idleLinks_shareOneAdvance() {
+    layout = manyPartitions();
+    outbox.append(0, scheduler.random());
+    var answers =
+        IntStream.range(0, 128)
+            .mapToObj(id -> new OriginPartition(ORIGIN, id))
+            .map(sender -> region.open(sender).propose(batch(sender, 0)))
+            .toList();
+    scheduler.runFor(MOMENT);
 
-    inbox.endStream();
-    List.copyOf(delivered)
-        .forEach(part -> part.complete(Outcome.done(new Inbox.Applied(1, at(10)))));
-    inbox.endStream();
-
-    assertThat(delivered).hasSize(2);
-    assertThat(proposed).allSatisfy(RegionInboxTest::isRefused);
-    isRefused(inbox.propose(batch(3)));
-    isRefused(inbox.progress());
-    assertThat(delivered).hasSize(2);
+    assertThat(answers).allMatch(RegionInboxTest::isApplied);
+    assertThat(parts).isEmpty();
+    assertThat(advances).hasSize(1);
   }
 
   @Test
-  void openStream_deliversQueuedParts() {
-    CompletableFuture<Outcome<Inbox.Applied>> first = inbox.propose(batch(0));
-    CompletableFuture<Outcome<Inbox.Applied>> second = inbox.propose(batch(1));
+  void propose_busyLink_touchesOnlyPartitionsWithRows() {
+    layout = manyPartitions();
+    var answers = IntStream.range(0, 60).mapToObj(i -> write(1)).toList();
+    assertThat(parts).hasSize(60).allMatch(part -> part.changes().size() == 1);
+    scheduler.runFor(Duration.ofMillis(32));
 
-    List.copyOf(delivered)
-        .forEach(part -> part.complete(Outcome.done(new Inbox.Applied(1, at(10)))));
-
-    assertThat(delivered).hasSize(4);
-    assertThat(first.join()).isEqualTo(Outcome.done(new Inbox.Applied(1, at(10))));
-    assertThat(second).isNotDone();
+    assertThat(answers).allMatch(RegionInboxTest::isApplied);
+    assertThat(advances).hasSize(3);
+    assertThat(partitions.values()).hasSize(128).allMatch(this::hasAll);
   }
 
-  private static void isRefused(CompletableFuture<Outcome<Inbox.Applied>> outcome) {
-    assertThat(outcome).isCompletedWithValueMatching(Outcome.Refused.class::isInstance);
+  @Test
+  void propose_rowsForEveryPartition_needsNoAdvance() {
+    assertThat(write(40)).matches(RegionInboxTest::isApplied);
+    assertThat(advances).isEmpty();
   }
 
-  private static PartitionEntry partition(int id, SlotRange slots) {
-    return new PartitionEntry(id, List.of(slots), List.of(new NodeId("a")));
+  @Test
+  void propose_duringHandOver_othersContinueAndLinkStaysOpen() {
+    refusals.put(1, RegionReceiver.HANDING_OVER);
+    var answers = IntStream.range(0, 40).mapToObj(i -> write(i % 3)).skip(1).toList();
+    assertThat(partition(0)).matches(this::hasAll);
+    assertThat(answers).noneMatch(CompletableFuture::isDone);
+
+    layout = layout(2, 0, Slot.COUNT / 2, Slot.COUNT * 3 / 4);
+    refusals.clear();
+    scheduler.runFor(Duration.ofMillis(100));
+
+    assertThat(answers).allMatch(RegionInboxTest::isApplied);
+    assertThat(List.of(partition(1), partition(2))).allMatch(this::hasAll);
   }
 
-  private static ChangeBatch batch(long from) {
+  @Test
+  void propose_handOverDoesNotEnd_isRefused() {
+    refusals.put(1, RegionReceiver.HANDING_OVER);
+    var answer = write(0);
+    scheduler.runFor(Duration.ofSeconds(6));
+
+    assertThat(answer).isCompletedWithValue(Outcome.refused(RegionReceiver.HANDING_OVER));
+  }
+
+  @Test
+  void propose_partitionLostRowsBeforeAdvance_findsGap() {
+    layout = manyPartitions();
+    var answers = List.of(write(0), write(1), write(0));
+    partitions.clear();
+    scheduler.runFor(Duration.ofMillis(100));
+
+    assertThat(answers.get(2)).isCompletedWithValueMatching(Outcome.Refused.class::isInstance);
+  }
+
+  @Test
+  void propose_afterRefusal_deliversNothing() {
+    Refusal election = Refusal.of(RefusalCode.NO_LEADER, "an election");
+    refusals.put(1, election);
+    var first = write(40);
+    refusals.clear();
+    parts.clear();
+
+    assertThat(List.of(first, write(40)))
+        .extracting(CompletableFuture::join)
+        .containsOnly(Outcome.refused(election));
+    assertThat(parts).isEmpty();
+  }
+
+  @Test
+  void endStream_dropsQueuedParts() {
+    refusals.put(1, RegionReceiver.HANDING_OVER);
+    var answer = write(40);
+    parts.clear();
+    inbox.endStream();
+    scheduler.runFor(Duration.ofSeconds(1));
+
+    assertThat(answer).isCompletedWithValueMatching(Outcome.Refused.class::isInstance);
+    assertThat(parts).isEmpty();
+  }
+
+  @Test
+  void propose_partInsteadOfBatch_isRefused() {
+    outbox.append(2, scheduler.random());
+    var answer = inbox.propose(BatchSplitter.part(batch(SENDER, 0), 0, List.of()));
+    scheduler.runFor(MOMENT);
+
+    assertThat(answer).isCompletedWithValueMatching(Outcome.Refused.class::isInstance);
+  }
+
+  @Test
+  void progress_partitionsDiffer_namesLeastAndGreatest() {
+    refusals.put(1, RegionReceiver.HANDING_OVER);
+    var unused = write(40);
+    refusals.clear();
+    var answer = region.open(SENDER).progress();
+    scheduler.runFor(MOMENT);
+
+    assertThat(answer)
+        .isCompletedWithValue(
+            Outcome.done(
+                new Inbox.Applied(0, HlcTimestamp.MIN, 40, outbox.announced().closed(), false)));
+  }
+
+  @Override
+  public CompletableFuture<Outcome<Inbox.Applied>> deliver(
+      int partition, OriginPartition origin, Optional<ChangeBatch> part) {
+    parts.add(part.orElseThrow());
+    return apply(partition, part);
+  }
+
+  @Override
+  public CompletableFuture<List<Outcome<Inbox.Applied>>> advance(
+      List<Integer> ids, List<Advance> all) {
+    advances.add(all);
+    PartitionDelivery each = (partition, origin, part) -> apply(partition, part);
+    return each.advance(ids, all);
+  }
+
+  private CompletableFuture<Outcome<Inbox.Applied>> apply(int id, Optional<ChangeBatch> part) {
+    Refusal refusal = refusals.get(id);
+    return CompletableFuture.completedFuture(
+        refusal != null
+            ? Outcome.refused(refusal)
+            : Outcome.done(part.map(partition(id)::apply).orElseGet(partition(id)::applied)));
+  }
+
+  private ModelInbox partition(int id) {
+    return partitions.computeIfAbsent(
+        layout.partition(id).slots(),
+        slots ->
+            new ModelInbox(
+                outbox, change -> slots.get(0).contains(change.key().slot().orElseThrow())));
+  }
+
+  private boolean hasAll(ModelInbox partition) {
+    return partition
+        .applied()
+        .equals(new Inbox.Applied(outbox.announced().sequence(), outbox.announced().closed()));
+  }
+
+  private static boolean isApplied(CompletableFuture<Outcome<Inbox.Applied>> answer) {
+    return answer.isDone() && answer.join().toOptional().isPresent();
+  }
+
+  private CompletableFuture<Outcome<Inbox.Applied>> write(int changes) {
+    long from = outbox.announced().sequence();
+    outbox.append(changes, scheduler.random());
+    var answer = inbox.propose(batch(SENDER, from));
+    scheduler.runFor(MOMENT);
+    return answer;
+  }
+
+  private ChangeBatch batch(OriginPartition sender, long from) {
+    long to = outbox.announced().sequence();
     return new ChangeBatch(
-        new ChangeBatch.Source(ORIGIN, 1, 1),
-        new ChangeBatch.Interval(from, from + 1, 1, 0),
+        new ChangeBatch.Source(sender, 1, 128),
+        ChangeBatch.Interval.complete(from, to),
         false,
-        at(10),
+        outbox.announced().closed(),
         0,
-        List.of(),
+        outbox.upTo(to).stream().skip(from).toList(),
         Freeze.NONE);
   }
 
-  private static HlcTimestamp at(long millis) {
-    return HlcTimestamp.of(millis, 0);
+  private static Layout manyPartitions() {
+    return layout(2, IntStream.range(0, 128).map(id -> id * Slot.COUNT / 128).toArray());
+  }
+
+  private static Layout layout(long version, int... firstSlots) {
+    List<PartitionEntry> entries = new ArrayList<>();
+    for (int id = 0; id < firstSlots.length; id++) {
+      int end = id + 1 < firstSlots.length ? firstSlots[id + 1] : Slot.COUNT;
+      entries.add(
+          new PartitionEntry(
+              id, List.of(new SlotRange(firstSlots[id], end - 1)), List.of(new NodeId("a"))));
+    }
+    return new Layout(version, entries);
   }
 }

@@ -9,10 +9,15 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ChangeBatchCodec;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.replication.Advance;
 import dev.isochrone.replication.Inbox;
+import dev.isochrone.replication.driver.AdvanceAnswers;
 import dev.isochrone.replication.driver.PartitionDelivery;
 import dev.isochrone.zone.partition.DepartureRefusals;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.AdvanceCursors;
 import dev.isochrone.zone.store.record.Cursor;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -38,6 +43,38 @@ record SimulatedDelivery(SimulatedCluster cluster, SimulatedNode node)
     return leader.isPresent()
         ? deliverRemotely(leader.get().replicas().get(partition), origin, part)
         : refused(notLeader(simulatedReplica));
+  }
+
+  /**
+   * The partitions that this node leads advance in bulk, and the others as below format level 4.
+   */
+  @Override
+  public CompletableFuture<List<Outcome<Inbox.Applied>>> advance(
+      List<Integer> partitions, List<Advance> advances) {
+    List<Integer> led =
+        partitions.stream()
+            .filter(id -> node.replicas().get(id).replica().isReadyForWrites())
+            .toList();
+    PartitionDelivery queries =
+        (partition, origin, part) ->
+            node.isUp()
+                ? deliverLocally(node.replicas().get(partition), origin, Optional.empty())
+                : refused(NO_ANSWER);
+    AdvanceAnswers answers = new AdvanceAnswers(advances.size());
+    answers.expect(
+        PartitionReplica.advance(
+                led.stream().map(id -> node.replicas().get(id).replica()).toList(),
+                new AdvanceCursors(node.region().layout().version(), advances))
+            .thenCompose(
+                refusal ->
+                    refusal
+                        .<PartitionDelivery>map(why -> (partition, origin, part) -> refused(why))
+                        .orElse(queries)
+                        .advance(led, advances)));
+    answers.expect(
+        PartitionDelivery.super.advance(
+            partitions.stream().filter(id -> !led.contains(id)).toList(), advances));
+    return answers.whenComplete();
   }
 
   private Optional<SimulatedNode> otherNode(MemberId id) {

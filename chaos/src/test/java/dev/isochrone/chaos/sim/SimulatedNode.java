@@ -6,13 +6,16 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.replication.driver.RegionInbox;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,7 @@ final class SimulatedNode {
   private ClockBound bound;
   private ResponseBatch responseBatch = new ResponseBatch();
   private @Nullable SimulatedDirectory directory;
+  private final Map<Integer, RegionInbox> inboxes = new HashMap<>(); // by incarnation
 
   private static final class SavedBound implements ClockBound.Store {
     private HlcTimestamp value = HlcTimestamp.MIN;
@@ -157,6 +161,30 @@ final class SimulatedNode {
 
   int incarnation() {
     return incarnation;
+  }
+
+  RegionInbox inbox() {
+    return inboxes.computeIfAbsent(
+        incarnation,
+        process ->
+            new RegionInbox(
+                () ->
+                    new RegionInbox.Route(
+                        region.layout(),
+                        cluster
+                            .mutationPoints()
+                            .delivery(new SimulatedDelivery(cluster, this), region)),
+                new SimulatedLoop(
+                    (millis, task) ->
+                        cluster
+                            .scheduler()
+                            .after(
+                                millis,
+                                () -> {
+                                  if (isRunning(process)) {
+                                    task.run();
+                                  }
+                                }))));
   }
 
   MemberId id() {

@@ -16,8 +16,6 @@ import dev.isochrone.replication.Hello;
 import dev.isochrone.replication.LinkTarget;
 import dev.isochrone.replication.ReceiverEvent;
 import dev.isochrone.replication.SenderEvent;
-import dev.isochrone.replication.driver.PartitionDelivery;
-import dev.isochrone.replication.driver.RegionInbox;
 
 /**
  * A replication stream with both of its ends, as {@code OutgoingStream} and {@code IncomingStream}
@@ -88,27 +86,7 @@ final class SimulatedStream {
   }
 
   private void sendHello() {
-    receiver.onHello(
-        new RegionInbox(
-            hello.from().source().origin(),
-            receiverNode.region().layout(),
-            checkedDelivery(
-                cluster
-                    .mutationPoints()
-                    .delivery(
-                        new SimulatedDelivery(cluster, receiverNode), receiverNode.region()))));
-  }
-
-  /** Checks that no batch is delivered after the stream has ended. */
-  private PartitionDelivery checkedDelivery(PartitionDelivery delivery) {
-    return (partition, origin, part) -> {
-      cluster
-          .scheduler()
-          .require(
-              part.isEmpty() || !receiver.isEnded(),
-              () -> receiverNode.id() + " delivers a batch of a stream that has ended");
-      return delivery.deliver(partition, origin, part);
-    };
+    receiver.onHello(receiverNode.inbox().open(hello.from().source().origin()));
   }
 
   void send(ChangeBatch batch) {

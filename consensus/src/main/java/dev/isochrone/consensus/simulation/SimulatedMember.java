@@ -329,7 +329,7 @@ final class SimulatedMember<P extends Proposal>
       raft.stepDown();
       return;
     }
-    appended.put(raft.append(pending.proposal().entry()), pending);
+    appended.put(raft.append(pending.proposal().entry().clone()), pending);
   }
 
   @Override

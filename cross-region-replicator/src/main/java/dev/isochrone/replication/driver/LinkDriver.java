@@ -12,27 +12,27 @@ import dev.isochrone.replication.OutboxSlice;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.replication.SenderAction;
 import dev.isochrone.replication.SenderEvent;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.OptionalLong;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link LinkSender} on its own thread: takes an event, passes it to the sender, performs
- * the resulting actions, and repeats. All concurrency of a link is in this class.
+ * Runs a {@link LinkSender} on the loop of its peer: takes an event, passes it to the sender,
+ * performs the resulting actions, and repeats. All concurrency of a link is in this class.
  *
  * <p>Information that must not be lost is kept in flags: that the outbox advanced, and that an
- * operator paused or stopped the link. An event only wakes the thread. Events of a stream may be
- * dropped if the mailbox is full.
+ * operator paused or stopped the link. Events of a stream may be dropped if the mailbox is full.
  */
-final class LinkDriver implements Runnable {
+final class LinkDriver {
   private static final Logger LOG = LoggerFactory.getLogger(LinkDriver.class);
   private static final String MERGED = "a partition has merged into this one";
 
@@ -50,7 +50,13 @@ final class LinkDriver implements Runnable {
   private volatile boolean stopRequested;
   private volatile LinkStatus status;
 
-  // Only run() accesses these.
+  private final LinkLoop loop;
+  private final AtomicBoolean isPollQueued = new AtomicBoolean();
+  private final ReentrantLock polling = new ReentrantLock();
+
+  // Only the loop accesses these.
+  private final Deque<Long> timersNanos = new ArrayDeque<>(); // the earliest first
+
   private final LinkSender sender;
   private final Deque<SenderEvent> next = new ArrayDeque<>();
   private boolean paused;
@@ -80,6 +86,7 @@ final class LinkDriver implements Runnable {
     this.dependencies = dependencies;
     this.outbox = dependencies.outboxes().apply(peer.origin());
     this.settled = settled;
+    this.loop = dependencies.transport().loop(peer.region());
     this.batchBytesMax = config.batchBytesMax();
     this.mailbox = new ArrayBlockingQueue<>(config.mailboxMax());
     long nowNanos = dependencies.ticker().nanos();
@@ -89,7 +96,7 @@ final class LinkDriver implements Runnable {
     this.pauseRequested = startsPaused;
   }
 
-  String threadName() {
+  private String name() {
     return "link-" + peer.region() + "-" + source.source().origin().partition();
   }
 
@@ -122,48 +129,77 @@ final class LinkDriver implements Runnable {
     }
   }
 
-  /** Asks the thread to end, without interrupting it. Thread-safe; never blocks. */
+  /** Asks the link to end. Thread-safe; never blocks. */
   void stop() {
     stopRequested = true;
     wake();
   }
 
-  @Override
-  public void run() {
+  /** Waits until a stopped link no longer reads its outbox. */
+  void awaitStop(Duration max) throws InterruptedException {
+    if (polling.tryLock(max.toNanos(), TimeUnit.NANOSECONDS)) {
+      polling.unlock();
+    }
+  }
+
+  /** Lets the loop do what is due. Thread-safe; never blocks. */
+  void wake() {
+    if (isPollQueued.compareAndSet(false, true)) {
+      loop.execute(this::poll);
+    }
+  }
+
+  private boolean post(SenderEvent.OnStream event) {
+    boolean isQueued = mailbox.offer(event);
+    wake();
+    return isQueued;
+  }
+
+  private void poll() {
+    isPollQueued.set(false);
+    polling.lock();
     try {
-      while (sender.phase() != LinkSender.Phase.STOPPED) {
-        handleRequests(); // Before the first tick, so that a paused link opens no stream.
-        handle(new SenderEvent.Tick(dependencies.ticker().nanos()));
-        SenderEvent event = nextEvent();
-        if (event != null) {
-          handle(event);
-        }
+      if (stopRequested) {
+        handle(new SenderEvent.Stopped());
+        return;
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
+      handleRequests();
+      for (SenderEvent event = mailbox.poll(); event != null; event = mailbox.poll()) {
+        handle(event);
+      }
+      sender.tickDueNanos().ifPresent(this::wakeAt);
+    } catch (RuntimeException e) {
+      LOG.error("{} stopped after an unexpected error", name(), e);
+      stopRequested = true;
       closeStream();
+      dependencies.listener().onFailed(peer, e);
+    } finally {
+      polling.unlock();
     }
   }
 
-  /** Does what {@link #run} would do now, without waiting. */
-  void poll() {
-    handleRequests();
-    handle(new SenderEvent.Tick(dependencies.ticker().nanos()));
-    for (SenderEvent event = mailbox.poll(); event != null; event = mailbox.poll()) {
-      handle(event);
+  /** An earlier timer is enough, because its poll sets the next one. */
+  private void wakeAt(long dueNanos) {
+    if (timersNanos.isEmpty() || dueNanos - timersNanos.getFirst() < 0) {
+      timersNanos.addFirst(dueNanos);
+      loop.executeAfter(
+          Duration.ofNanos(dueNanos - dependencies.ticker().nanos()),
+          () -> {
+            timersNanos.remove(dueNanos);
+            wake();
+          });
     }
-  }
-
-  /** If the mailbox is full, the thread is awake anyway. */
-  private void wake() {
-    mailbox.offer(new SenderEvent.Tick(dependencies.ticker().nanos()));
   }
 
   private void handleRequests() {
-    if (pauseRequested != paused) { // First, so that nothing new is sent after a pause.
-      paused = !paused;
-      handle(paused ? new SenderEvent.Paused() : new SenderEvent.Unpaused());
+    boolean wasPaused = paused;
+    paused = pauseRequested;
+    if (paused && !wasPaused) { // Before the tick, which could open a stream or send a batch.
+      handle(new SenderEvent.Paused());
+    }
+    handle(new SenderEvent.Tick(dependencies.ticker().nanos()));
+    if (wasPaused && !paused) {
+      handle(new SenderEvent.Unpaused());
     }
     if (outboxAdvanced.getAndSet(false)) {
       handle(new SenderEvent.OutboxAdvanced(outbox.announced(), settled.getAsLong()));
@@ -174,19 +210,6 @@ final class LinkDriver implements Runnable {
         handle(new SenderEvent.Broken(session, MERGED));
       }
     }
-    if (stopRequested) {
-      handle(new SenderEvent.Stopped());
-    }
-  }
-
-  private @Nullable SenderEvent nextEvent() throws InterruptedException {
-    if (sender.phase() == LinkSender.Phase.STOPPED) {
-      return null;
-    }
-    OptionalLong due = sender.tickDueNanos();
-    return due.isPresent()
-        ? mailbox.poll(due.getAsLong() - dependencies.ticker().nanos(), TimeUnit.NANOSECONDS)
-        : mailbox.take();
   }
 
   private void handle(SenderEvent event) {
@@ -197,8 +220,7 @@ final class LinkDriver implements Runnable {
         first = checkHistory(welcome);
       }
       if (first instanceof SenderEvent.Refused refused) {
-        LOG.info(
-            "{}: peer {} refused the link: {}", threadName(), peer, refused.refusal().message());
+        LOG.info("{}: peer {} refused the link: {}", name(), peer, refused.refusal().message());
         dependencies.listener().onRefused(peer, refused.refusal());
       } else if (first instanceof SenderEvent.Acked acked) {
         dependencies.ackListener().onResolved(peer.origin(), acked.resolved());
@@ -213,14 +235,12 @@ final class LinkDriver implements Runnable {
       mergedAtCheck = outbox.current(source.source()).merged();
       return HistoryCheck.check(welcome, outbox, batchBytesMax);
     } catch (RuntimeException e) {
-      LOG.warn("{}: could not compare the peer's position with the outbox", threadName(), e);
+      LOG.warn("{}: could not compare the peer's position with the outbox", name(), e);
       return new SenderEvent.Broken(welcome.session(), "could not read the outbox");
     }
   }
 
-  /**
-   * A failed read ends the stream but not the thread; the link reports the error and tries again.
-   */
+  /** A failed read ends only the stream; the link reports the error and tries again. */
   private SenderEvent read(SenderAction.Read read) {
     try {
       OutboxSlice slice = outbox.read(read.from(), read.bytesMax());
@@ -231,7 +251,7 @@ final class LinkDriver implements Runnable {
     } catch (RuntimeException e) {
       LOG.warn(
           "{}: could not read the outbox after sequence {}; the link will retry",
-          threadName(),
+          name(),
           read.from(),
           e);
       return new SenderEvent.ReadFailed("could not read the outbox");
@@ -242,7 +262,10 @@ final class LinkDriver implements Runnable {
     if (action instanceof SenderAction.Open open) {
       session = open.session();
       Hello hello = new Hello(source, peer, session);
-      stream = dependencies.transport().open(hello, mailbox::offer);
+      stream = dependencies.transport().open(hello, this::post).orElse(null);
+      if (stream == null) {
+        next.add(new SenderEvent.Broken(session, "no known server in region " + peer.region()));
+      }
     } else if (action instanceof SenderAction.Read read) {
       next.add(read(read));
     } else if (action instanceof SenderAction.Send send) {
@@ -256,7 +279,7 @@ final class LinkDriver implements Runnable {
     } else if (action instanceof SenderAction.ReportRemoved) {
       dependencies.ackListener().onRegionRemoved(source);
     } else if (action instanceof SenderAction.Close close) {
-      LOG.info("{}: stream {} to {} closed: {}", threadName(), close.session(), peer, close.why());
+      LOG.info("{}: stream {} to {} closed: {}", name(), close.session(), peer, close.why());
       closeStream();
     } else {
       throw new AssertionError(action);

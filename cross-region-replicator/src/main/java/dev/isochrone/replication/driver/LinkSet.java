@@ -4,12 +4,10 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.replication.LinkConfig;
 import dev.isochrone.replication.LinkSource;
 import dev.isochrone.replication.Peer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The outgoing links of one partition, one per peer region, while this node leads it. Links of an
@@ -19,30 +17,15 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe; only {@link #close} blocks.
  */
 public final class LinkSet implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LinkSet.class);
-
-  /** Enough for a thread to finish its current action, unless the disk hangs. */
-  private static final long CLOSE_MILLIS_MAX = 5_000;
+  /** Enough for a link to finish its current action, unless the disk hangs. */
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
 
   private final List<LinkDriver> drivers = new ArrayList<>(); // complete when start() returns
-  private final List<Thread> threads = new ArrayList<>();
-
-  /** Starts links: {@link #start}, or {@link #withoutThreads} in a simulation. */
-  @FunctionalInterface
-  public interface Starter {
-    LinkSet start(
-        LinkSource source,
-        List<Peer> peers,
-        Set<Origin> paused,
-        LinkDependencies dependencies,
-        LinkConfig config,
-        long sessionsAbove);
-  }
 
   private LinkSet() {}
 
   /**
-   * Starts one thread per peer.
+   * Starts one link per peer.
    *
    * @param peers without duplicates
    * @param paused peers to which nothing is sent until {@link #resume}
@@ -56,30 +39,6 @@ public final class LinkSet implements AutoCloseable {
       LinkDependencies dependencies,
       LinkConfig config,
       long sessionsAbove) {
-    LinkSet linkSet = withoutThreads(source, peers, paused, dependencies, config, sessionsAbove);
-
-    for (LinkDriver driver : linkSet.drivers) {
-      Thread thread = new Thread(driver, driver.threadName());
-      thread.setDaemon(true);
-      thread.setUncaughtExceptionHandler(
-          (ended, cause) -> {
-            LOG.error("{} stopped after an unexpected error", ended.getName(), cause);
-            dependencies.listener().onFailed(driver.peer(), cause);
-          });
-      linkSet.threads.add(thread);
-    }
-    linkSet.threads.forEach(Thread::start);
-    return linkSet;
-  }
-
-  /** The same links without threads. They work only in {@link #poll}. */
-  public static LinkSet withoutThreads(
-      LinkSource source,
-      List<Peer> peers,
-      Set<Origin> paused,
-      LinkDependencies dependencies,
-      LinkConfig config,
-      long sessionsAbove) {
     LinkSet linkSet = new LinkSet();
     for (Peer peer : peers) {
       boolean startsPaused = paused.contains(peer.origin());
@@ -87,12 +46,8 @@ public final class LinkSet implements AutoCloseable {
           new LinkDriver(
               source, peer, config, dependencies, linkSet::settled, startsPaused, sessionsAbove));
     }
+    linkSet.drivers.forEach(LinkDriver::wake);
     return linkSet;
-  }
-
-  /** Does what is due now, for links without threads. */
-  public void poll() {
-    drivers.forEach(LinkDriver::poll);
   }
 
   /** Notifies the links that the outbox advanced. Cheap enough for the apply thread. */
@@ -123,13 +78,13 @@ public final class LinkSet implements AutoCloseable {
     drivers.forEach(LinkDriver::stop);
   }
 
-  /** Stops all links and waits up to 5 seconds for each thread to end. */
+  /** Stops all links and waits up to 5 seconds for each to leave its outbox. */
   @Override
   public void close() {
     stop();
     try {
-      for (Thread thread : threads) {
-        TimeUnit.MILLISECONDS.timedJoin(thread, CLOSE_MILLIS_MAX);
+      for (LinkDriver driver : drivers) {
+        driver.awaitStop(CLOSE_MAX);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -1,8 +1,10 @@
 package dev.isochrone.replication.driver;
 
+import dev.isochrone.model.Region;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.replication.Hello;
 import dev.isochrone.replication.SenderEvent;
+import java.util.Optional;
 
 /** Opens streams to peer regions. */
 public interface LinkTransport {
@@ -37,6 +39,11 @@ public interface LinkTransport {
   /**
    * Starts to open a stream and sends the hello. Never blocks. If opening fails, the listener
    * receives {@link SenderEvent.Broken}.
+   *
+   * @return empty if no server of the peer is known
    */
-  Stream open(Hello hello, Listener listener);
+  Optional<Stream> open(Hello hello, Listener listener);
+
+  /** The loop of all links to a region. Only its tasks may open and use their streams. */
+  LinkLoop loop(Region peer);
 }

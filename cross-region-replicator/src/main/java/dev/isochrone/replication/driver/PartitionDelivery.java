@@ -3,7 +3,9 @@ package dev.isochrone.replication.driver;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.replication.Advance;
 import dev.isochrone.replication.Inbox;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,4 +20,23 @@ public interface PartitionDelivery {
    */
   CompletableFuture<Outcome<Inbox.Applied>> deliver(
       int partition, OriginPartition origin, Optional<ChangeBatch> part);
+
+  /**
+   * Delivers advances of one origin, and returns for each what these partitions have then applied
+   * together. The future completes like that of {@link #deliver}. This implementation makes a call
+   * for each advance and partition, which is all that the release 0.3.0 understands.
+   */
+  default CompletableFuture<List<Outcome<Inbox.Applied>>> advance(
+      List<Integer> partitions, List<Advance> advances) {
+    AdvanceAnswers answers = new AdvanceAnswers(advances.size());
+    for (int i = 0; i < advances.size(); i++) {
+      Advance advance = advances.get(i);
+      for (int partition : partitions) {
+        if (advance.isFor(partition)) {
+          answers.expect(i, deliver(partition, advance.sender(), advance.partFor(partition)));
+        }
+      }
+    }
+    return answers.whenComplete();
+  }
 }

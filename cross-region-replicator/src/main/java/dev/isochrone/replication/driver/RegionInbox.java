@@ -1,138 +1,223 @@
 package dev.isochrone.replication.driver;
 
+import dev.isochrone.consensus.ProposeOutcome.Applied;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.replication.Advance;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.RegionReceiver;
-import dev.isochrone.replication.RegionReceiverAction;
-import dev.isochrone.replication.RegionReceiverEvent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link RegionReceiver} for one stream. Events are queued. The thread that finds the queue
- * idle processes all events, and performs the actions of each before the next one. No thread waits
- * for another, and parts leave in the order that the receiver decided.
- *
- * <p>The number of open rounds is limited only by the caller, to the credits of the stream.
+ * Runs the {@link RegionReceiver} of each link that ends at this node, and joins the advances of
+ * all links of one origin into one delivery. Such a delivery reaches every partition, so the next
+ * one waits for its answer, and for a pause that grows with their number. Thread-safe: only the
+ * loop uses the state.
  */
-public final class RegionInbox implements Inbox {
+public final class RegionInbox {
   private static final Logger LOG = LoggerFactory.getLogger(RegionInbox.class);
+  private static final Duration PAUSE_PER_PARTITION = Duration.ofNanos(250_000);
 
-  private static final Refusal INTERNAL_ERROR =
-      Refusal.of(RefusalCode.NOT_READY, "internal error of the server; the stream has ended");
+  /**
+   * Limits the partitions with rows that the advances of a delivery name, so that it fits into a
+   * log entry.
+   */
+  private static final int NAMED_PARTITIONS_MAX = 32_768;
 
-  private final OriginPartition origin;
-  private final PartitionDelivery delivery;
-  private final AtomicLong rounds = new AtomicLong();
-  private final Map<Long, CompletableFuture<Outcome<Applied>>> openRounds =
-      new ConcurrentHashMap<>();
-  private final Queue<RegionReceiverEvent> events = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger queuedEvents = new AtomicInteger();
-  private final RegionReceiver
-      receiver; // this and the next field: only the thread that processes the queue
-  private boolean failed;
+  private static final Refusal STREAM_ENDED =
+      Refusal.of(RefusalCode.NOT_READY, "the stream has ended");
+  private static final Outcome<Inbox.Applied> INTERNAL_ERROR =
+      Outcome.refused(
+          Refusal.of(RefusalCode.NOT_READY, "internal error of the server; the stream has ended"));
 
-  /** Creates the inbox for one stream of the origin partition into a region with this layout. */
-  public RegionInbox(OriginPartition origin, Layout layout, PartitionDelivery delivery) {
-    this.origin = origin;
-    this.delivery = delivery;
-    this.receiver = new RegionReceiver(layout);
+  /** A layout of the region, and the delivery of what was split by it. */
+  public record Route(Layout layout, PartitionDelivery delivery) {}
+
+  private final Supplier<Route> routes;
+  private final LinkLoop loop;
+  private final Map<Origin, OriginLinks> origins = new ConcurrentHashMap<>();
+
+  /**
+   * Creates the inbox of a node.
+   *
+   * @param routes returns the newest route; cheap and thread-safe
+   */
+  public RegionInbox(Supplier<Route> routes, LinkLoop loop) {
+    this.routes = routes;
+    this.loop = loop;
   }
 
-  @Override
-  public CompletableFuture<Outcome<Applied>> progress() {
-    return begin(RegionReceiverEvent.ProgressRequested::new);
+  /** The inbox for a new stream of this partition. */
+  public Inbox open(OriginPartition sender) {
+    return new Link(
+        new RegionReceiver(sender, routes.get().layout()),
+        origins.computeIfAbsent(sender.origin(), any -> new OriginLinks()));
   }
 
-  @Override
-  public CompletableFuture<Outcome<Applied>> propose(ChangeBatch batch) {
-    return begin(round -> new RegionReceiverEvent.BatchSubmitted(round, batch));
+  /** A delivery must never fail. If it does, its links end instead of hanging. */
+  private <T> void deliver(
+      Supplier<CompletableFuture<T>> delivery, T ifFailed, Consumer<T> onAnswer) {
+    var unused =
+        CompletableFuture.completedFuture(delivery)
+            .thenCompose(Supplier::get)
+            .exceptionally(
+                failure -> {
+                  LOG.error("a delivery of incoming changes failed unexpectedly", failure);
+                  return ifFailed;
+                })
+            .thenAccept(answer -> loop.execute(() -> onAnswer.accept(answer)));
   }
 
-  @Override
-  public void endStream() {
-    post(new RegionReceiverEvent.Ended());
-  }
+  private final class Link implements Inbox {
+    final RegionReceiver receiver;
+    final OriginLinks origin;
+    boolean isRetryScheduled;
 
-  private CompletableFuture<Outcome<Applied>> begin(LongFunction<RegionReceiverEvent> event) {
-    long round = rounds.incrementAndGet();
-    CompletableFuture<Outcome<Applied>> answer = new CompletableFuture<>();
-    openRounds.put(round, answer);
-    post(event.apply(round));
-    return answer;
-  }
-
-  private void post(RegionReceiverEvent event) {
-    events.add(event);
-    if (queuedEvents.getAndIncrement() == 0) {
-      do {
-        handle(events.remove());
-      } while (queuedEvents.decrementAndGet() > 0);
+    Link(RegionReceiver receiver, OriginLinks origin) {
+      this.receiver = receiver;
+      this.origin = origin;
     }
-  }
 
-  /** After an unexpected error the receiver's state is unreliable, so the stream ends. */
-  private void handle(RegionReceiverEvent event) {
-    try {
-      if (!failed) {
-        receiver.on(event).forEach(this::perform);
+    @Override
+    public CompletableFuture<Outcome<Applied>> progress() {
+      return submit(Optional.empty());
+    }
+
+    @Override
+    public CompletableFuture<Outcome<Applied>> propose(ChangeBatch batch) {
+      return submit(Optional.of(batch));
+    }
+
+    @Override
+    public void endStream() {
+      loop.execute(() -> receiver.end(STREAM_ENDED));
+    }
+
+    private CompletableFuture<Outcome<Applied>> submit(Optional<ChangeBatch> batch) {
+      CompletableFuture<Outcome<Applied>> answer = new CompletableFuture<>();
+      loop.execute(
+          () -> {
+            receiver.submit(batch, answer::complete);
+            origin.onChange(this);
+          });
+      return answer;
+    }
+
+    void sendParts(Route route) {
+      receiver.follow(route.layout());
+      for (RegionReceiver.Part part : receiver.takeParts()) {
+        deliver(
+            () ->
+                route
+                    .delivery()
+                    .deliver(
+                        part.partition(),
+                        part.batch().source().origin(),
+                        Optional.of(part.batch())),
+            INTERNAL_ERROR,
+            part.onAnswer().andThen(any -> origin.onChange(this)));
       }
-    } catch (RuntimeException | Error e) {
-      LOG.error("{}: incoming stream ended by an unexpected error", origin, e);
-      failed = true;
-    }
-    if (failed) {
-      openRounds.values().forEach(answer -> answer.complete(Outcome.refused(INTERNAL_ERROR)));
-      openRounds.clear();
-    }
-  }
-
-  private void perform(RegionReceiverAction action) {
-    if (action instanceof RegionReceiverAction.Deliver deliver) {
-      deliver(deliver);
-    } else if (action instanceof RegionReceiverAction.RoundCompleted completed) {
-      CompletableFuture<Outcome<Applied>> answer = openRounds.remove(completed.round());
-      if (answer == null) {
-        throw new IllegalStateException("unknown round: " + completed);
+      if (receiver.needsRetry() && !isRetryScheduled) {
+        isRetryScheduled = true;
+        loop.executeAfter(RegionReceiver.HANDING_OVER.retryAfter(), this::retry);
       }
-      answer.complete(completed.outcome());
-    } else {
-      throw new AssertionError(action);
+    }
+
+    private void retry() {
+      isRetryScheduled = false;
+      receiver.retry();
+      origin.onChange(this);
     }
   }
 
-  private void deliver(RegionReceiverAction.Deliver deliver) {
-    CompletableFuture<?> unused =
-        delivery
-            .deliver(deliver.partition(), origin, deliver.part())
-            .handle(
-                (outcome, failure) ->
-                    failure == null ? outcome : onDeliveryFailed(deliver, failure))
-            .thenAccept(
-                outcome ->
-                    post(
-                        new RegionReceiverEvent.PartitionAnswered(
-                            deliver.partition(), deliver.round(), outcome)));
-  }
+  /** The links of one origin that may have something to send. */
+  private final class OriginLinks {
+    final Set<Link> changed = new LinkedHashSet<>();
+    final Set<Link> mayAdvance = new LinkedHashSet<>();
+    boolean isAdvancing;
+    boolean isPausing;
 
-  /** The delivery must never fail exceptionally. If it does, the stream ends instead of hanging. */
-  private Outcome<Applied> onDeliveryFailed(
-      RegionReceiverAction.Deliver deliver, Throwable failure) {
-    LOG.error(
-        "{}: delivery to partition {} failed unexpectedly", origin, deliver.partition(), failure);
-    return Outcome.refused(INTERNAL_ERROR);
+    /**
+     * Sends after the loop's queued tasks, so that links which change together advance together.
+     */
+    void onChange(Link link) {
+      if (changed.add(link) && changed.size() == 1) {
+        loop.execute(this::send);
+      }
+    }
+
+    void send() {
+      Route route = routes.get();
+      changed.forEach(link -> link.sendParts(route));
+      mayAdvance.addAll(changed);
+      changed.clear();
+      if (!isAdvancing && !isPausing) {
+        sendAdvances(route);
+      }
+    }
+
+    void sendAdvances(Route route) {
+      List<Advance> advances = new ArrayList<>();
+      List<Consumer<Outcome<Inbox.Applied>>> onAnswers = new ArrayList<>();
+      int named = 0;
+      for (Iterator<Link> links = mayAdvance.iterator();
+          links.hasNext() && named < NAMED_PARTITIONS_MAX;
+          links.remove()) {
+        Link link = links.next();
+        link.sendParts(route); // The layout may have changed while the link waited.
+        Optional<RegionReceiver.DueAdvance> due = link.receiver.takeAdvance();
+        if (due.isPresent()) {
+          advances.add(due.get().advance());
+          onAnswers.add(due.get().onAnswer().andThen(any -> onChange(link)));
+          named += due.get().advance().after().size();
+        }
+      }
+      if (advances.isEmpty()) {
+        return;
+      }
+      List<Integer> partitions =
+          route.layout().partitions().stream()
+              .filter(partition -> !partition.isMerging())
+              .map(PartitionEntry::id)
+              .filter(id -> advances.stream().anyMatch(advance -> advance.isFor(id)))
+              .toList();
+      isAdvancing = true;
+      isPausing = true;
+      loop.executeAfter(PAUSE_PER_PARTITION.multipliedBy(partitions.size()), this::endPause);
+      deliver(
+          () -> route.delivery().advance(partitions, advances),
+          Collections.nCopies(advances.size(), INTERNAL_ERROR),
+          answers -> {
+            isAdvancing = false;
+            IntStream.range(0, advances.size())
+                .forEach(i -> onAnswers.get(i).accept(answers.get(i)));
+          });
+    }
+
+    void endPause() {
+      isPausing = false;
+      send();
+    }
   }
 }

@@ -4,17 +4,17 @@ import dev.isochrone.api.internal.v1.ReplicationGrpc;
 import dev.isochrone.hlc.TickResult;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.replication.Hello;
 import dev.isochrone.replication.LinkConfig;
-import dev.isochrone.replication.Peer;
-import dev.isochrone.replication.SenderEvent;
+import dev.isochrone.replication.driver.LinkLoop;
 import dev.isochrone.replication.driver.LinkTransport;
 import io.grpc.ManagedChannel;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -38,13 +38,14 @@ public final class GrpcLinkTransport implements LinkTransport {
     void onSent(Region to, int rawBytes, int wireBytes);
   }
 
-  private record Link(OriginPartition from, Peer to) {}
+  /** The newest stream to each server of a region. Only the region's loop uses it. */
+  private record PeerStreams(
+      OutgoingStream.Context context, Map<Endpoint, OutgoingStream> byServer) {}
 
   private final Function<Region, List<Endpoint>> servers;
   private final Function<Endpoint, ManagedChannel> channels;
-  private final Supplier<TickResult> clock;
-  private final TrafficListener traffic;
-  private final Map<Link, PeerServerSelector> selectors = new ConcurrentHashMap<>(); // one per link
+  private final Function<Region, PeerStreams> newPeer;
+  private final Map<Region, PeerStreams> peers = new ConcurrentHashMap<>();
 
   /**
    * Creates a transport without open streams.
@@ -52,35 +53,52 @@ public final class GrpcLinkTransport implements LinkTransport {
    * @param servers the server ports of a region's nodes; read for each new stream
    * @param channels always returns the same open channel for the same endpoint
    * @param clock its time is sent with each batch
+   * @param mayShare whether all servers accept streams with several links
    */
   public GrpcLinkTransport(
       Function<Region, List<Endpoint>> servers,
       Function<Endpoint, ManagedChannel> channels,
       Supplier<TickResult> clock,
-      TrafficListener traffic) {
+      TrafficListener traffic,
+      Function<Region, LinkLoop> loops,
+      BooleanSupplier mayShare) {
     this.servers = servers;
     this.channels = channels;
-    this.clock = clock;
-    this.traffic = traffic;
+    this.newPeer =
+        region ->
+            new PeerStreams(
+                new OutgoingStream.Context(
+                    loops.apply(region), new PeerServerSelector(), mayShare, clock, traffic),
+                new HashMap<>());
   }
 
   @Override
-  public Stream open(Hello hello, Listener listener) {
-    PeerServerSelector selector =
-        selectors.computeIfAbsent(
-            new Link(hello.from().source().origin(), hello.to()), link -> new PeerServerSelector());
-    OutgoingStream stream = new OutgoingStream(hello, listener, selector, clock, traffic);
-    Optional<Endpoint> server = selector.next(servers.apply(hello.to().region()));
-    if (server.isEmpty()) {
-      listener.onEvent(
-          new SenderEvent.Broken(
-              hello.session(), "no known server in region " + hello.to().region()));
-      return stream;
+  public LinkLoop loop(Region peer) {
+    return peers.computeIfAbsent(peer, newPeer).context().loop();
+  }
+
+  @Override
+  public Optional<Stream> open(Hello hello, Listener listener) {
+    Region region = hello.to().region();
+    PeerStreams peer = peers.computeIfAbsent(region, newPeer);
+    return peer.context()
+        .selector()
+        .next(servers.apply(region))
+        .map(server -> streamTo(peer, server).open(hello, listener));
+  }
+
+  private OutgoingStream streamTo(PeerStreams peer, Endpoint server) {
+    OutgoingStream stream = peer.byServer().get(server);
+    if (stream == null || !stream.takesMoreLinks()) {
+      stream = new OutgoingStream(peer.context(), server);
+      peer.byServer().put(server, stream);
+      ManagedChannel channel = channels.apply(server);
+      channel.resetConnectBackoff(); // Links have their own backoff.
+      var unused =
+          ReplicationGrpc.newStub(channel)
+              .withOnReadyThreshold(LinkConfig.DEFAULT.batchBytesMax())
+              .link(stream);
     }
-    ManagedChannel channel = channels.apply(server.get());
-    channel.resetConnectBackoff(); // The link has its own backoff.
-    stream.start(
-        ReplicationGrpc.newStub(channel).withOnReadyThreshold(LinkConfig.DEFAULT.batchBytesMax()));
     return stream;
   }
 }

@@ -23,6 +23,9 @@ import io.grpc.Status;
 import io.grpc.SynchronizationContext;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,10 +36,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One incoming replication stream. gRPC's threads bring messages of the sender, and the apply
- * thread brings results of proposals. Both post events to {@code syncContext}, which runs them one
- * at a time on one of these threads, without blocking the other. Slow work, such as decoding,
- * happens before on gRPC's thread.
+ * One incoming stream, with one link or with bundles of many. gRPC's threads bring messages of the
+ * sender, and the inbox brings results of proposals. Both post events to {@code syncContext}, which
+ * runs them one at a time on one of these threads, without blocking the other. Slow work, such as
+ * decoding, happens before on gRPC's thread.
  *
  * <p>The next message is requested after the previous one was handled. So at most one message waits
  * here, and credits limit the number of proposals. While the proposals of all streams are too
@@ -47,6 +50,12 @@ final class IncomingStream implements StreamObserver<FromSender> {
 
   /** Estimated size of a change's objects, in addition to its bytes. */
   private static final int CHANGE_BYTES = 128;
+
+  /** The number of the link on a stream without bundles. The stream ends with that link. */
+  private static final long ONLY_LINK = 0;
+
+  /** More than a region has partitions. */
+  private static final int LINKS_MAX = 4_096;
 
   /**
    * What all incoming streams of the service share.
@@ -60,7 +69,8 @@ final class IncomingStream implements StreamObserver<FromSender> {
       ReplicationService.Time time,
       Consumer<Throwable> failureListener,
       Set<IncomingStream> openStreams,
-      AtomicLong freeBytes) {}
+      AtomicLong freeBytes,
+      ReplicationService.Batching batching) {}
 
   private final Context context;
   private final BatchValidator validator;
@@ -68,9 +78,8 @@ final class IncomingStream implements StreamObserver<FromSender> {
 
   // Accessed only by events that syncContext runs.
   private final ServerCallStreamObserver<FromReceiver> responses;
-  private final LinkReceiver receiver;
-  private Optional<OriginPartition> origin = Optional.empty();
-  private Optional<Inbox> inbox = Optional.empty();
+  private final Map<Long, Link> links = new HashMap<>();
+  private final FromReceiver.Builder bundle = FromReceiver.newBuilder();
   private boolean ended;
   private int proposals;
 
@@ -81,7 +90,7 @@ final class IncomingStream implements StreamObserver<FromSender> {
     this.context = context;
     this.validator = context.validator();
     this.responses = responses;
-    this.receiver = new LinkReceiver(context.target());
+
     this.syncContext = new SynchronizationContext((thread, cause) -> fail(cause));
   }
 
@@ -89,11 +98,7 @@ final class IncomingStream implements StreamObserver<FromSender> {
     IncomingStream stream = new IncomingStream(context, responses);
     responses.disableAutoRequest();
     context.openStreams().add(stream);
-    responses.setOnCancelHandler(
-        () -> {
-          context.openStreams().remove(stream);
-          stream.post(new ReceiverEvent.Ended());
-        });
+    responses.setOnCancelHandler(() -> stream.syncContext.execute(stream::onEnded));
     responses.request(1);
     return stream;
   }
@@ -102,39 +107,62 @@ final class IncomingStream implements StreamObserver<FromSender> {
   void stop() {
     syncContext.execute(
         () -> {
-          if (!ended) {
-            step(
-                new ReceiverEvent.InvalidMessage(
-                    Refusal.of(RefusalCode.NOT_READY, "the server is stopping")));
-          }
+          stepAll(
+              new ReceiverEvent.InvalidMessage(
+                  Refusal.of(RefusalCode.NOT_READY, "the server is stopping")));
+          flush();
+          end(Status.OK);
         });
   }
 
   @Override
   public void onNext(FromSender message) {
-    switch (message.getMessageCase()) {
-      case HELLO -> handleHello(ReplicationWire.fromProto(message.getHello()));
+    for (FromSender each :
+        message.getBundleCount() == 0 ? List.of(message) : message.getBundleList()) {
+      Consumer<Link> handler = decode(each);
+      syncContext.executeLater(() -> findLink(each).ifPresent(handler));
+    }
+    syncContext.executeLater(
+        () -> {
+          isPaused = true;
+          resumeIfPossible();
+        });
+    context.batching().run().execute(syncContext::drain);
+  }
+
+  private Consumer<Link> decode(FromSender message) {
+    return switch (message.getMessageCase()) {
+      case HELLO ->
+          ReplicationWire.fromProto(message.getHello())
+              .<Consumer<Link>>fold(
+                  hello -> link -> link.accept(hello),
+                  refusal -> stepping(new ReceiverEvent.InvalidMessage(refusal)));
       case BATCH ->
-          handleMessage(
+          stepping(
               inspect(message.getBatch())
                   .fold(ReceiverEvent.BatchReceived::new, ReceiverEvent.InvalidMessage::new));
+      case END -> stepping(new ReceiverEvent.Ended());
       case MESSAGE_NOT_SET ->
-          handleMessage(
+          stepping(
               new ReceiverEvent.InvalidMessage(
                   Refusal.of(
                       RefusalCode.NEWER_FORMAT,
                       "unknown message type, probably of a newer release")));
-    }
+    };
   }
 
-  /** Handles the event of a message, and then requests the next message. */
-  private void handleMessage(ReceiverEvent event) {
-    syncContext.execute(
-        () -> {
-          step(event);
-          isPaused = true;
-          resumeIfPossible();
-        });
+  private static Consumer<Link> stepping(ReceiverEvent event) {
+    return link -> link.step(event);
+  }
+
+  /** Empty if the link has ended while the message was under way. */
+  private Optional<Link> findLink(FromSender message) {
+    if (links.size() >= LINKS_MAX) {
+      end(Status.RESOURCE_EXHAUSTED.withDescription("the stream has too many links"));
+    }
+    return !ended && (message.hasHello() || message.getLink() == ONLY_LINK)
+        ? Optional.of(links.computeIfAbsent(message.getLink(), Link::new))
+        : Optional.ofNullable(links.get(message.getLink()));
   }
 
   private void resumeIfPossible() {
@@ -146,49 +174,12 @@ final class IncomingStream implements StreamObserver<FromSender> {
 
   @Override
   public void onError(Throwable cause) {
-    post(new ReceiverEvent.Ended());
+    syncContext.execute(this::onEnded);
   }
 
   @Override
   public void onCompleted() {
-    syncContext.execute(
-        () -> {
-          step(new ReceiverEvent.Ended());
-          end(Status.OK);
-        });
-  }
-
-  private void handleHello(Outcome<Hello> hello) {
-    if (hello instanceof Outcome.Done<Hello> done) {
-      acceptHello(done.value());
-    } else if (hello instanceof Outcome.Refused<Hello> refused) {
-      handleMessage(new ReceiverEvent.InvalidMessage(refused.refusal()));
-    } else {
-      throw new AssertionError(hello);
-    }
-  }
-
-  /** Asks all partitions of the region for their progress. No message is requested meanwhile. */
-  private void acceptHello(Hello hello) {
-    OriginPartition from = hello.from().source().origin();
-    Inbox region = context.inboxes().apply(from);
-    CompletableFuture<?> unused =
-        region
-            .progress()
-            .whenComplete(
-                (outcome, failure) ->
-                    syncContext.execute(
-                        () -> {
-                          if (failure != null) {
-                            throw new IllegalStateException(
-                                "the inbox failed unexpectedly", failure);
-                          }
-                          if (inbox.isEmpty()) { // The receiver refuses a second hello.
-                            inbox = Optional.of(region);
-                            origin = Optional.of(from);
-                          }
-                          handleMessage(new ReceiverEvent.HelloReceived(hello, outcome));
-                        }));
+    syncContext.execute(() -> end(Status.OK));
   }
 
   private Outcome<ChangeBatch> inspect(Batch batch) {
@@ -207,65 +198,39 @@ final class IncomingStream implements StreamObserver<FromSender> {
         : Optional.empty();
   }
 
-  private void post(ReceiverEvent event) {
-    syncContext.execute(() -> step(event));
+  private void stepAll(ReceiverEvent event) {
+    List.copyOf(links.values()).forEach(link -> link.step(event));
   }
 
-  private void step(ReceiverEvent event) {
-    receiver.on(event).forEach(this::perform);
-  }
-
-  private void perform(ReceiverAction action) {
-    if (action instanceof ReceiverAction.Propose propose) {
-      propose(propose);
-    } else if (action instanceof ReceiverAction.DropPending) {
-      inbox.ifPresent(Inbox::endStream);
-    } else {
-      responses.onNext(ReplicationWire.toProto(action));
+  private void flush() {
+    if (!ended && bundle.getBundleCount() > 0) {
+      responses.onNext(bundle.build());
     }
-    if (action instanceof ReceiverAction.Refuse refuse) {
-      LOG.info("refused the link from {}: {}", sender(), refuse.refusal().message());
-      end(Status.OK);
-    }
+    bundle.clear();
   }
 
-  private void propose(ReceiverAction.Propose propose) {
-    long bytes =
-        propose.batch().changes().stream()
-            .mapToLong(change -> CHANGE_BYTES + change.bytesMax())
-            .sum();
-    context.freeBytes().addAndGet(-bytes);
-    proposals++;
-    CompletableFuture<?> unused =
-        inbox
-            .orElseThrow() // The hello sets it, and there are no proposals before.
-            .propose(propose.batch())
-            .whenComplete(
-                (outcome, failure) ->
-                    syncContext.execute(
-                        () -> {
-                          context.freeBytes().addAndGet(bytes);
-                          proposals--;
-                          if (failure != null) {
-                            throw new IllegalStateException(
-                                "the inbox failed unexpectedly", failure);
-                          }
-                          step(new ReceiverEvent.Applied(propose.proposal(), outcome));
-                          resumeIfPossible();
-                        }));
+  private <T> void whenDone(CompletableFuture<T> result, Consumer<T> next) {
+    var unused =
+        result.whenComplete(
+            (value, failure) ->
+                syncContext.execute(
+                    () -> {
+                      if (failure != null) {
+                        throw new IllegalStateException("the inbox failed unexpectedly", failure);
+                      }
+                      next.accept(value);
+                    }));
   }
 
   private void fail(Throwable cause) {
-    LOG.error("link from {} ended by an unexpected error", sender(), cause);
-    receiver.on(new ReceiverEvent.Ended()).forEach(this::perform);
+    LOG.error("a stream of incoming links ended by an unexpected error", cause);
     end(Status.INTERNAL);
     context.failureListener().accept(cause);
   }
 
   private void end(Status status) {
     if (!ended) {
-      ended = true;
-      context.openStreams().remove(this);
+      onEnded();
       if (status.isOk()) {
         responses.onCompleted();
       } else {
@@ -274,7 +239,76 @@ final class IncomingStream implements StreamObserver<FromSender> {
     }
   }
 
-  private String sender() {
-    return origin.map(OriginPartition::toString).orElse("an unknown sender");
+  private void onEnded() {
+    ended = true;
+    context.openStreams().remove(this);
+    stepAll(new ReceiverEvent.Ended());
+  }
+
+  private final class Link {
+    final long number;
+    final LinkReceiver receiver = new LinkReceiver(context.target());
+    String sender = "an unknown sender";
+    Optional<Inbox> inbox = Optional.empty();
+
+    Link(long number) {
+      this.number = number;
+    }
+
+    /**
+     * Asks all partitions of the region for their progress. The receiver refuses a second hello.
+     */
+    void accept(Hello hello) {
+      if (inbox.isEmpty()) {
+        OriginPartition from = hello.from().source().origin();
+        sender = from.toString();
+        inbox = Optional.of(context.inboxes().apply(from));
+      }
+      whenDone(
+          inbox.orElseThrow().progress(),
+          outcome -> step(new ReceiverEvent.HelloReceived(hello, outcome)));
+    }
+
+    void step(ReceiverEvent event) {
+      receiver.on(event).forEach(this::perform);
+      if (receiver.isEnded() && links.remove(number, this) && number == ONLY_LINK) {
+        end(Status.OK);
+      }
+    }
+
+    void perform(ReceiverAction action) {
+      if (action instanceof ReceiverAction.Propose propose) {
+        propose(propose);
+      } else if (action instanceof ReceiverAction.DropPending) {
+        inbox.ifPresent(Inbox::endStream);
+      } else if (number == ONLY_LINK) {
+        responses.onNext(ReplicationWire.toProto(action));
+      } else {
+        bundle.addBundle(ReplicationWire.toProto(action).toBuilder().setLink(number));
+        if (bundle.getBundleCount() == 1) {
+          context.batching().defer().execute(() -> syncContext.execute(IncomingStream.this::flush));
+        }
+      }
+      if (action instanceof ReceiverAction.Refuse refuse) {
+        LOG.info("refused the link from {}: {}", sender, refuse.refusal().message());
+      }
+    }
+
+    void propose(ReceiverAction.Propose propose) {
+      long bytes =
+          propose.batch().changes().stream()
+              .mapToLong(change -> CHANGE_BYTES + change.bytesMax())
+              .sum();
+      context.freeBytes().addAndGet(-bytes);
+      proposals++;
+      whenDone(
+          inbox.orElseThrow().propose(propose.batch()),
+          outcome -> {
+            context.freeBytes().addAndGet(bytes);
+            proposals--;
+            step(new ReceiverEvent.Applied(propose.proposal(), outcome));
+            resumeIfPossible();
+          });
+    }
   }
 }

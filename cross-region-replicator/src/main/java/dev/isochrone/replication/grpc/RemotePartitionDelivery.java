@@ -1,6 +1,6 @@
 package dev.isochrone.replication.grpc;
 
-import dev.isochrone.api.internal.v1.DeliverAnswer;
+import dev.isochrone.api.internal.v1.AdvanceRequest;
 import dev.isochrone.api.internal.v1.DeliverRequest;
 import dev.isochrone.api.internal.v1.ReplicationGrpc;
 import dev.isochrone.hlc.Ticker;
@@ -12,6 +12,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.replication.Advance;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.LinkTarget;
 import dev.isochrone.replication.driver.PartitionDelivery;
@@ -19,6 +20,7 @@ import dev.isochrone.wire.grpc.GrpcRefusals;
 import dev.isochrone.wire.grpc.LeaderCall;
 import dev.isochrone.wire.grpc.UnaryCall;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,15 +73,38 @@ public final class RemotePartitionDelivery implements PartitionDelivery {
   @Override
   public CompletableFuture<Outcome<Inbox.Applied>> deliver(
       int partition, OriginPartition origin, Optional<ChangeBatch> part) {
+    DeliverRequest request =
+        DeliveryWire.toProto(
+            new DeliveryWire.Delivery(partition, origin, part), region, layoutVersion);
+    return callLeader(partition, ReplicationGrpc.getDeliverMethod(), request)
+        .thenApply(outcome -> outcome.flatMap(DeliveryWire::fromProto));
+  }
+
+  /** Makes one call, to the leader of the first partition. It needs {@code BUNDLED_LINKS}. */
+  @Override
+  public CompletableFuture<List<Outcome<Inbox.Applied>>> advance(
+      List<Integer> partitions, List<Advance> advances) {
+    AdvanceRequest request = DeliveryWire.toRequest(partitions, advances, region, layoutVersion);
+    return callLeader(partitions.get(0), ReplicationGrpc.getAdvanceMethod(), request)
+        .thenApply(
+            outcome ->
+                IntStream.range(0, advances.size())
+                    .mapToObj(
+                        i ->
+                            outcome.flatMap(
+                                answer -> DeliveryWire.readResult(answer.getResults(i))))
+                    .toList());
+  }
+
+  private <Q, A> CompletableFuture<Outcome<A>> callLeader(
+      int partition, MethodDescriptor<Q, A> method, Q request) {
     List<Endpoint> nodes = servers.apply(partition);
     if (nodes.isEmpty()) {
       return CompletableFuture.completedFuture(
           Outcome.refused(
               Refusal.of(RefusalCode.NO_LEADER, "no other node holds partition " + partition)));
     }
-    DeliverRequest request =
-        DeliveryWire.toProto(
-            new DeliveryWire.Delivery(partition, origin, part), region, layoutVersion);
+
     TimeLimit deadline = TimeLimit.in(TIMEOUT, ticker);
     int first = find(leaders.get(partition), nodes).map(nodes::indexOf).orElse(0);
     return LeaderCall.send(
@@ -86,24 +112,26 @@ public final class RemotePartitionDelivery implements PartitionDelivery {
         first,
         leader -> find(leader.node(), nodes),
         deadline::isExpired,
-        (node, onOutcome) -> send(request, node, deadline, onOutcome));
+        (node, onOutcome) -> send(partition, method, request, node, deadline, onOutcome));
   }
 
   private static Optional<Endpoint> find(@Nullable NodeId id, List<Endpoint> nodes) {
     return nodes.stream().filter(node -> node.node().equals(id)).findAny();
   }
 
-  private void send(
-      DeliverRequest request,
+  private <Q, A> void send(
+      int partition,
+      MethodDescriptor<Q, A> method,
+      Q request,
       Endpoint node,
       TimeLimit deadline,
-      Consumer<Outcome<Inbox.Applied>> onOutcome) {
-    UnaryCall.Reply<DeliverAnswer> reply =
+      Consumer<Outcome<A>> onOutcome) {
+    UnaryCall.Reply<A> reply =
         new UnaryCall.Reply<>() {
           @Override
-          public void onAnswer(DeliverAnswer applied) {
-            leaders.put(request.getPartition(), node.node());
-            onOutcome.accept(DeliveryWire.fromProto(applied));
+          public void onAnswer(A answer) {
+            leaders.put(partition, node.node());
+            onOutcome.accept(Outcome.done(answer));
           }
 
           @Override
@@ -113,12 +141,7 @@ public final class RemotePartitionDelivery implements PartitionDelivery {
           }
         };
     try {
-      UnaryCall.send(
-          channels.apply(node),
-          ReplicationGrpc.getDeliverMethod(),
-          request,
-          deadline.remaining(),
-          reply);
+      UnaryCall.send(channels.apply(node), method, request, deadline.remaining(), reply);
     } catch (IllegalStateException e) {
       onOutcome.accept(
           Outcome.refused(Refusal.of(RefusalCode.NOT_READY, "this server is stopping")));

@@ -1,5 +1,7 @@
 package dev.isochrone.replication.grpc;
 
+import dev.isochrone.api.internal.v1.AdvanceAnswer;
+import dev.isochrone.api.internal.v1.AdvanceRequest;
 import dev.isochrone.api.internal.v1.DeliverAnswer;
 import dev.isochrone.api.internal.v1.DeliverRequest;
 import dev.isochrone.api.internal.v1.FromReceiver;
@@ -8,7 +10,6 @@ import dev.isochrone.api.internal.v1.ReplicationGrpc;
 import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Residency;
 import dev.isochrone.replication.BatchValidator;
@@ -22,6 +23,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -54,6 +56,14 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
       Function<OriginPartition, Inbox> inboxes,
       PartitionDelivery localPartitions) {}
 
+  /**
+   * Units of work. The links of a bundle wake the inbox once, and their answers share a message.
+   *
+   * @param run runs a unit
+   * @param defer runs a task at the end of the thread's unit, or at once if there is none
+   */
+  public record Batching(Executor run, Executor defer) {}
+
   private final IncomingStream.Context context;
   private final Supplier<Receivers> receivers;
 
@@ -61,7 +71,7 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
    * Creates the service of a region whose layout can change.
    *
    * @param receivers called for each stream and each delivery
-   * @param pendingBytesMax with this much received and not applied, each link waits for its own
+   * @param pendingBytesMax with this much received and not applied, each stream waits for its own
    *     batches
    */
   public ReplicationService(
@@ -70,6 +80,7 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
       Residency residency,
       Time time,
       long pendingBytesMax,
+      Batching batching,
       Consumer<Throwable> onFailure) {
     this.receivers = receivers;
     this.context =
@@ -80,7 +91,8 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
             time,
             onFailure,
             ConcurrentHashMap.newKeySet(),
-            new AtomicLong(pendingBytesMax));
+            new AtomicLong(pendingBytesMax),
+            batching);
   }
 
   /**
@@ -99,37 +111,51 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
 
   @Override
   public void deliver(DeliverRequest request, StreamObserver<DeliverAnswer> answer) {
-    // Without a cancel handler, answering a caller that has disconnected would throw.
-    ((ServerCallStreamObserver<DeliverAnswer>) answer).setOnCancelHandler(() -> {});
     Receivers current = receivers.get();
-    CompletableFuture<?> unused =
+    serve(
         DeliveryWire.fromProto(
-                request, context.target(), current.layoutVersion(), context.validator())
+            request, context.target(), current.layoutVersion(), context.validator()),
+        delivery ->
+            current
+                .localPartitions()
+                .deliver(delivery.partition(), delivery.origin(), delivery.part())
+                .thenApply(outcome -> outcome.map(DeliveryWire::toProto)),
+        answer);
+  }
+
+  @Override
+  public void advance(AdvanceRequest request, StreamObserver<AdvanceAnswer> answer) {
+    Receivers current = receivers.get();
+    serve(
+        DeliveryWire.readAdvances(
+            request, context.target(), current.layoutVersion(), context.time().guard()),
+        advances ->
+            current
+                .localPartitions()
+                .advance(request.getPartitionsList(), advances)
+                .thenApply(DeliveryWire::toAnswer),
+        answer);
+  }
+
+  private <Q, A> void serve(
+      Outcome<Q> request,
+      Function<Q, CompletableFuture<Outcome<A>>> handler,
+      StreamObserver<A> answer) {
+    // Without a cancel handler, answering a caller that has disconnected would throw.
+    ((ServerCallStreamObserver<A>) answer).setOnCancelHandler(() -> {});
+    var unused =
+        request
             .fold(
-                delivery -> deliverToPartition(current, delivery),
-                ReplicationService::refusedFuture)
+                handler, refusal -> CompletableFuture.completedFuture(Outcome.<A>refused(refusal)))
             .whenComplete((outcome, failure) -> respond(answer, outcome, failure));
   }
 
-  private static CompletableFuture<Outcome<Inbox.Applied>> deliverToPartition(
-      Receivers receivers, DeliveryWire.Delivery delivery) {
-    return receivers
-        .localPartitions()
-        .deliver(delivery.partition(), delivery.origin(), delivery.part());
-  }
-
-  private static CompletableFuture<Outcome<Inbox.Applied>> refusedFuture(Refusal refusal) {
-    return CompletableFuture.completedFuture(Outcome.refused(refusal));
-  }
-
-  private void respond(
-      StreamObserver<DeliverAnswer> answer,
-      @Nullable Outcome<Inbox.Applied> outcome,
-      @Nullable Throwable failure) {
-    if (outcome instanceof Outcome.Done<Inbox.Applied> applied) {
-      answer.onNext(DeliveryWire.toProto(applied.value()));
+  private <A> void respond(
+      StreamObserver<A> answer, @Nullable Outcome<A> outcome, @Nullable Throwable failure) {
+    if (outcome instanceof Outcome.Done<A> done) {
+      answer.onNext(done.value());
       answer.onCompleted();
-    } else if (outcome instanceof Outcome.Refused<Inbox.Applied> refused) {
+    } else if (outcome instanceof Outcome.Refused<A> refused) {
       answer.onError(GrpcRefusals.toStatus(refused.refusal(), /* requestId= */ ""));
     } else {
       answer.onError(Status.INTERNAL.withCause(failure).asRuntimeException());

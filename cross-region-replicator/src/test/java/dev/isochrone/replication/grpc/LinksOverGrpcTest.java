@@ -28,6 +28,7 @@ import dev.isochrone.replication.Peer;
 import dev.isochrone.replication.PeerAckListener;
 import dev.isochrone.replication.driver.LinkDependencies;
 import dev.isochrone.replication.driver.LinkListener;
+import dev.isochrone.replication.driver.LinkLoop;
 import dev.isochrone.replication.driver.LinkSet;
 import dev.isochrone.replication.driver.LinkStatus;
 import dev.isochrone.testing.ForSeeds;
@@ -39,16 +40,20 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Links from one partition to a region with two nodes, with real threads and streams. */
-class LinksOverGrpcTest {
+class LinksOverGrpcTest implements LinkLoop {
   private static final Origin SENDING = new Origin(1);
   private static final Peer PEER = new Peer(new Region("us-east"), new Origin(2));
   private static final LinkSource SOURCE =
@@ -72,6 +77,9 @@ class LinksOverGrpcTest {
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private final AtomicLong rawSent = new AtomicLong();
   private final AtomicLong wireSent = new AtomicLong();
+  private final ScheduledThreadPoolExecutor loop =
+      new ScheduledThreadPoolExecutor(1, new ThreadPoolExecutor.DiscardPolicy());
+  private volatile boolean mayShare = true;
   private ReceivingNode first;
   private ReceivingNode second;
 
@@ -84,6 +92,7 @@ class LinksOverGrpcTest {
 
   @AfterEach
   void stopNodes() {
+    loop.shutdownNow();
     first.close();
     second.close();
     assertThat(first.failures()).isEmpty();
@@ -93,6 +102,7 @@ class LinksOverGrpcTest {
   @ForSeeds(10)
   void brokenStreams_everythingIsReplicated(long seed) {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+    mayShare = random.nextBoolean();
     try (LinkSet links = start(outbox, HybridClock.unbounded(PhysicalClock.system(), OFFSET_MAX))) {
       for (int i = 0; i < 300; i++) {
         outbox.append(random.nextInt(4), random);
@@ -105,6 +115,42 @@ class LinksOverGrpcTest {
       awaitConverged(links);
       assertThat(rawSent.get()).isPositive();
       assertThat(wireSent.get()).isPositive();
+    }
+  }
+
+  @Test
+  void manyLinks_shareStreamAndMessages_andEndOneByOne() {
+    network.stop();
+    GrpcLinkTransport transport =
+        transport(HybridClock.unbounded(PhysicalClock.system(), OFFSET_MAX));
+    List<LinkSet> all = Stream.generate(() -> start(outbox, transport)).limit(10).toList();
+    all.forEach(links -> awaitPhase(links, LinkSender.Phase.STREAMING));
+    int messages = network.messages();
+
+    outbox.append(0, RandomGenerator.of("L64X128MixRandom"));
+    execute(() -> all.forEach(LinkSet::onOutboxAdvanced));
+    all.forEach(this::awaitConverged);
+    assertThat(network.messages()).isEqualTo(messages + 1);
+
+    all.stream().skip(1).forEach(LinkSet::close);
+    write(10);
+    all.get(0).onOutboxAdvanced();
+    awaitConverged(all.get(0));
+    assertThat(network.streams()).isOne();
+  }
+
+  @Test
+  void levelRises_linkMovesToSharedStream() {
+    network.stop();
+    mayShare = false;
+    try (LinkSet links = start(outbox, HybridClock.unbounded(PhysicalClock.system(), OFFSET_MAX))) {
+      awaitPhase(links, LinkSender.Phase.STREAMING);
+      mayShare = true;
+      write(10);
+      links.onOutboxAdvanced();
+
+      awaitConverged(links);
+      await().until(() -> network.streams() > 1);
     }
   }
 
@@ -208,7 +254,8 @@ class LinksOverGrpcTest {
   }
 
   @Test
-  void receiverWithoutMemory_takesOneBatchAtATime() throws IOException {
+  void receiverWithoutMemory_takesOneMessageAtATime() throws IOException {
+    mayShare = false;
     network.stop();
     first.close();
     first = new ReceivingNode(new NodeId("first"), PEER, inbox, network, /* pendingBytesMax= */ 0);
@@ -288,17 +335,35 @@ class LinksOverGrpcTest {
     }
   }
 
-  private LinkSet start(Outbox from, HybridClock clock) {
+  @Override
+  public void execute(Runnable task) {
+    loop.execute(task);
+  }
+
+  @Override
+  public void executeAfter(Duration delay, Runnable task) {
+    var unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private GrpcLinkTransport transport(HybridClock clock) {
     List<Endpoint> servers = List.of(first.endpoint(), second.endpoint());
-    GrpcLinkTransport connections =
-        new GrpcLinkTransport(
-            region -> servers,
-            server -> server.equals(first.endpoint()) ? first.channel() : second.channel(),
-            clock::tick,
-            (region, rawBytes, wireBytes) -> {
-              rawSent.addAndGet(rawBytes);
-              wireSent.addAndGet(wireBytes);
-            });
+    return new GrpcLinkTransport(
+        region -> servers,
+        server -> server.equals(first.endpoint()) ? first.channel() : second.channel(),
+        clock::tick,
+        (region, rawBytes, wireBytes) -> {
+          rawSent.addAndGet(rawBytes);
+          wireSent.addAndGet(wireBytes);
+        },
+        region -> this,
+        () -> mayShare);
+  }
+
+  private LinkSet start(Outbox from, HybridClock clock) {
+    return start(from, transport(clock));
+  }
+
+  private LinkSet start(Outbox from, GrpcLinkTransport connections) {
     LinkListener events =
         new LinkListener() {
           @Override

@@ -76,6 +76,7 @@ final class ReceivingNode implements Inbox, AutoCloseable {
             new ReplicationService.Time(
                 clock::observe, ClockSkewGuard.of(wall, HybridClock.OFFSET_MAX)),
             pendingBytesMax,
+            new ReplicationService.Batching(Runnable::run, Runnable::run),
             failures::add);
     this.server =
         InProcessServerBuilder.forName(name)

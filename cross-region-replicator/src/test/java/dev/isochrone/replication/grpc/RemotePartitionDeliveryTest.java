@@ -18,12 +18,14 @@ import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Residency;
+import dev.isochrone.replication.Advance;
 import dev.isochrone.replication.ClockSkewGuard;
 import dev.isochrone.replication.FeatureLevels;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.LinkTarget;
 import dev.isochrone.replication.ModelOutbox;
 import dev.isochrone.replication.Peer;
+import dev.isochrone.replication.RegionReceiver;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -94,6 +96,7 @@ class RemotePartitionDeliveryTest {
           new ReplicationService.Time(
               clock::observe, ClockSkewGuard.of(wall, HybridClock.OFFSET_MAX)),
           Long.MAX_VALUE,
+          new ReplicationService.Batching(Runnable::run, Runnable::run),
           fault -> {
             throw new AssertionError(fault);
           });
@@ -138,6 +141,32 @@ class RemotePartitionDeliveryTest {
   }
 
   @Test
+  void advance_redirected_answersEachAdvance() {
+    first.refusal = Optional.of(Refusal.notLeader(SELF.region(), Optional.of(second.endpoint)));
+    ChangeBatch empty =
+        new ChangeBatch(
+            new ChangeBatch.Source(ORIGIN, 1, 1),
+            new ChangeBatch.Interval(0, 5, 0, 5),
+            false,
+            new HlcTimestamp(90),
+            0,
+            List.of(),
+            Freeze.NONE);
+    Advance afterRows =
+        new Advance(ORIGIN, Optional.of(empty), new TreeMap<>(Map.of(PARTITION, 3L)));
+    Advance leftOut =
+        new Advance(ORIGIN, Optional.of(empty), new TreeMap<>(Map.of(PARTITION, Advance.LEFT_OUT)));
+
+    assertThat(
+            deliveries(1, first, second)
+                .advance(List.of(PARTITION), List.of(leftOut, afterRows, Advance.query(ORIGIN)))
+                .join())
+        .containsExactly(
+            Outcome.done(Inbox.Applied.NEUTRAL), Outcome.done(APPLIED), Outcome.done(APPLIED));
+    assertThat(second.received).containsExactly(afterRows.partFor(PARTITION), Optional.empty());
+  }
+
+  @Test
   void deliver_replicaUnavailable_triesNext() {
     first.close();
     second.refusal = Optional.of(Refusal.notLeader(SELF.region(), Optional.empty()));
@@ -161,7 +190,7 @@ class RemotePartitionDeliveryTest {
   @Test
   void deliver_differentLayout_isRefused() {
     assertThat(code(deliveries(2, first).deliver(PARTITION, ORIGIN, part()).join()))
-        .isEqualTo(RefusalCode.NOT_READY);
+        .isEqualTo(RegionReceiver.HANDING_OVER.code());
     assertThat(first.received).isEmpty();
   }
 

@@ -8,16 +8,27 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /** Breaks each stream after a random number of messages and notifies both sides. */
 final class StreamBreaker implements ServerInterceptor {
   private final RandomGenerator random;
+  private final AtomicInteger streams = new AtomicInteger();
+  private final AtomicInteger received = new AtomicInteger();
   private volatile boolean isActive = true;
 
   StreamBreaker(long seed) {
     random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+  }
+
+  int streams() {
+    return streams.get();
+  }
+
+  int messages() {
+    return received.get();
   }
 
   void stop() {
@@ -28,12 +39,14 @@ final class StreamBreaker implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     Cut<Q, A> cut = new Cut<>(call);
+    streams.incrementAndGet();
     int messages = messagesTillCut();
     return new SimpleForwardingServerCallListener<>(next.startCall(cut, headers)) {
       private int left = messages;
 
       @Override
       public void onMessage(Q message) {
+        received.incrementAndGet();
         left--;
         if (left == 0 && isActive) {
           cut.cut();
@@ -50,7 +63,8 @@ final class StreamBreaker implements ServerInterceptor {
   }
 
   private static final class Cut<Q, A> extends SimpleForwardingServerCall<Q, A> {
-    @GuardedBy("this") private boolean cut;
+    @GuardedBy("this")
+    private boolean cut;
 
     Cut(ServerCall<Q, A> call) {
       super(call);

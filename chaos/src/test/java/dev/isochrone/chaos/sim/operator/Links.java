@@ -2,12 +2,14 @@ package dev.isochrone.chaos.sim.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.chaos.sim.SimulatedLoop;
 import dev.isochrone.chaos.sim.SimulatedReceiver;
 import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -28,7 +30,7 @@ import dev.isochrone.replication.Peer;
 import dev.isochrone.replication.ReceiverEvent;
 import dev.isochrone.replication.SenderEvent;
 import dev.isochrone.replication.driver.LinkListener;
-import dev.isochrone.replication.driver.LinkSet;
+import dev.isochrone.replication.driver.LinkLoop;
 import dev.isochrone.replication.driver.LinkTransport;
 import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.cluster.ReplicaStatus;
@@ -40,8 +42,6 @@ import dev.isochrone.zone.partition.loss.RestorePage;
 import dev.isochrone.zone.partition.outbox.DirectoryOwners;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -65,10 +65,6 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
   private final PartitionLinks links;
   private final Stalls stalls;
 
-  /** The present links, after those that have yet to stop. */
-  private final Deque<LinkSet> sets = new ArrayDeque<>();
-
-  private boolean isPollDue;
   private boolean isCopying;
 
   Links(Node node, PartitionReplica replica, LinkSource source, Supplier<List<Peer>> peers) {
@@ -93,23 +89,17 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
                         .filter(any -> FormatFeature.ROW_RESTORE.isOn(node.formatLevel())),
                 this::readLostRows,
                 LossRestorer.Reporter.NONE),
-            (from, to, paused, dependencies, config, sessionsAbove) -> {
-              sets.add(
-                  LinkSet.withoutThreads(from, to, paused, dependencies, CONFIG, sessionsAbove));
-              return sets.getLast();
-            });
+            CONFIG);
   }
 
   @Override
   public void onAnnounced() {
     links.onAnnounced();
-    pollSoon();
   }
 
   @Override
   public void onLeadershipChange(boolean isLeader) {
     links.onLeadershipChange(isLeader);
-    pollSoon();
   }
 
   PartitionLinks product() {
@@ -120,7 +110,7 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
     links.tick();
     links.correctLateWrites(task -> node.after(0, task), stalls);
     assertThat(stalls.list()).noneMatch(Stall::isFailure);
-    pollSoon();
+
     for (PartitionLinks.CopyTask task : links.copyTasks()) {
       if (!isCopying) {
         task.next()
@@ -165,19 +155,9 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
     return CompletableFuture.completedFuture(task.get());
   }
 
-  private void pollSoon() {
-    if (!isPollDue && !sets.isEmpty()) {
-      isPollDue = true;
-      node.after(
-          0,
-          () -> {
-            isPollDue = false;
-            sets.forEach(LinkSet::poll);
-            while (sets.size() > 1) {
-              sets.remove();
-            }
-          });
-    }
+  @Override
+  public LinkLoop loop(Region peer) {
+    return new SimulatedLoop(node.timer());
   }
 
   List<ReplicaStatus.Link> statuses() {
@@ -189,7 +169,7 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
   }
 
   @Override
-  public LinkTransport.Stream open(Hello hello, LinkTransport.Listener listener) {
+  public Optional<LinkTransport.Stream> open(Hello hello, LinkTransport.Listener listener) {
     Site peer = node.world.site(hello.to().region());
     List<NodeId> known =
         node.directory().region(peer.region()).stream()
@@ -199,7 +179,7 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
         new Connection(
             peer.node(node.world.anyOf(known).orElse(new NodeId(peer + "-0"))), hello, listener);
     connection.open();
-    return connection;
+    return Optional.of(connection);
   }
 
   /** A stream to a node of another region. Each direction keeps the order of its messages. */
@@ -278,7 +258,6 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
             repliedMillis - now,
             () -> {
               boolean unused = listener.onEvent(event);
-              pollSoon();
             });
       }
     }

@@ -2,6 +2,7 @@ package dev.isochrone.chaos.sim.operator;
 
 import com.google.common.collect.Maps;
 import dev.isochrone.chaos.sim.FlushedRecoveryPoints;
+import dev.isochrone.chaos.sim.SimulatedLoop;
 import dev.isochrone.consensus.Confirmation;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupId;
@@ -12,9 +13,6 @@ import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.consensus.leadership.MemberMover;
 import dev.isochrone.consensus.shared.SharedLog;
-import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Departure;
@@ -57,6 +55,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicas of a running node. They replace {@code ReplicaManager} and {@code LogMover}, which
@@ -91,6 +90,7 @@ final class Replicas implements LocalReplicas {
       TableClearer clearer) {}
 
   private final Node node;
+  private @Nullable RegionInbox inbox;
   private final SortedMap<Integer, Disk> stores;
   private final PartitionReplica.Context context;
   private final Preambles preambles;
@@ -405,33 +405,18 @@ final class Replicas implements LocalReplicas {
    * ReplicationServiceFactory} does.
    */
   Inbox inbox(OriginPartition origin) {
-    Layout layout = region().layout();
-    return new RegionInbox(
-        origin,
-        layout,
-        localDelivery()
-            .orElse(
-                (partition, from, part) -> {
-                  Node leader = node.site().findLeader(partition).orElse(node);
-                  return node.call(
-                      leader,
-                      () ->
-                          leader.ifOpen(
-                              () ->
-                                  leader.replicas().region().layout().version() == layout.version()
-                                      ? leader
-                                          .replicas()
-                                          .localDelivery()
-                                          .deliver(partition, from, part)
-                                      : CompletableFuture.completedFuture(
-                                          Outcome.refused(
-                                              Refusal.of(
-                                                  RefusalCode.NOT_READY,
-                                                  "it has another layout")))));
-                }));
+    if (inbox == null) {
+      inbox =
+          new RegionInbox(
+              () ->
+                  localDelivery()
+                      .route(new RemoteDelivery(node, region().layout()), node.formatLevel()),
+              new SimulatedLoop(node.timer()));
+    }
+    return inbox.open(origin);
   }
 
-  private LocalPartitionDelivery localDelivery() {
+  LocalPartitionDelivery localDelivery() {
     return new LocalPartitionDelivery(
         region.region(), region().layout(), node::directory, this, partition -> Optional.empty());
   }

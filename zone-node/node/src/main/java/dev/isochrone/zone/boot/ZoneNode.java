@@ -52,6 +52,7 @@ import dev.isochrone.zone.health.stats.NodeStats;
 import dev.isochrone.zone.health.watchdog.PartitionStuckException;
 import dev.isochrone.zone.health.watchdog.Watchdog;
 import dev.isochrone.zone.health.watchdog.WatchdogConfig;
+import dev.isochrone.zone.links.LinkThreads;
 import dev.isochrone.zone.links.PartitionLinks;
 import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.outbox.DirectoryOwners;
@@ -83,6 +84,7 @@ public final class ZoneNode implements AutoCloseable {
 
   private final NodeParts parts;
   private final ScheduledThreadPoolExecutor scheduler;
+  private final LinkThreads linkThreads;
   private final ReplicaManager replicas;
   private final Watchdog watchdog;
   private final NodeFeatures features;
@@ -153,7 +155,9 @@ public final class ZoneNode implements AutoCloseable {
       parts =
           openParts(
               config, nodeContext, region, clocks, scheduler, connections, onFailure, cleanup);
-      replicas = new ReplicaManager(parts, linkContext(parts));
+      linkThreads = new LinkThreads(parts.replicaContext().responseBatch(), onFailure);
+      cleanup.add(linkThreads);
+      replicas = new ReplicaManager(parts, linkContext(parts, linkThreads));
       cleanup.add(replicas::close);
       cleanup.add(parts.keys()); // Closed first: a replica may be waiting for a key.
       openReplicas(config, region, replicas, parts.keys());
@@ -194,13 +198,15 @@ public final class ZoneNode implements AutoCloseable {
     }
   }
 
-  private static PartitionLinks.Context linkContext(NodeParts node) {
+  private static PartitionLinks.Context linkContext(NodeParts node, LinkThreads threads) {
     return new PartitionLinks.Context(
         new GrpcLinkTransport(
             peer -> serversOf(node.directory().get(), peer),
             node.channels()::to,
             node.clock()::tick,
-            node.stats().links()::record),
+            node.stats().links()::record,
+            peer -> threads.start("links-" + peer + "-" + node.config().node()),
+            () -> FormatFeature.BUNDLED_LINKS.isOn(node.formatLevel())),
         Residency.of(node.directory(), node.config().region()),
         new DirectoryOwners(node.directory()),
         node.clock(),
@@ -268,6 +274,7 @@ public final class ZoneNode implements AutoCloseable {
     features.close();
     parts.keys().close();
     replicas.close();
+    linkThreads.close();
     closeParts();
     try {
       parts.clockBound().close();
@@ -289,6 +296,7 @@ public final class ZoneNode implements AutoCloseable {
         () -> {
           parts.keys().close();
           replicas.kill();
+          linkThreads.close();
         });
     closeParts();
   }

@@ -2,6 +2,7 @@ package dev.isochrone.zone.links;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
@@ -13,22 +14,35 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.replication.Advance;
 import dev.isochrone.replication.Inbox;
+import dev.isochrone.replication.RegionReceiver;
+import dev.isochrone.replication.driver.AdvanceAnswers;
 import dev.isochrone.replication.driver.PartitionDelivery;
+import dev.isochrone.replication.driver.RegionInbox;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.homes.LateChangeFinder;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.AdvanceCursors;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers incoming changes to the partitions that this node leads. Thread-safe; never blocks.
@@ -44,49 +58,171 @@ public record LocalPartitionDelivery(
     IntFunction<Optional<Endpoint>> leaders)
     implements PartitionDelivery {
 
+  /** What a partition has applied of one origin. Most partitions of a log are equal in this. */
+  private record Progress(
+      SortedMap<OriginPartition, Cursor> cursors, HlcTimestamp promise, boolean hasRestarted) {
+    Outcome<Inbox.Applied> answer(Advance advance) {
+      Cursor cursor = cursors.getOrDefault(advance.sender(), Cursor.NONE);
+      return cursor.isMerged()
+          ? Outcome.refused(OwnSlots.SENDER_MERGED)
+          : Outcome.done(
+              advance.batch().isEmpty()
+                  ? applied(cursor).withRestart(hasRestarted)
+                  : applied(cursor).withResolved(promise));
+    }
+  }
+
   /** Delivers locally if this node leads the partition, otherwise through the given delivery. */
-  public PartitionDelivery orElse(PartitionDelivery remote) {
-    return (partition, origin, batch) ->
-        replicas.findLeader(partition).isPresent()
-            ? deliver(partition, origin, batch)
-            : remote.deliver(partition, origin, batch);
+  public RegionInbox.Route route(PartitionDelivery remote, int formatLevel) {
+    PartitionDelivery inBulk = new Routed(this, remote, /* isForCalls= */ false);
+    PartitionDelivery partByPart = inBulk::deliver;
+    return new RegionInbox.Route(
+        layout, FormatFeature.BUNDLED_LINKS.isOn(formatLevel) ? inBulk : partByPart);
+  }
+
+  /**
+   * Answers other nodes. While a log divides, the layout may name partitions together that have
+   * different leaders, so the leader of the first one passes the rest on.
+   */
+  public PartitionDelivery forCalls(PartitionDelivery remote) {
+    return new Routed(this, remote, /* isForCalls= */ true);
+  }
+
+  private record Routed(LocalPartitionDelivery local, PartitionDelivery remote, boolean isForCalls)
+      implements PartitionDelivery {
+    @Override
+    public CompletableFuture<Outcome<Inbox.Applied>> deliver(
+        int partition, OriginPartition origin, Optional<ChangeBatch> part) {
+      return (isForCalls || local.leads(partition) ? local : remote)
+          .deliver(partition, origin, part);
+    }
+
+    @Override
+    public CompletableFuture<List<Outcome<Inbox.Applied>>> advance(
+        List<Integer> partitions, List<Advance> advances) {
+      if (isForCalls && !local.leads(partitions.get(0))) {
+        return refusedAll(advances, local.notLeader(partitions.get(0)));
+      }
+      Map<Boolean, List<Integer>> isLed =
+          partitions.stream().collect(Collectors.partitioningBy(local::leads));
+      AdvanceAnswers answers = new AdvanceAnswers(advances.size());
+      answers.expect(local.advance(isLed.getOrDefault(true, List.of()), advances));
+      isLed.getOrDefault(false, List.of()).stream()
+          .collect(Collectors.groupingBy(id -> local.layout.partition(id).log()))
+          .forEach((log, ids) -> answers.expect(remote.advance(ids, advances)));
+      return answers.whenComplete();
+    }
   }
 
   @Override
   public CompletableFuture<Outcome<Inbox.Applied>> deliver(
       int partition, OriginPartition origin, Optional<ChangeBatch> batch) {
+    if (batch.isEmpty()) {
+      return advance(List.of(partition), List.of(Advance.query(origin)))
+          .thenApply(answers -> answers.get(0));
+    }
+    return findReady(partition, origin.origin())
+        .fold(
+            replica ->
+                receive(replica, batch.get())
+                    .thenApply(outcome -> ifSameSlots(replica, partition, outcome)),
+            LocalPartitionDelivery::refused);
+  }
+
+  /** Advances the partitions that are ready, also if others are not. */
+  @Override
+  public CompletableFuture<List<Outcome<Inbox.Applied>>> advance(
+      List<Integer> partitions, List<Advance> advances) {
+    AdvanceCursors command = new AdvanceCursors(layout.version(), advances);
+    Map<Integer, Outcome<PartitionReplica>> found = new LinkedHashMap<>();
+    partitions.forEach(id -> found.put(id, findReady(id, command.origin())));
+    boolean hasOnlyQueries = advances.stream().allMatch(advance -> advance.batch().isEmpty());
+    List<PartitionReplica> ready =
+        hasOnlyQueries
+            ? List.of()
+            : found.values().stream().flatMap(each -> each.toOptional().stream()).toList();
+    return PartitionReplica.advance(ready, command)
+        .thenCompose(
+            refusal ->
+                refusal.isPresent()
+                    ? refusedAll(advances, refusal.get())
+                    : answer(found, advances, command).whenComplete());
+  }
+
+  private AdvanceAnswers answer(
+      Map<Integer, Outcome<PartitionReplica>> found,
+      List<Advance> advances,
+      AdvanceCursors command) {
+    AdvanceAnswers answers = new AdvanceAnswers(advances.size());
+    Origin origin = command.origin();
+    @Nullable Outcome<Progress> answered = null;
+    for (Map.Entry<Integer, Outcome<PartitionReplica>> each : found.entrySet()) {
+      int partition = each.getKey();
+      Outcome<Progress> progress =
+          each.getValue()
+              .flatMap(
+                  replica ->
+                      ifSameSlots(
+                          replica,
+                          partition,
+                          Outcome.done(progress(replica, cursors(replica), origin))));
+      boolean isHandingOver =
+          progress.equals(Outcome.<Progress>refused(RegionReceiver.HANDING_OVER));
+      if (isHandingOver || !progress.equals(answered)) {
+        Outcome<Progress> ofQueries =
+            isHandingOver
+                ? findBeforeGive(partition, origin).map(Outcome::done).orElse(progress)
+                : progress;
+        for (int i = 0; i < advances.size(); i++) {
+          Advance advance = advances.get(i);
+          if (advance.isFor(partition)) {
+            answers.add(
+                i,
+                (advance.batch().isEmpty() ? ofQueries : progress)
+                    .flatMap(known -> known.answer(advance)));
+          }
+        }
+        answered = command.isPlainFor(partition) ? progress : answered;
+      }
+    }
+    return answers;
+  }
+
+  /** The leader of a log also answers for a child in that log that has not begun. */
+  private boolean leads(int partition) {
+    return replicas.findLeader(partition).isPresent()
+        || (layout.contains(partition)
+            && layout.partition(partition).isChild()
+            && replicas.find(partition).flatMap(child -> child.metadata().identity()).isEmpty()
+            && replicas.findLeader(layout.partition(partition).log()).isPresent());
+  }
+
+  private Outcome<PartitionReplica> findReady(int partition, Origin sender) {
     Optional<PartitionReplica> replica = replicas.findLeader(partition);
     if (replica.isEmpty()) {
-      return refused(Refusal.notLeader(region, leaders.apply(partition)));
+      return Outcome.refused(leads(partition) ? RegionReceiver.HANDING_OVER : notLeader(partition));
+    } else if (replica.get().metadata().parts().departures().isSealed(sender)) {
+      return Outcome.refused(DepartureRefusals.SEALED);
     }
-    if (replica.get().metadata().parts().departures().isSealed(origin.origin())) {
-      return refused(DepartureRefusals.SEALED);
-    }
-    Optional<Cursor> heldUp =
-        batch.isEmpty() ? findBeforeGive(replica.get(), partition, origin) : Optional.empty();
-    if (heldUp.isPresent()) {
-      return CompletableFuture.completedFuture(progress(replica.get(), origin, heldUp.get()));
-    }
-    if (!replica.get().isReadyForWrites()) {
-      return refused(
-          Refusal.of(RefusalCode.NOT_READY, "the new leader is not ready to accept changes yet"));
-    }
-    // Before a split, a part of the new layout would move the cursor past rows of the child. After
-    // it, an answer to one of the old layout would let the sender forget what the child lacks.
-    PartitionEntry expected = layout.partition(partition);
-    if (OwnSlots.checkSame(replica.get(), expected).isPresent()) {
-      return refused(OwnSlots.SPLITTING);
-    }
-    CompletableFuture<Outcome<Inbox.Applied>> answer =
-        batch.isPresent()
-            ? receive(replica.get(), batch.get())
-            : CompletableFuture.completedFuture(
-                progress(replica.get(), origin, cursor(replica.get(), origin)));
-    return answer.thenApply(
-        outcome ->
-            OwnSlots.checkSame(replica.get(), expected).isPresent()
-                ? Outcome.refused(OwnSlots.SPLITTING)
-                : outcome);
+    return ifSameSlots(
+        replica.get(),
+        partition,
+        replica.get().isReadyForWrites()
+            ? Outcome.done(replica.get())
+            : Outcome.refused(
+                Refusal.of(
+                    RefusalCode.NOT_READY, "the new leader is not ready to accept changes yet")));
+  }
+
+  /**
+   * Before a split, a part of the new layout would move the cursor past rows of the child. After
+   * it, an answer to one of the old layout would let the sender forget what the child lacks. So the
+   * slots are compared before a proposal, and again after its cursors were read.
+   */
+  private <T> Outcome<T> ifSameSlots(PartitionReplica replica, int partition, Outcome<T> outcome) {
+    return OwnSlots.checkSame(replica, layout.partition(partition)).isPresent()
+        ? Outcome.refused(RegionReceiver.HANDING_OVER)
+        : outcome;
   }
 
   private CompletableFuture<Outcome<Inbox.Applied>> receive(
@@ -122,12 +258,11 @@ public record LocalPartitionDelivery(
   }
 
   /**
-   * The cursor of a partition whose split or merge waits for other regions. It has to answer their
-   * links, because their own splits can wait for this region in turn. Its rows are still those of
-   * the giver, which has a replica on the same nodes.
+   * The progress of a partition whose split or merge waits for other regions. It has to answer
+   * their links, because their own splits can wait for this region in turn. Its rows are still
+   * those of the giver, which has a replica on the same nodes.
    */
-  private Optional<Cursor> findBeforeGive(
-      PartitionReplica replica, int partition, OriginPartition origin) {
+  private Optional<Progress> findBeforeGive(int partition, Origin origin) {
     for (PartitionEntry entry : layout.entries()) {
       Optional<PartitionReplica> giver =
           replicas
@@ -135,28 +270,39 @@ public record LocalPartitionDelivery(
               .filter(each -> entry.id() == partition || each.splitPlan().givesTo(partition))
               .filter(PartitionReplica::isGiveHeldUp);
       if (giver.isPresent()) {
-        Cursor given = cursor(giver.get(), origin);
-        boolean isNew = replica.metadata().identity().isEmpty();
-        return Optional.of(isNew ? given : given.lower(cursor(replica, origin)));
+        PartitionReplica replica = replicas.find(partition).orElse(giver.get());
+        SortedMap<OriginPartition, Cursor> lower = new TreeMap<>(cursors(giver.get()));
+        if (replica.metadata().identity().isPresent()) {
+          lower.replaceAll(
+              (sender, given) -> given.lower(cursors(replica).getOrDefault(sender, Cursor.NONE)));
+        }
+        return Optional.of(progress(replica, lower, origin));
       }
     }
     return Optional.empty();
   }
 
-  private static Cursor cursor(PartitionReplica replica, OriginPartition origin) {
-    return replica.metadata().parts().cursors().getOrDefault(origin, Cursor.NONE);
+  private static SortedMap<OriginPartition, Cursor> cursors(PartitionReplica replica) {
+    return replica.metadata().parts().cursors();
   }
 
-  private static Outcome<Inbox.Applied> progress(
-      PartitionReplica replica, OriginPartition origin, Cursor cursor) {
-    boolean hasRestarted = replica.wasOpenedAfterFrontier(origin.origin());
-    return cursor.isMerged()
-        ? Outcome.refused(OwnSlots.SENDER_MERGED)
-        : Outcome.done(applied(cursor).withRestart(hasRestarted));
+  private Progress progress(
+      PartitionReplica replica, SortedMap<OriginPartition, Cursor> cursors, Origin origin) {
+    return new Progress(cursors, promise(replica, origin), replica.wasOpenedAfterFrontier(origin));
   }
 
   private static Inbox.Applied applied(Cursor cursor) {
     return new Inbox.Applied(cursor.sequence(), cursor.frontier());
+  }
+
+  private Refusal notLeader(int partition) {
+    return Refusal.notLeader(region, leaders.apply(partition));
+  }
+
+  private static CompletableFuture<List<Outcome<Inbox.Applied>>> refusedAll(
+      List<Advance> advances, Refusal refusal) {
+    return CompletableFuture.completedFuture(
+        Collections.nCopies(advances.size(), Outcome.refused(refusal)));
   }
 
   private static <T> CompletableFuture<Outcome<T>> refused(Refusal refusal) {

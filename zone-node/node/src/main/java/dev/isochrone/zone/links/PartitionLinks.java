@@ -96,7 +96,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   private final LinkSource source;
   private final Supplier<List<Peer>> peers;
   private final Context context;
-  private final LinkSet.Starter starter;
+  private final LinkConfig config;
 
   /** Used by the thread that copies rows. */
   private final Map<Origin, PeerCopier> copiers = new HashMap<>();
@@ -116,17 +116,19 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
-  @GuardedBy("this") private @Nullable LinkSet links;
+  @GuardedBy("this")
+  private @Nullable LinkSet links;
 
-  @GuardedBy("this") private List<Peer> linked = List.of();
+  @GuardedBy("this")
+  private List<Peer> linked = List.of();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   /**
    * Creates the links of a partition.
    *
    * @param peers the other regions; they can join and leave
-   * @param starter runs the links: on threads of their own, or in a simulation
    */
   public PartitionLinks(
       PartitionReplica replica,
@@ -134,8 +136,8 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       Supplier<List<Peer>> peers,
       Supplier<Directory> directory,
       Context context,
-      LinkSet.Starter starter) {
-    this.starter = starter;
+      LinkConfig config) {
+    this.config = config;
     this.replica = replica;
     this.outbox =
         new LinkedOutbox(
@@ -186,13 +188,8 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
               context.ticker(),
               context.listener());
       links =
-          starter.start(
-              source,
-              linked,
-              pausedPeers(),
-              dependencies,
-              LinkConfig.DEFAULT,
-              context.clock().now().packed());
+          LinkSet.start(
+              source, linked, pausedPeers(), dependencies, config, context.clock().now().packed());
     }
   }
 
@@ -429,7 +426,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     }
   }
 
-  /** Waits for the links' threads, without holding the lock that the log's threads need. */
+  /** Waits for the links, without holding the lock that the log's threads need. */
   @Override
   public void close() {
     @Nullable LinkSet running;

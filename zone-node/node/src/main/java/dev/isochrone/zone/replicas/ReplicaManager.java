@@ -20,9 +20,9 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.replication.FeatureLevels;
+import dev.isochrone.replication.LinkConfig;
 import dev.isochrone.replication.LinkSource;
 import dev.isochrone.replication.Peer;
-import dev.isochrone.replication.driver.LinkSet;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.wire.cluster.ReplicaStatus;
@@ -334,7 +334,7 @@ public final class ReplicaManager implements LocalReplicas {
                         this::peers,
                         context.directory(),
                         linkContext,
-                        LinkSet::start);
+                        LinkConfig.DEFAULT);
                 return links[0];
               });
       openReplicas.put(

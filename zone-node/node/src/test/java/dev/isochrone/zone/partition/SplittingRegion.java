@@ -23,7 +23,6 @@ import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.OutboxSlice;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.replication.SenderEvent;
-import dev.isochrone.replication.driver.RegionInbox;
 import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.zone.links.LocalPartitionDelivery;
 import dev.isochrone.zone.partition.loss.LossCommand;
@@ -274,7 +273,7 @@ final class SplittingRegion {
   }
 
   private Inbox inbox(OriginPartition sender) {
-    return new RegionInbox(
+    return DirectInbox.open(
         sender,
         region.layout(),
         new LocalPartitionDelivery(

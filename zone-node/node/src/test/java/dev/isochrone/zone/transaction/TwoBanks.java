@@ -50,12 +50,12 @@ import dev.isochrone.placement.SlotRange;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.OutboxWatermark;
-import dev.isochrone.replication.driver.RegionInbox;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.wire.failover.CutAnswer;
 import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.links.LocalPartitionDelivery;
+import dev.isochrone.zone.partition.DirectInbox;
 import dev.isochrone.zone.partition.SingleMemberGroup;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.partition.loss.TimeGaps;
@@ -219,7 +219,7 @@ final class TwoBanks implements AutoCloseable {
       OriginPartition self = replica.metadata().identity().orElseThrow().self();
       Layout layout = peer.region.layout();
       Inbox inbox =
-          new RegionInbox(
+          DirectInbox.open(
               self,
               layout,
               new LocalPartitionDelivery(

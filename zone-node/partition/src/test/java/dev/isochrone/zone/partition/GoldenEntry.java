@@ -33,12 +33,14 @@ import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.replication.Advance;
 import dev.isochrone.zone.partition.homes.OwnershipCommand;
 import dev.isochrone.zone.partition.loss.LossCommand;
 import dev.isochrone.zone.partition.outbox.OutboxCommand;
 import dev.isochrone.zone.partition.outbox.RowStep;
 import dev.isochrone.zone.partition.preamble.PreambleCommand;
 import dev.isochrone.zone.partition.retention.RetentionCommand;
+import dev.isochrone.zone.partition.rows.AdvanceCursors;
 import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.Rewrite;
@@ -306,6 +308,25 @@ enum GoldenEntry {
                   new RowBlock.Row(Entries.key(200), Bytes.EMPTY)));
       return new LogEntry(
           at(42), at(42), List.of(new RowCommand.Bulk(/* isHidden= */ true, block)));
+    }
+  },
+  ADVANCE("advance", "e447d3e4e8a6cd75fc33622f720e134fa9a88e131e7a5b76498cc8f1ed3d6ff8") {
+    @Override
+    LogEntry entry() {
+      OriginPartition sender = new OriginPartition(new Origin(2), 1);
+      ChangeBatch batch =
+          new ChangeBatch(
+              new ChangeBatch.Source(sender, 3, 4),
+              new ChangeBatch.Interval(5, 9, 0, 4),
+              false,
+              at(41),
+              2,
+              List.of(),
+              Freeze.NONE);
+      Advance advance =
+          new Advance(
+              sender, Optional.of(batch), new TreeMap<>(Map.of(0, 7L, 3, Advance.LEFT_OUT)));
+      return new LogEntry(at(42), at(42), List.of(new AdvanceCursors(6, List.of(advance))));
     }
   },
   PAUSE("pause", "ea1a2ad8e614c66c7edb0eadc0606333864e059321b5b3dea42988edf51bd931") {

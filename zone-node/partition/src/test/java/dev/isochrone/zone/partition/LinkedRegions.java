@@ -26,7 +26,6 @@ import dev.isochrone.replication.LinkConfig;
 import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.OutboxSlice;
 import dev.isochrone.replication.SenderEvent;
-import dev.isochrone.replication.driver.RegionInbox;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.preamble.LogPreamble;
@@ -113,7 +112,7 @@ public final class LinkedRegions {
   public HistoryCheck replicate() {
     LinkedOutbox reports = new LinkedOutbox(home, () -> copies, () -> deletionsKept);
     Outbox outbox = reports.forPeer(PEER);
-    RegionInbox inbox = new RegionInbox(HOME_PARTITION, PEER_LAYOUT, this::deliver);
+    Inbox inbox = DirectInbox.open(HOME_PARTITION, PEER_LAYOUT, this::deliver);
     Inbox.Applied applied = value(inbox.progress());
     SenderEvent.OnStream checked =
         HistoryCheck.check(

@@ -23,6 +23,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -128,7 +129,8 @@ class LogEntryGoldenTest {
     Set<Class<?>> covered = golden.stream().map(Command::getClass).collect(Collectors.toSet());
 
     for (Class<?> command : covered) {
-      Class<?> family = command.getDeclaringClass();
+      Class<?> family =
+          Objects.requireNonNullElse(command.getDeclaringClass(), command.getInterfaces()[0]);
       assertThat(covered)
           .containsAll(Stream.of(family.getPermittedSubclasses()).filter(Class::isRecord).toList());
     }

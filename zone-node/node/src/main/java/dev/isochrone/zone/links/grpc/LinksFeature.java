@@ -14,7 +14,6 @@ import dev.isochrone.replication.ClockSkewGuard;
 import dev.isochrone.replication.FeatureLevels;
 import dev.isochrone.replication.LinkTarget;
 import dev.isochrone.replication.Peer;
-import dev.isochrone.replication.driver.PartitionDelivery;
 import dev.isochrone.replication.driver.RegionInbox;
 import dev.isochrone.replication.grpc.RemotePartitionDelivery;
 import dev.isochrone.replication.grpc.ReplicationService;
@@ -25,12 +24,16 @@ import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.links.LinkPauseHandler;
+import dev.isochrone.zone.links.LinkThreads;
 import dev.isochrone.zone.links.LocalPartitionDelivery;
+import dev.isochrone.zone.partition.replica.ResponseBatch;
 import dev.isochrone.zone.replicas.ReplicaManager;
 import dev.isochrone.zone.routing.LocalNode;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** Receives the changes of other regions, and serves {@code isochrone.v1.Links} for operators. */
 public final class LinksFeature implements NodeFeature {
@@ -40,6 +43,11 @@ public final class LinksFeature implements NodeFeature {
   private final LinkPauseHandler pauses;
   private final LongAdder clockRejections = new LongAdder();
   private final ReplicationService replication;
+  private final LinkThreads threads;
+  private volatile @Nullable Deliveries deliveries;
+
+  /** The deliveries of one layout. They are kept, because the remote one remembers leaders. */
+  private record Deliveries(LocalPartitionDelivery local, RemotePartitionDelivery remote) {}
 
   public LinksFeature(
       NodeParts node, LocalNode localNode, Gateway gateway, ReplicaManager replicas) {
@@ -59,13 +67,18 @@ public final class LinksFeature implements NodeFeature {
         new ReplicationService.Time(
             node.clock()::observe,
             ClockSkewGuard.of(node.clockProber().clock(), node.config().offsetMax()));
+    ResponseBatch units = node.replicaContext().responseBatch();
+    this.threads = new LinkThreads(units, node.onFailure());
+    RegionInbox inbox =
+        new RegionInbox(() -> route(target), threads.start("inbox-" + node.config().node()));
     this.replication =
         new ReplicationService(
             target,
-            () -> receivers(target),
+            () -> receivers(target, inbox),
             Residency.of(node.directory()),
             countRejections(clockRejections, guard),
             node.config().memory().linkBytes(),
+            new ReplicationService.Batching(units::run, units::defer),
             node.onFailure());
   }
 
@@ -108,26 +121,50 @@ public final class LinksFeature implements NodeFeature {
     replication.close();
   }
 
-  /** A stream keeps the layout of its start. A partition that is split later ends it. */
-  private ReplicationService.Receivers receivers(LinkTarget target) {
-    Layout layout = replicas.region().layout();
-    LocalPartitionDelivery localDelivery =
-        new LocalPartitionDelivery(
-            node.region().region(),
-            layout,
-            node.directory(),
-            replicas,
-            partition -> gateway.leader(partition).map(NodeEntry::client));
-    PartitionDelivery delivery =
-        localDelivery.orElse(
-            new RemotePartitionDelivery(
-                target,
-                layout.version(),
-                this::otherReplicaEndpoints,
-                node.channels()::to,
-                node.ticker()));
+  @Override
+  public void close() {
+    threads.close();
+  }
+
+  @Override
+  public void kill() {
+    threads.close();
+  }
+
+  private ReplicationService.Receivers receivers(LinkTarget target, RegionInbox inbox) {
+    Deliveries current = deliveries(target);
     return new ReplicationService.Receivers(
-        layout.version(), origin -> new RegionInbox(origin, layout, delivery), localDelivery);
+        current.local().layout().version(),
+        inbox::open,
+        current.local().forCalls(current.remote()));
+  }
+
+  private RegionInbox.Route route(LinkTarget target) {
+    Deliveries current = deliveries(target);
+    return current.local().route(current.remote(), node.formatLevel());
+  }
+
+  private Deliveries deliveries(LinkTarget target) {
+    Layout layout = replicas.region().layout();
+    Deliveries known = deliveries;
+    if (known == null || !Objects.equals(known.local().layout(), layout)) {
+      known =
+          new Deliveries(
+              new LocalPartitionDelivery(
+                  node.region().region(),
+                  layout,
+                  node.directory(),
+                  replicas,
+                  partition -> gateway.leader(partition).map(NodeEntry::client)),
+              new RemotePartitionDelivery(
+                  target,
+                  layout.version(),
+                  this::otherReplicaEndpoints,
+                  node.channels()::to,
+                  node.ticker()));
+      deliveries = known;
+    }
+    return known;
   }
 
   /** The endpoints of the other nodes that hold a replica of the partition. */

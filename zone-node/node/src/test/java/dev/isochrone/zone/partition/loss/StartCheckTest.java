@@ -25,11 +25,11 @@ import dev.isochrone.replication.HistoryCheck;
 import dev.isochrone.replication.Inbox;
 import dev.isochrone.replication.Outbox;
 import dev.isochrone.replication.SenderEvent;
-import dev.isochrone.replication.driver.RegionInbox;
 import dev.isochrone.zone.idle.IdleAnnouncer;
 import dev.isochrone.zone.idle.IdleNotice;
 import dev.isochrone.zone.links.LocalPartitionDelivery;
 import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.DirectInbox;
 import dev.isochrone.zone.partition.Entries;
 import dev.isochrone.zone.partition.LinkedRegions;
 import dev.isochrone.zone.partition.Stores;
@@ -257,7 +257,7 @@ class StartCheckTest {
             partition -> Optional.of(partition == 0 ? home : child),
             partition -> Optional.empty());
 
-    assertThat(new RegionInbox(new OriginPartition(REMOTE, 0), halves, delivery).progress().join())
+    assertThat(DirectInbox.open(new OriginPartition(REMOTE, 0), halves, delivery).progress().join())
         .isEqualTo(Outcome.done(new Inbox.Applied(1, Entries.at(20)).withRestart(true)));
   }
 

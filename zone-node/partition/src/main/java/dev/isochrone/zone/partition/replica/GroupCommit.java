@@ -1,6 +1,7 @@
 package dev.isochrone.zone.partition.replica;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.ProposeOutcome;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.Refusal;
@@ -74,23 +75,30 @@ final class GroupCommit {
   }
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(50);
+  private static final int SMALL_BYTES = 2 << 10;
 
   private final Limits limits;
   private final Function<ProposalBatch, CompletableFuture<ProposeOutcome>> propose;
   private final Supplier<Optional<Command>> first;
 
-  @GuardedBy("this") private final Queue<ProposalBatch.Pending> queue = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Queue<ProposalBatch.Pending> queue = new ArrayDeque<>();
 
-  @GuardedBy("this") private long queuedBytes;
+  @GuardedBy("this")
+  private long queuedBytes;
 
-  @GuardedBy("this") private int inFlight;
+  @GuardedBy("this")
+  private int inFlight;
 
   /** Of those in flight, the entries that are {@linkplain ProposalBatch#isAnnounced announced}. */
-  @GuardedBy("this") private int announcedInFlight;
+  @GuardedBy("this")
+  private int announcedInFlight;
 
-  @GuardedBy("this") private int lastEntryCommands;
+  @GuardedBy("this")
+  private int lastEntryCommands;
 
-  @GuardedBy("this") private boolean closeRequested;
+  @GuardedBy("this")
+  private boolean closeRequested;
 
   private final AtomicInteger pumpRequests = new AtomicInteger();
   private final ResponseBatch responseBatch;
@@ -146,6 +154,24 @@ final class GroupCommit {
     }
     responseBatch.defer(pump);
     return pending.reply();
+  }
+
+  /**
+   * Proposes a {@linkplain ProposalBatch#shared shared} batch past the queue. A small one joins the
+   * next entry of a busy partition instead, which it would otherwise delay.
+   */
+  CompletableFuture<ApplyResult> submitShared(ProposalBatch batch, Group<ProposalBatch> group) {
+    if (first.get().isPresent()
+        || (batch.entry().length < SMALL_BYTES && queue().entriesInFlight() > 0)) {
+      return submit(batch.commands().get(0));
+    }
+    return group
+        .propose(batch)
+        .thenApply(
+            outcome ->
+                outcome instanceof ProposeOutcome.Applied
+                    ? ApplyResult.Acknowledged.NOTED
+                    : toFailure(outcome));
   }
 
   /**
@@ -273,22 +299,16 @@ final class GroupCommit {
                     }
                     announcedInFlight -= batch.isAnnounced() ? 1 : 0;
                   }
-                  responseBatch.run(() -> completeRemaining(batch, outcome));
+                  // Applied commands already have their results. The others must not wait forever.
+                  responseBatch.run(() -> batch.completeRemaining(() -> toFailure(outcome)));
                   pump();
                 });
   }
 
-  private static void completeRemaining(ProposalBatch batch, @Nullable ProposeOutcome outcome) {
-    if (outcome instanceof ProposeOutcome.Refused refused) {
-      batch.completeRemaining(() -> toResult(refused));
-    } else {
-      // Applied commands already have their results. The others must not wait forever.
-      batch.completeRemaining(
-          () ->
-              refused(
-                  RefusalCode.OUTCOME_UNKNOWN,
-                  "leadership was lost while the write was in flight"));
-    }
+  private static ApplyResult toFailure(@Nullable ProposeOutcome outcome) {
+    return outcome instanceof ProposeOutcome.Refused refused
+        ? toResult(refused)
+        : refused(RefusalCode.OUTCOME_UNKNOWN, "leadership was lost while the write was in flight");
   }
 
   private static ApplyResult toResult(ProposeOutcome.Refused refused) {

@@ -41,6 +41,7 @@ import dev.isochrone.zone.partition.loss.TimeGaps;
 import dev.isochrone.zone.partition.outbox.OutboxCommand;
 import dev.isochrone.zone.partition.preamble.LogPreamble;
 import dev.isochrone.zone.partition.preamble.MissingRules;
+import dev.isochrone.zone.partition.rows.AdvanceCursors;
 import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
@@ -56,7 +57,10 @@ import dev.isochrone.zone.store.record.PeerProgress;
 import dev.isochrone.zone.store.transfer.StateReceiver;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -353,6 +357,42 @@ public final class PartitionReplica implements Replica, AutoCloseable {
                 result instanceof ApplyResult.Received received
                     ? Outcome.done(received)
                     : Outcome.refused(((ApplyResult.Refused) result).refusal()));
+  }
+
+  /**
+   * Logs a command in some replicas that this node leads, once for each of their logs. Like a batch
+   * without changes, it needs no room.
+   *
+   * @return the first refusal
+   */
+  public static CompletableFuture<Optional<Refusal>> advance(
+      List<PartitionReplica> leaders, AdvanceCursors command) {
+    Optional<Refusal> stalled = leaders.stream().findFirst().flatMap(PartitionReplica::checkClock);
+    if (leaders.isEmpty() || stalled.isPresent()) {
+      return CompletableFuture.completedFuture(stalled);
+    }
+    Context node = leaders.get(0).context;
+    Map<GroupId, ProposalBatch> byLog = new HashMap<>();
+    List<CompletableFuture<ApplyResult>> results = new ArrayList<>();
+    node.responseBatch()
+        .run(
+            () -> {
+              for (PartitionReplica leader : leaders) {
+                ProposalBatch batch =
+                    byLog.computeIfAbsent(
+                        leader.groupId(),
+                        any -> ProposalBatch.shared(command).encrypt(node.keys()));
+                results.add(leader.commit.submitShared(batch, leader.group));
+              }
+            });
+    return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            all ->
+                results.stream()
+                    .map(CompletableFuture::join)
+                    .filter(ApplyResult.Refused.class::isInstance)
+                    .findFirst()
+                    .map(result -> ((ApplyResult.Refused) result).refusal()));
   }
 
   /**

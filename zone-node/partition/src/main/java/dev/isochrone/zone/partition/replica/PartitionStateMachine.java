@@ -141,7 +141,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     store.addLoggedBytes(entry.remaining());
     bytesSinceApplied = 0;
     int key = LogEntryCodec.keyOf(entry);
-    LogEntry decoded = batch == null ? decode(entry) : batch.logEntry();
+    LogEntry decoded = batch == null || batch.isShared() ? decode(entry) : batch.logEntry();
     if (key != Keyring.PLAIN || decoded.mayHaveRows()) {
       context.keys().noteUse(key);
     }

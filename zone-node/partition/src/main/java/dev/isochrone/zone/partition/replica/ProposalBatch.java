@@ -23,6 +23,7 @@ final class ProposalBatch implements Proposal {
   private final List<Pending> pending;
   private final List<Command> commands;
   private byte[] entry;
+  private boolean isShared;
   private @Nullable LogEntry logEntry;
 
   /**
@@ -52,6 +53,23 @@ final class ProposalBatch implements Proposal {
     }
     this.commands = List.copyOf(commands);
     this.entry = LogEntryCodec.encode(bytes);
+  }
+
+  /**
+   * A batch that several partitions of one log propose, so that the log stores it once. Each of
+   * them assigns later timestamps, and those that the log has copied count. So apply must decode
+   * the bytes.
+   */
+  static ProposalBatch shared(Command command) {
+    ProposalBatch batch =
+        new ProposalBatch(
+            List.of(new Pending(command, command.encode(), null, new CompletableFuture<>())));
+    batch.isShared = true;
+    return batch;
+  }
+
+  boolean isShared() {
+    return isShared;
   }
 
   @Override

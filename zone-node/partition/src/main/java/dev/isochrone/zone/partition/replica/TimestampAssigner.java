@@ -6,6 +6,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.zone.partition.Command;
+import dev.isochrone.zone.partition.rows.AdvanceCursors;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.state.LogEntry;
 import java.util.function.Supplier;
@@ -37,6 +38,8 @@ final class TimestampAssigner {
     for (Command command : batch.commands()) {
       if (command instanceof RowCommand.Remote remote) {
         floor = floor.max(latestIn(remote.batch()));
+      } else if (command instanceof AdvanceCursors advance) {
+        floor = floor.max(advance.latest());
       }
     }
     int timestampCount = LogEntry.timestampCount(batch.commands());

@@ -22,7 +22,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Commands that create versions of rows, or bring them from other regions. */
-public sealed interface RowCommand extends Command {
+public sealed interface RowCommand extends Command
+    permits RowCommand.Write,
+        RowCommand.Bulk,
+        RowCommand.Settle,
+        RowCommand.Remote,
+        AdvanceCursors {
 
   List<CommandKind> KINDS =
       List.of(
@@ -31,7 +36,8 @@ public sealed interface RowCommand extends Command {
           Settle.KIND,
           Remote.KIND,
           Remote.CLASSIFIED_REMOTE,
-          Remote.REMOTE_PART);
+          Remote.REMOTE_PART,
+          AdvanceCursors.KIND);
 
   /** Calls the method of the handler that applies this command. */
   ApplyResult applyTo(RowHandler handler);

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.partition.rows;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
@@ -81,10 +82,7 @@ public final class RowHandler {
     if (outdated.isPresent()) {
       return new ApplyResult.Refused(outdated.get());
     }
-    boolean isLocal =
-        state.identity().isEmpty()
-            || state.identity().get().self().origin().equals(origin.origin());
-    if (isLocal || batch.interval().from() > cursor.sequence()) {
+    if (!takesChangesOf(origin.origin()) || batch.interval().from() > cursor.sequence()) {
       return new ApplyResult.Received(cursor);
     }
     try {
@@ -102,6 +100,25 @@ public final class RowHandler {
     Cursor reached = OriginFrontier.advance(next, batch);
     cursors = CursorMap.of(next);
     return new ApplyResult.Received(reached);
+  }
+
+  /** The leader reads the result from the cursors. */
+  ApplyResult advance(AdvanceCursors command) {
+    if (takesChangesOf(command.origin())
+        && !state.departures().isSealed(command.origin())
+        && !hasTakenSlotsSince(command.layoutVersion())) {
+      cursors = command.after(cursors, state.identity().orElseThrow().self().partition());
+    }
+    return ApplyResult.Acknowledged.NOTED;
+  }
+
+  private boolean takesChangesOf(Origin origin) {
+    return state.identity().isPresent() && !state.identity().get().self().origin().equals(origin);
+  }
+
+  private boolean hasTakenSlotsSince(long layoutVersion) {
+    return !state.split().merged().isEmpty()
+        && layoutVersion < state.identity().orElseThrow().layoutVersion();
   }
 
   /** Comes before the session: a child answers repeated writes of its rows, too. */
@@ -161,8 +178,7 @@ public final class RowHandler {
     if (cursor.isMerged()) {
       return Optional.of(OwnSlots.SENDER_MERGED);
     }
-    return !state.split().merged().isEmpty()
-            && part.layoutVersion() < state.identity().orElseThrow().layoutVersion()
+    return hasTakenSlotsSince(part.layoutVersion())
         ? Optional.of(OwnSlots.SPLITTING)
         : Optional.empty();
   }

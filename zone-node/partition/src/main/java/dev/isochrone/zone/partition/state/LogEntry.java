@@ -7,6 +7,7 @@ import dev.isochrone.zone.partition.loss.LossCommand;
 import dev.isochrone.zone.partition.outbox.OutboxCommand;
 import dev.isochrone.zone.partition.preamble.PreambleCommand;
 import dev.isochrone.zone.partition.retention.RetentionCommand;
+import dev.isochrone.zone.partition.rows.AdvanceCursors;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import java.util.List;
 
@@ -69,6 +70,7 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
                     || command instanceof RetentionCommand.Clear
                     || command instanceof OwnershipCommand.KeepUndecided
                     || command instanceof OwnershipCommand.FreezeHomes
+                    || command instanceof AdvanceCursors
                     || (command instanceof RowCommand.Remote remote
                         && remote.batch().changes().isEmpty()));
   }

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition.state;
 
+import com.google.common.collect.MapMaker;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -9,9 +10,11 @@ import dev.isochrone.model.bytes.FormatException.Problem;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.partition.Command;
+import dev.isochrone.zone.partition.rows.AdvanceCursors;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Encodes log entries: docs/formats.md, section 8. */
@@ -36,6 +39,12 @@ public final class LogEntryCodec {
 
   private static final ByteReader.Decoder<Command> COMMAND = PartitionState.COMMANDS::decode;
   private static final Keyring NO_KEYS = Keyring.of();
+
+  /**
+   * The partitions of a log get an entry with advances in the very same buffer, so it is decoded
+   * once.
+   */
+  private static final Map<ByteBuffer, LogEntry> ADVANCES = new MapMaker().weakKeys().makeMap();
 
   private LogEntryCodec() {}
 
@@ -78,7 +87,7 @@ public final class LogEntryCodec {
   public static void noteKey(ByteBuffer entry, Keyring keys) {
     int id = keyOf(entry);
     try {
-      if (id != Keyring.PLAIN || decode(entry.duplicate()).mayHaveRows()) {
+      if (id != Keyring.PLAIN || decode(entry).mayHaveRows()) {
         keys.noteUse(id);
       }
     } catch (FormatException e) {
@@ -104,7 +113,7 @@ public final class LogEntryCodec {
   public static byte[] decrypt(ByteBuffer entry, Keyring keys) throws FormatException {
     int id = keyOf(entry);
     byte[] bytes = new byte[entry.remaining()];
-    entry.get(bytes);
+    entry.get(entry.position(), bytes);
     if (id == Keyring.PLAIN) {
       return bytes;
     }
@@ -124,6 +133,10 @@ public final class LogEntryCodec {
 
   /** Decodes an entry; see {@link #decrypt}. */
   public static LogEntry decode(ByteBuffer entry, Keyring keys) throws FormatException {
+    LogEntry known = ADVANCES.get(entry);
+    if (known != null) {
+      return known;
+    }
     byte[] bytes = decrypt(entry, keys);
     ByteReader in = new ByteReader(bytes, 0, bytes.length);
     in.checkFormat(FORMAT, "log entry");
@@ -132,6 +145,10 @@ public final class LogEntryCodec {
     int unusedKey = in.u32();
     List<Command> commands = in.list(2, COMMAND);
     in.checkEnd("log entry");
-    return new LogEntry(at, closed, commands);
+    LogEntry decoded = new LogEntry(at, closed, commands);
+    if (commands.size() == 1 && commands.get(0) instanceof AdvanceCursors) {
+      ADVANCES.put(entry, decoded);
+    }
+    return decoded;
   }
 }

@@ -1,0 +1,130 @@
+package dev.isochrone.zone.partition.rows;
+
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.replication.Advance;
+import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.CommandKind;
+import dev.isochrone.zone.partition.OriginFrontier;
+import dev.isochrone.zone.store.record.Cursor;
+import dev.isochrone.zone.store.record.CursorMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves the cursors of one origin's partitions past changes that have no rows for this partition.
+ * It needs {@code BUNDLED_LINKS}.
+ *
+ * <p>All partitions of a log apply one instance, and most of them have the same cursors. So the
+ * instance remembers its results, and the work is done once for the log. Thread-safe.
+ */
+public final class AdvanceCursors implements RowCommand {
+  static final CommandKind KIND =
+      new CommandKind(
+          50,
+          "advance",
+          in ->
+              new AdvanceCursors(in.nonNegativeLong("layout version"), in.list(1, Advance::read)));
+
+  /** Lets partitions share their cursors again after a part with rows, or after a restart. */
+  private static final Interner<CursorMap> SHARED = Interners.newWeakInterner();
+
+  private final long layoutVersion;
+  private final List<Advance> advances;
+  private final HlcTimestamp latest;
+  private final Set<Integer> withRows = new HashSet<>();
+
+  @GuardedBy("this")
+  private final IdentityHashMap<CursorMap, CursorMap> results = new IdentityHashMap<>();
+
+  /**
+   * Creates the command.
+   *
+   * @param layoutVersion of the layout by which the batches were split
+   */
+  public AdvanceCursors(long layoutVersion, List<Advance> advances) {
+    if (advances.stream().map(advance -> advance.sender().origin()).distinct().count() != 1) {
+      throw new IllegalArgumentException("the advances must have exactly one origin");
+    }
+    this.layoutVersion = layoutVersion;
+    this.advances = List.copyOf(advances);
+    this.latest = Advance.latest(advances);
+    advances.forEach(advance -> withRows.addAll(advance.after().keySet()));
+  }
+
+  long layoutVersion() {
+    return layoutVersion;
+  }
+
+  public Origin origin() {
+    return advances.get(0).sender().origin();
+  }
+
+  /** The latest time that an advance closes. */
+  public HlcTimestamp latest() {
+    return latest;
+  }
+
+  /**
+   * Whether the partition has no rows in any of the advances, and so is treated like most others.
+   */
+  public boolean isPlainFor(int partition) {
+    return !withRows.contains(partition);
+  }
+
+  /**
+   * A partition's cursors after all advances that leave no gap, and whose senders have not merged.
+   */
+  synchronized CursorMap after(CursorMap before, int partition) {
+    return isPlainFor(partition)
+        ? results.computeIfAbsent(before, any -> compute(before, partition))
+        : compute(before, partition);
+  }
+
+  private CursorMap compute(CursorMap before, int partition) {
+    SortedMap<OriginPartition, Cursor> cursors = new TreeMap<>(before);
+    for (Advance advance : advances) {
+      Cursor cursor = cursors.getOrDefault(advance.sender(), Cursor.NONE);
+      advance
+          .partFor(partition)
+          .filter(part -> !cursor.isMerged() && part.interval().from() <= cursor.sequence())
+          .ifPresent(part -> OriginFrontier.advance(cursors, part));
+    }
+    return SHARED.intern(CursorMap.of(cursors));
+  }
+
+  @Override
+  public Bytes encode() {
+    ByteWriter out = new ByteWriter().u64(layoutVersion).varint(advances.size());
+    advances.forEach(advance -> advance.write(out));
+    return KIND.frame(out);
+  }
+
+  @Override
+  public ApplyResult applyTo(RowHandler handler) {
+    return handler.advance(this);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof AdvanceCursors that
+        && layoutVersion == that.layoutVersion
+        && advances.equals(that.advances);
+  }
+
+  @Override
+  public int hashCode() {
+    return advances.hashCode();
+  }
+}
