@@ -6,8 +6,7 @@ import java.time.Duration;
  * Limits and timeouts of a replication link.
  *
  * @param batchBytesMax maximum size of a batch; a single larger change is still sent in one batch
- * @param batchesMax maximum number of unacknowledged batches, even if the peer would allow more.
- *     Together with {@code batchBytesMax} it bounds the memory of a link
+ * @param batchesMax maximum number of unacknowledged batches, even if the peer would allow more
  * @param mailboxMax maximum number of queued events. Further events are dropped, and the link
  *     recovers after {@code silenceMax}
  * @param silenceMax the stream is closed if a welcome or an acknowledgement is overdue by this

@@ -16,7 +16,7 @@
  *       peer's frontier would pass that change.
  * </ul>
  *
- * <p>Package {@code driver} runs the threads of the senders; {@code grpc} implements the streams.
+ * <p>Package {@code driver} runs both ends on loops; {@code grpc} implements the streams.
  */
 @NullMarked
 package dev.isochrone.replication;

@@ -1,6 +1,6 @@
 /**
- * The outgoing links of a partition that this node leads. Each {@link
- * dev.isochrone.replication.LinkSender} runs on its own thread.
+ * Runs the outgoing links of the partitions that this node leads, and the inbox of its incoming
+ * links, on a {@link dev.isochrone.replication.driver.LinkLoop}.
  */
 @NullMarked
 package dev.isochrone.replication.driver;

@@ -179,6 +179,24 @@ public final class LinkedRegions {
       throws IOException {
     HybridClock clock = HybridClock.unbounded(() -> wallMillis, HybridClock.OFFSET_MAX);
     clock.ratchet(clockFloor);
+    return open(
+        store,
+        preamble,
+        clock,
+        new PartitionReplica.GroupFactory() {
+          @Override
+          public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
+            return new SingleMemberGroup<>(state, new MemberId("a"), logs);
+          }
+        });
+  }
+
+  final PartitionReplica open(
+      PartitionStore store,
+      LogPreamble preamble,
+      HybridClock clock,
+      PartitionReplica.GroupFactory groups)
+      throws IOException {
     PartitionReplica replica =
         PartitionReplica.open(
             store,
@@ -189,12 +207,7 @@ public final class LinkedRegions {
                 Keyring.of(),
                 nodeStart.orElseGet(() -> TimeGaps.now(clock))),
             preamble,
-            new PartitionReplica.GroupFactory() {
-              @Override
-              public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
-                return new SingleMemberGroup<>(state, new MemberId("a"), logs);
-              }
-            },
+            groups,
             () -> false,
             unused ->
                 new PartitionReplica.Listener() {

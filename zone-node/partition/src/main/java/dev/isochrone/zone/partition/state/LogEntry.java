@@ -78,7 +78,8 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
   /** Whether the entry only closes a time or advances frontiers, as those of idle partitions do. */
   public boolean hasOnlyTimes() {
     for (Command command : commands) {
-      if (!(command instanceof RowCommand.Remote remote && remote.batch().changes().isEmpty())) {
+      if (!(command instanceof AdvanceCursors)
+          && !(command instanceof RowCommand.Remote remote && remote.batch().changes().isEmpty())) {
         return false;
       }
     }
