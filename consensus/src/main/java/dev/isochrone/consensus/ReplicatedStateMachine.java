@@ -2,6 +2,8 @@ package dev.isochrone.consensus;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,14 @@ public interface ReplicatedStateMachine<P extends Proposal> {
    * contains. In a shared log, it may be that of a state machine that has left.
    */
   default void onSkipped(ByteBuffer entry) {}
+
+  /**
+   * Called before the first entry of a shared log.
+   *
+   * @param unborn finds a state machine of the same log that waits for its first state. {@link
+   *     #apply} may give it one, durably and at the entry's position
+   */
+  default void onShared(IntFunction<Optional<ReplicatedStateMachine<?>>> unborn) {}
 
   /**
    * Called for each entry if several state machines share the log, after {@link #apply} if the

@@ -103,6 +103,9 @@ public enum FormatFeature {
   INDEX_SHAPES(4),
   /** Stores keep rows and conflict records in sorted files. */
   RUNS(4),
+
+  /** The child of a split shares its parent's log and files. */
+  FORKS(4),
   /** Leaders leave tombstones out of the pages and digests of ranges. */
   RANGES_WITHOUT_TOMBSTONES(4),
   /** Logs remove dropped tables as a whole. */

@@ -21,8 +21,16 @@ public record Move(
     List<NodeId> hosts,
     boolean isForMerge,
     Optional<Transfer> copy) {
-  /** Two partitions, of which one gives slots to the other. */
-  public record Transfer(int giver, int taker) {
+  /**
+   * Two partitions, of which one gives slots to the other.
+   *
+   * @param isFork whether the taker is a {@linkplain PartitionEntry#isForked forked} child
+   */
+  public record Transfer(int giver, int taker, boolean isFork) {
+    public Transfer(int giver, int taker) {
+      this(giver, taker, /* isFork= */ false);
+    }
+
     public boolean isMerge() {
       return taker < giver;
     }

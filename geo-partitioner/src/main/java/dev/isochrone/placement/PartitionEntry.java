@@ -11,9 +11,16 @@ import java.util.List;
  * @param replicas the nodes that store the partition, ascending; none once it has merged
  * @param log the id of the first partition that has the same log
  * @param parent the partition that it was split from; its own id if the region began with it
+ * @param isForked whether it began in its parent's log, with its parent's files; no log has its
+ *     first rows
  */
 public record PartitionEntry(
-    int id, List<SlotRange> slots, List<NodeId> replicas, int log, int parent) {
+    int id, List<SlotRange> slots, List<NodeId> replicas, int log, int parent, boolean isForked) {
+  /** Creates a partition that is not forked. */
+  public PartitionEntry(int id, List<SlotRange> slots, List<NodeId> replicas, int log, int parent) {
+    this(id, slots, replicas, log, parent, /* isForked= */ false);
+  }
+
   /** Creates a partition that the region began with. */
   public PartitionEntry(int id, List<SlotRange> slots, List<NodeId> replicas, int log) {
     this(id, slots, replicas, log, id);
@@ -45,7 +52,7 @@ public record PartitionEntry(
 
   /** A copy that shares the log of another partition. */
   public PartitionEntry withLog(int other) {
-    return new PartitionEntry(id, slots, replicas, other, parent);
+    return new PartitionEntry(id, slots, replicas, other, parent, isForked);
   }
 
   public boolean isChild() {
@@ -64,11 +71,11 @@ public record PartitionEntry(
 
   /** A copy with other slots. */
   public PartitionEntry withSlots(List<SlotRange> others) {
-    return new PartitionEntry(id, others, replicas, log, parent);
+    return new PartitionEntry(id, others, replicas, log, parent, isForked);
   }
 
   /** A copy on other nodes. */
   PartitionEntry on(List<NodeId> nodes) {
-    return new PartitionEntry(id, slots, nodes, log, parent);
+    return new PartitionEntry(id, slots, nodes, log, parent, isForked);
   }
 }

@@ -314,7 +314,7 @@ public final class DirectoryWire {
         entry.setLog(partition.log());
       }
       if (partition.isChild()) {
-        entry.setParent(partition.parent());
+        entry.setParent(partition.parent()).setForked(partition.isForked());
       }
       partition.replicas().forEach(node -> entry.addNode(node.name()));
       partition
@@ -372,7 +372,8 @@ public final class DirectoryWire {
         path.field("node").list(entry.getNodeList(), (node, at) -> at.node(node));
     int log = entry.hasLog() ? entry.getLog() : entry.getId();
     int parent = entry.hasParent() ? entry.getParent() : entry.getId();
-    return path.construct(() -> new PartitionEntry(entry.getId(), slots, replicas, log, parent));
+    return path.construct(
+        () -> new PartitionEntry(entry.getId(), slots, replicas, log, parent, entry.getForked()));
   }
 
   private static NodeEntry node(dev.isochrone.api.v1.NodeEntry entry, FieldPath path)

@@ -3,6 +3,7 @@ package dev.isochrone.cli.region;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.MoreFiles;
 import dev.isochrone.cli.Command;
 import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -142,6 +143,36 @@ class NodeUpkeepTest {
     writeRows();
     run("partition merge eu-west 1");
     awaitWholeHistory(0);
+  }
+
+  @Test
+  void split_oneNodeIsAwayAndAnotherLosesAChild_allGetTheRows() throws Exception {
+    start(/* partitions= */ 1, "a", "b", "c");
+    cluster().kill(C);
+    run("partition split eu-west 0");
+    run("partition split eu-west 1");
+    assertThat(hasOwnLog(A)).isFalse();
+    run("partition merge eu-west 1"); // So C can't repeat the second split.
+    cluster().start(C);
+    awaitSameRows(C);
+
+    cluster().kill(B);
+    MoreFiles.deleteRecursively(dir.resolve(B.name()).resolve("partition-2"));
+    writeRows();
+    cluster().start(B);
+    awaitSameRows(B);
+  }
+
+  private void awaitSameRows(NodeId node) {
+    for (int id : List.of(0, 2)) {
+      assertThat(replica(A, id).metadata().parts().rowCounts()).isNotEmpty();
+      await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(
+              () ->
+                  replica(node, id).metadata().digest().equals(replica(A, id).metadata().digest()));
+    }
   }
 
   /** Waits until these partitions have the first version of all rows on each node. */

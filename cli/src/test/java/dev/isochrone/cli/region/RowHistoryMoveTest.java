@@ -51,6 +51,26 @@ class RowHistoryMoveTest {
     }
   }
 
+  @Test
+  void drain_childWhoseParentHasMerged_movesItsRows(@TempDir Path dir) throws Exception {
+    try (SmallRegions cluster = new SmallRegions(dir, EU)) {
+      cluster.startAll(EU);
+      String first = cluster.endpoint(EU);
+      eventually(() -> done(run(first, "table create rows --key id:int64 --pinned eu-west")));
+      writeRows(first, "{}");
+      done(run(first, "partition split eu-west 0"));
+      done(run(first, "partition split eu-west 2"));
+      done(run(first, "partition merge eu-west 2"));
+
+      String second = cluster.startSecondNode(EU);
+      eventually(() -> done(run(second, "node drain eu-west-a")));
+      eventually(() -> assertThat(cluster.partitionFiles(EU, 3)).doesNotExist());
+
+      assertThat(done(run(second, "scan rows"))).contains(ROWS + " rows");
+      assertThat(cluster.failures).isEmpty();
+    }
+  }
+
   private static void writeRows(String node, String document) {
     IntStream.range(0, ROWS).forEach(id -> done(run(node, "put rows " + id + " " + document)));
   }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 public final class SharedEntry implements Proposal {
   private final List<Part<?>> parts;
   private final byte[] entry;
+  private final boolean isPlain;
 
   /** The outcome of an entry without parts, after which state machines leave the log. */
   private final CompletableFuture<ProposeOutcome> left = new CompletableFuture<>();
@@ -38,14 +39,21 @@ public final class SharedEntry implements Proposal {
     }
   }
 
-  SharedEntry(List<Part<?>> parts) {
+  /** A plain entry is just that of its only part. */
+  SharedEntry(List<Part<?>> parts, boolean isPlain) {
+    this.isPlain = isPlain;
     this.parts = List.copyOf(parts);
-    this.entry = new byte[SharedEntryCodec.sizeOf(sections())];
+    this.entry =
+        new byte
+            [isPlain
+                ? parts.get(0).proposal().entry().length
+                : SharedEntryCodec.sizeOf(sections())];
   }
 
   /** An entry after which these state machines continue in another log. */
   SharedEntry(int log, Set<Integer> leaving) {
     this.parts = List.of();
+    this.isPlain = false;
     this.entry = SharedEntryCodec.encodeLeaving(log, leaving);
   }
 
@@ -61,8 +69,10 @@ public final class SharedEntry implements Proposal {
   }
 
   void onAppend() {
-    if (!parts.isEmpty()) {
-      parts.forEach(Part::onAppend);
+    parts.forEach(Part::onAppend);
+    if (isPlain) {
+      System.arraycopy(parts.get(0).proposal().entry(), 0, entry, 0, entry.length);
+    } else if (!parts.isEmpty()) {
       SharedEntryCodec.encode(sections(), entry);
     }
   }

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +37,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The log can be purged only up to the lowest checkpoint of its state machines, so each must
  * propose something from time to time, even if it has nothing to do.
+ *
+ * <p>A <b>fork</b> is a state machine that gets its first state from another one, when that applies
+ * an entry. Until then it is <b>unborn</b>: it proposes nothing, and skips its entries. So it can
+ * be added while the log runs.
+ *
+ * <p>The <b>founder</b> has the log's number, and is no fork. While it is alone, its entries have
+ * no sections, as in earlier releases.
  *
  * <p>Thread-safe, except for {@code add} and {@code start}.
  */
@@ -55,9 +61,6 @@ public final class SharedLog {
 
   /** State machines can leave at any time. */
   private final SortedMap<Integer, SharedMember<?>> members = new ConcurrentSkipListMap<>();
-
-  /** State machines that left the log, which may still have entries of theirs. */
-  private final Set<Integer> former = ConcurrentHashMap.newKeySet();
 
   private final CompletableFuture<Group<SharedEntry>> started = new CompletableFuture<>();
   private final AtomicInteger pumpRequests = new AtomicInteger();
@@ -115,19 +118,41 @@ public final class SharedLog {
    */
   public <P extends Proposal> Group<P> add(
       int number, ReplicatedStateMachine<P> state, StateTransfer transfer) {
-    if (number != (number & 0xffff) || started.isDone()) {
+    return add(new SharedMember<>(this, number, state, transfer, /* isFork= */ false));
+  }
+
+  /** Adds a fork; after the start only if it is unborn. */
+  public <P extends Proposal> Group<P> addFork(
+      int number, ReplicatedStateMachine<P> state, StateTransfer transfer) {
+    return add(new SharedMember<>(this, number, state, transfer, /* isFork= */ true));
+  }
+
+  private <P extends Proposal> Group<P> add(SharedMember<P> member) {
+    int number = member.number();
+    if (number != (number & 0xffff) || (started.isDone() && !member.isUnborn())) {
       throw new IllegalArgumentException("can't add the state machine " + number + " to " + id);
     }
-    SharedMember<P> member = new SharedMember<>(this, number, state, transfer);
+    member.state().onShared(member::findUnborn);
     if (members.putIfAbsent(number, member) != null) {
       throw new IllegalArgumentException(id + " already has the state machine " + number);
     }
     return member;
   }
 
-  /** Notes a state machine that left the log, so that its entries are skipped. */
-  public void addFormer(int number) {
-    former.add(number);
+  /** Whether this is the group of an unborn fork. */
+  public static boolean isUnborn(Group<?> group) {
+    return group instanceof SharedMember<?> member && member.isUnborn();
+  }
+
+  Optional<ReplicatedStateMachine<?>> findUnborn(int number) {
+    return Optional.ofNullable(members.get(number))
+        .filter(member -> member.isUnborn() && !member.hasLeft())
+        .map(member -> member.state());
+  }
+
+  /** The log keeps the entries after this position. */
+  public LogPosition purgeableUpTo() {
+    return SharedStateMachine.purgeableUpTo(members.values());
   }
 
   /** Notes that a state machine left the log before the last restart, and needs another one. */
@@ -146,7 +171,7 @@ public final class SharedLog {
       if (!member.hasLeft() || started.isDone()) {
         throw new IllegalStateException(number + " can't move from " + from.id + " to " + id);
       }
-      from.former.add(number);
+
       from.members.remove(number);
       member.moveTo(this);
       members.put(number, member);
@@ -194,7 +219,6 @@ public final class SharedLog {
         new SharedStateMachine(
             Collections.unmodifiableSortedMap(members),
             number,
-            former,
             batching,
             leavingListener,
             this::awaitStart);
@@ -248,7 +272,7 @@ public final class SharedLog {
     }
     CompletableFuture<ProposeOutcome> outcome = new CompletableFuture<>();
     synchronized (this) {
-      if (member.isLeaving()) {
+      if (member.isLeaving() || member.isUnborn()) {
         return refused(Reason.NOT_LEADER);
       }
       waiting.add(new SharedEntry.Part<>(member, proposal, outcome));
@@ -314,7 +338,8 @@ public final class SharedLog {
     }
     waiting.addAll(later);
     inFlight++;
-    return Optional.of(new SharedEntry(parts));
+    boolean isPlain = members.size() == 1 && parts.get(0).member().isFounderOf(number);
+    return Optional.of(new SharedEntry(parts, isPlain));
   }
 
   private void send(SharedEntry entry) {

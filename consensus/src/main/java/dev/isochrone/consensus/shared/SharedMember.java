@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   state     proposes and confirms   entered by
+ *   unborn    confirms only           the constructor, for a fork without a state
  *   serving   once the log starts     the constructor, moveTo, setLeaving(false)
  *   leaving   no                      setLeaving(true)
  *   left      no                      setLeft; only moveTo ends this state
@@ -50,12 +51,47 @@ final class SharedMember<P extends Proposal> implements Group<P> {
   /** The last entry with a section for this state machine. Only for apply and install. */
   private LogPosition applied;
 
-  SharedMember(SharedLog log, int number, ReplicatedStateMachine<P> state, StateTransfer transfer) {
+  private final boolean isFork;
+  private volatile boolean isUnborn;
+
+  /** The first entry that this member has skipped while it was unborn. */
+  private volatile Optional<LogPosition> firstSkipped = Optional.empty();
+
+  /** The size of its section in the entry that is being applied. */
+  private int sectionBytes;
+
+  SharedMember(
+      SharedLog log,
+      int number,
+      ReplicatedStateMachine<P> state,
+      StateTransfer transfer,
+      boolean isFork) {
     this.log = log;
     this.number = number;
     this.state = state;
     this.transfer = transfer;
     this.applied = state.durableUpTo();
+    this.isFork = isFork;
+    this.isUnborn = isFork && applied.equals(LogPosition.START);
+  }
+
+  boolean isUnborn() {
+    return isUnborn;
+  }
+
+  boolean isFounderOf(int logNumber) {
+    return !isFork && number == logNumber;
+  }
+
+  Optional<ReplicatedStateMachine<?>> findUnborn(int other) {
+    return log.findUnborn(other);
+  }
+
+  /**
+   * A fork that has missed its birth needs the entries after the state that it is going to fetch.
+   */
+  Optional<LogPosition> purgeableUpTo() {
+    return isUnborn ? firstSkipped : Optional.of(state.checkpointedUpTo());
   }
 
   int number() {
@@ -73,7 +109,11 @@ final class SharedMember<P extends Proposal> implements Group<P> {
    * position, and the log is replayed from the lowest one.
    */
   void apply(LogPosition position, ByteBuffer bytes, @Nullable P proposal) {
-    if (position.isAfter(applied)) {
+    sectionBytes = bytes.remaining();
+    if (isUnborn) {
+      firstSkipped = Optional.of(firstSkipped.orElse(position));
+      state.onSkipped(bytes);
+    } else if (position.isAfter(applied)) {
       state.apply(position, bytes, proposal);
       applied = position;
     } else {
@@ -107,15 +147,17 @@ final class SharedMember<P extends Proposal> implements Group<P> {
 
   /** Applies the last entry of the log that this state machine leaves, or has left before. */
   void endLog(LogPosition position) {
-    if (position.isAfter(applied)) {
+    if (!isUnborn && position.isAfter(applied)) {
       state.onLogEnd(position);
       applied = position;
     }
   }
 
   void onLeadershipChange(long term, boolean isLeader) {
-    leaderTerm = isLeader ? term : 0;
-    state.onLeadershipChange(term, isLeader);
+    if (!isUnborn) {
+      leaderTerm = isLeader ? term : 0;
+      state.onLeadershipChange(term, isLeader);
+    }
   }
 
   /** Continues in another log, which has not started yet. */
@@ -129,16 +171,22 @@ final class SharedMember<P extends Proposal> implements Group<P> {
     state.onLeft(/* hasLeft= */ false);
   }
 
-  /** Ends an entry, whose sections all are applied. */
-  void endEntry(LogPosition position, List<SharedEntryCodec.Section> sections) {
-    if (hasLeft) {
-      return;
+  /**
+   * Ends an entry, whose sections all are applied.
+   *
+   * @param ledTerm the term in which this node leads the log; 0 if it does not
+   */
+  void endEntry(LogPosition position, int entryBytes, long ledTerm) {
+    if (isUnborn && state.durableUpTo().equals(position)) {
+      applied = position;
+      isUnborn = false;
+      if (ledTerm > 0) {
+        onLeadershipChange(ledTerm, /* isLeader= */ true);
+      }
+    } else if (!isUnborn && !hasLeft) {
+      state.onSharedEntry(position, entryBytes - sectionBytes);
     }
-    int bytesOfOthers = 0;
-    for (SharedEntryCodec.Section section : sections) {
-      bytesOfOthers += section.number() == number ? 0 : section.bytes().remaining();
-    }
-    state.onSharedEntry(position, bytesOfOthers);
+    sectionBytes = 0;
   }
 
   StateSource fetch(MemberId from) throws IOException {
@@ -150,6 +198,7 @@ final class SharedMember<P extends Proposal> implements Group<P> {
     if (source.position().isAfter(applied)) {
       state.install(source);
       applied = source.position();
+      isUnborn = false;
     }
   }
 

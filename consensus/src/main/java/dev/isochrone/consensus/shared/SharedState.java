@@ -5,21 +5,21 @@ import dev.isochrone.consensus.StateSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The states of all state machines of a shared log, each at its own position. Its position is the
  * lowest of them: the log continues there, and state machines that are further skip what they have.
  */
 final class SharedState implements StateSource {
-  private final List<StateSource> parts;
+  /** Descending, so that a crash leaves no fork unborn whose parent has passed its birth. */
+  private final SortedMap<Integer, StateSource> parts = new TreeMap<>(Comparator.reverseOrder());
 
-  private SharedState(List<StateSource> parts) {
-    this.parts = parts;
-  }
+  private SharedState() {}
 
   /** Gets the state of one state machine. */
   @FunctionalInterface
@@ -29,11 +29,17 @@ final class SharedState implements StateSource {
 
   /** Gets all states, or none if one is not available. */
   static SharedState of(Collection<SharedMember<?>> members, Getter getter) throws IOException {
-    List<StateSource> parts = new ArrayList<>();
-    SharedState all = new SharedState(parts);
+    SharedState all = new SharedState();
     try {
       for (SharedMember<?> member : members) {
-        parts.add(getter.get(member));
+        StateSource part = getter.get(member);
+        if (member.isUnborn() && part.position().equals(LogPosition.START)) {
+          try (part) {
+            part.discard(); // The parent's state is older, so the log has the birth.
+          }
+        } else {
+          all.parts.put(member.number(), part);
+        }
       }
       return all;
     } catch (IOException | RuntimeException e) {
@@ -46,25 +52,25 @@ final class SharedState implements StateSource {
     }
   }
 
-  /** The states, in the order of the state machines. */
-  List<StateSource> parts() {
+  /** The states, by the numbers of the state machines. */
+  SortedMap<Integer, StateSource> parts() {
     return parts;
   }
 
   @Override
   public LogPosition position() {
-    return Collections.min(positions());
+    return SharedStateMachine.lowest(positions().stream());
   }
 
   @Override
   public List<LogPosition> positions() {
-    return parts.stream().map(StateSource::position).toList();
+    return parts.values().stream().map(StateSource::position).toList();
   }
 
   @Override
   public void persist() throws IOException {
     try {
-      for (StateSource part : parts) {
+      for (StateSource part : parts.values()) {
         part.persist();
       }
     } catch (FileSystemException e) {
@@ -75,14 +81,14 @@ final class SharedState implements StateSource {
 
   @Override
   public void discard() throws IOException {
-    for (StateSource part : parts) {
+    for (StateSource part : parts.values()) {
       part.discard();
     }
   }
 
   @Override
   public void onInstalled() throws IOException {
-    for (StateSource part : parts) {
+    for (StateSource part : parts.values()) {
       part.onInstalled();
     }
   }
@@ -94,7 +100,7 @@ final class SharedState implements StateSource {
 
   @Override
   public void close() throws IOException {
-    for (StateSource part : parts) {
+    for (StateSource part : parts.values()) {
       part.close();
     }
   }

@@ -7,37 +7,42 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Passes each section of a shared entry to its state machine. */
 final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
+  private static final int NOBODY = -1;
+
   private final SortedMap<Integer, SharedMember<?>> members;
   private final int log;
-  private final Set<Integer> former;
+
   private final Batching batching;
   private final SharedLog.LeavingListener leavingListener;
 
   /** Waits until the log can be used, because state machines may use it when they learn to lead. */
   private final Runnable awaitStart;
 
+  /** The term in which this member leads; 0 if it does not. */
+  private long leaderTerm;
+
   SharedStateMachine(
       SortedMap<Integer, SharedMember<?>> members,
       int log,
-      Set<Integer> former,
       Batching batching,
       SharedLog.LeavingListener leavingListener,
       Runnable awaitStart) {
     this.members = members;
     this.log = log;
-    this.former = former;
+
     this.batching = batching;
     this.leavingListener = leavingListener;
     this.awaitStart = awaitStart;
@@ -50,7 +55,8 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
 
   @Override
   public void apply(LogPosition position, ByteBuffer entry, @Nullable SharedEntry proposal) {
-    List<SharedEntryCodec.Section> sections = SharedEntryCodec.decode(entry);
+    int bytes = entry.remaining();
+    List<SharedEntryCodec.Section> sections = decode(entry);
     batching.run(
         () -> {
           Optional<SharedEntryCodec.Leaving> leaving =
@@ -62,8 +68,19 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
           } else {
             leave(position, leaving.get());
           }
-          all().forEach(member -> member.endEntry(position, sections));
+          all().forEach(member -> member.endEntry(position, bytes, leaderTerm));
         });
+  }
+
+  /** In a log without a founder, plain entries are those of the log that it was divided from. */
+  private List<SharedEntryCodec.Section> decode(ByteBuffer entry) {
+    if (SharedEntryCodec.isShared(entry)) {
+      return SharedEntryCodec.decode(entry);
+    }
+    SharedMember<?> first = members.get(log);
+    return List.of(
+        new SharedEntryCodec.Section(
+            (first != null && first.isFounderOf(log)) ? log : NOBODY, entry));
   }
 
   /** The next log contains this entry, too. There, the state machines have left another one. */
@@ -84,14 +101,9 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
       @Nullable SharedEntry proposal,
       int index) {
     SharedMember<?> member = members.get(section.number());
-    if (member == null && former.contains(section.number())) {
-      skip(section); // Its state has this entry, and more.
-      return;
-    } else if (member == null) {
-      throw new IllegalStateException(
-          "entry " + position + " is for the unknown state machine " + section.number());
-    }
-    if (proposal == null) {
+    if (member == null) {
+      skip(section); // It has left, or is a fork that will fetch a state.
+    } else if (proposal == null) {
       member.apply(position, section.bytes(), null);
     } else {
       proposal.apply(index, position, section.bytes());
@@ -100,9 +112,7 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
 
   @Override
   public void onSkipped(ByteBuffer entry) {
-    SharedEntryCodec.decode(entry).stream()
-        .filter(SharedEntryCodec.Section::isEntry)
-        .forEach(this::skip);
+    decode(entry).stream().filter(SharedEntryCodec.Section::isEntry).forEach(this::skip);
   }
 
   /** Tells any one of the state machines, because the section's own may have left. */
@@ -113,13 +123,17 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
   @Override
   public void onLeadershipChange(long term, boolean isLeader) {
     awaitStart.run();
+    leaderTerm = isLeader ? term : 0;
     all().forEach(member -> member.onLeadershipChange(term, isLeader));
   }
 
   /** The lowest position: the log is replayed from there. */
   @Override
   public LogPosition durableUpTo() {
-    return lowest(member -> member.state().durableUpTo());
+    return lowest(
+        all().stream()
+            .filter(member -> !member.isUnborn())
+            .map(member -> member.state().durableUpTo()));
   }
 
   @Override
@@ -129,11 +143,15 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
 
   @Override
   public LogPosition checkpointedUpTo() {
-    return lowest(member -> member.state().checkpointedUpTo());
+    return purgeableUpTo(all());
   }
 
-  private LogPosition lowest(Function<SharedMember<?>, LogPosition> position) {
-    return Collections.min(all().stream().map(position).toList());
+  static LogPosition purgeableUpTo(Collection<SharedMember<?>> members) {
+    return lowest(members.stream().flatMap(member -> member.purgeableUpTo().stream()));
+  }
+
+  static LogPosition lowest(Stream<LogPosition> positions) {
+    return positions.min(Comparator.naturalOrder()).orElse(LogPosition.START);
   }
 
   @Override
@@ -143,11 +161,11 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
 
   @Override
   public void install(StateSource source) throws IOException {
-    List<StateSource> parts = ((SharedState) source).parts();
-    int next = 0;
-    for (SharedMember<?> member : all()) {
-      member.install(parts.get(next));
-      next++;
+    for (Map.Entry<Integer, StateSource> part : ((SharedState) source).parts().entrySet()) {
+      SharedMember<?> member = members.get(part.getKey());
+      if (member != null) {
+        member.install(part.getValue());
+      }
     }
   }
 

@@ -31,6 +31,15 @@ final class MemberLog {
     return copy;
   }
 
+  /** A copy that ends with a committed entry, in that entry's term. */
+  MemberLog copyUpTo(LogPosition end) {
+    MemberLog copy = copy();
+    copy.truncateFrom(end.index() + 1);
+    copy.term = end.term();
+    copy.vote = Optional.empty();
+    return copy;
+  }
+
   long term() {
     return term;
   }

@@ -10,6 +10,7 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.PeerTermClient;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.consensus.StateSource;
 import dev.isochrone.consensus.StateTransfer;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -54,6 +55,12 @@ public final class SimulatedGroup<P extends Proposal> {
 
     /** The listener that is notified if this run of the member fails. */
     FailureListener failureListener(MemberId member);
+
+    /** Gets a state for a member from another one, which runs and is reachable. */
+    default StateSource fetch(MemberId member, MemberId from, ReplicatedStateMachine<P> ofSender)
+        throws IOException {
+      return ofSender.export();
+    }
   }
 
   /** Creates a group and starts all its members. */
@@ -117,6 +124,13 @@ public final class SimulatedGroup<P extends Proposal> {
   public Runnable backUp(MemberId member) {
     MemberLog copy = log(member).copy();
     return () -> logs.put(member, copy);
+  }
+
+  /**
+   * Lets a member that has not started begin with its entries of another group, up to a position.
+   */
+  public void found(MemberId member, SimulatedGroup<?> former, LogPosition end) {
+    logs.put(member, former.log(member).copyUpTo(end));
   }
 
   /** Empties the disk of a stopped member. */
@@ -203,7 +217,7 @@ public final class SimulatedGroup<P extends Proposal> {
           || shared.network().isCut(from, member)) {
         throw new IOException(from + " is not reachable");
       }
-      return runningMember(from).state().export();
+      return memberFactory.fetch(member, from, runningMember(from).state());
     };
   }
 

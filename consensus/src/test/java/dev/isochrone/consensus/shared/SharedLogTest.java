@@ -172,6 +172,42 @@ class SharedLogTest {
   }
 
   @Test
+  void propose_founderIsAlone_writesEntriesWithoutSections() throws IOException {
+    start(1);
+    propose(groups.get(0), "a");
+    RecordingStateMachine fork = new RecordingStateMachine();
+    propose(log.addFork(1, fork, from -> fork.export()), "refused");
+    propose(groups.get(0), "b");
+    apply(0);
+    apply(1);
+
+    assertThat(proposed)
+        .map(each -> SharedEntryCodec.isShared(ByteBuffer.wrap(each.entry())))
+        .containsExactly(false, true);
+    assertThat(stateMachines.get(0).texts()).containsExactly("a", "b");
+  }
+
+  @Test
+  void apply_sectionOfAnUnbornFork_isSkippedAndKeptInTheLog() throws IOException {
+    start(1);
+    RecordingStateMachine fork = new RecordingStateMachine();
+    groups.add(log.addFork(1, fork, from -> fork.export()));
+    propose(groups.get(0), "a");
+    apply(0);
+    ByteBuffer own = ByteBuffer.wrap(proposed.get(0).entry());
+    ByteBuffer ofFork =
+        ByteBuffer.wrap(own.array().clone()).putShort(SharedEntryCodec.HEADER_BYTES, (short) 1);
+
+    Objects.requireNonNull(shared).apply(new LogPosition(1, 1), ofFork, null);
+    shared.apply(new LogPosition(1, 2), own, null);
+    stateMachines.get(0).checkpoint();
+
+    assertThat(fork.texts()).isEmpty();
+    assertThat(shared.durableUpTo()).isEqualTo(new LogPosition(1, 2));
+    assertThat(shared.checkpointedUpTo()).isEqualTo(new LogPosition(1, 1));
+  }
+
+  @Test
   void leave_refused_goesOn() throws IOException {
     start(3);
     var unused = log.leave(new TreeSet<>(Set.of(1, 2)));
@@ -193,7 +229,8 @@ class SharedLogTest {
           }
         };
     groups.add(log.add(0, state, from -> state.export()));
-    log.addFormer(1);
+    groups.add(log.addFork(2, new RecordingStateMachine(), from -> state.export()));
+
     start(0);
     propose(groups.get(0), "a");
     apply(0);

@@ -24,7 +24,7 @@ class SharedStateTest {
             () -> SharedState.of(List.of(member(0), member(1), member(2)), this::stateOfFirstTwo))
         .hasMessage("disk full");
 
-    assertThat(discarded).containsExactly(0, 1);
+    assertThat(discarded).containsExactlyInAnyOrder(0, 1);
   }
 
   @Test
@@ -65,6 +65,6 @@ class SharedStateTest {
 
   @SuppressWarnings("NullAway") // The state is fetched without the log.
   private static SharedMember<?> member(int number) {
-    return new SharedMember<>(null, number, new RecordingStateMachine(), null);
+    return new SharedMember<>(null, number, new RecordingStateMachine(), null, /* isFork= */ false);
   }
 }

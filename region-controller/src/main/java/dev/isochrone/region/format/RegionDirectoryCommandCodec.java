@@ -40,11 +40,13 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
   private static final int MERGE_PARTITION = 12;
   private static final int SET_KEYS = 13;
   private static final int COPY_FIRST = 14;
+  private static final int FORK = 15;
 
   /** In the number of a log that moves. */
   private static final int FOR_MERGE = 1 << 30;
 
   private static final int WITH_COPY = 1 << 29;
+  private static final int WITH_FORK = 1 << 28;
 
   @Override
   public Bytes encode(RegionDirectoryCommand command) {
@@ -76,6 +78,8 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
       out.u8(RESTORE).bytes(new RegionStateCodec().encode(restore.copy()));
     } else if (command instanceof LayoutCommand.CopyFirst wrapped) {
       out.u8(COPY_FIRST).raw(encode(wrapped.command()));
+    } else if (command instanceof LayoutCommand.Fork fork) {
+      out.u8(FORK).u32(fork.split().partition()).u64(fork.split().number());
     } else if (command instanceof SetKeys set) {
       out.u8(SET_KEYS).bytes(set.keys().encode());
     } else {
@@ -105,9 +109,8 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
           new LayoutCommand.DivideLog(
               in.nonNegativeInt("log"),
               CodecSupport.set(in, from -> from.nonNegativeInt("partition")));
-      case SPLIT_PARTITION ->
-          new LayoutCommand.SplitPartition(
-              in.nonNegativeInt("partition"), in.nonNegativeLong("number of the split"));
+      case SPLIT_PARTITION -> split(in);
+      case FORK -> new LayoutCommand.Fork(split(in));
       case MERGE_PARTITION -> new LayoutCommand.MergePartition(in.nonNegativeInt("partition"));
       case SET_LEAVING ->
           new LayoutCommand.SetLeaving(new NodeId(in.string()), CodecSupport.flag(in));
@@ -118,6 +121,11 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
           throw new FormatException(
               FormatException.Problem.NEWER_FORMAT, "region command of kind " + kind);
     };
+  }
+
+  private static LayoutCommand.SplitPartition split(ByteReader in) throws FormatException {
+    return new LayoutCommand.SplitPartition(
+        in.nonNegativeInt("partition"), in.nonNegativeLong("number of the split"));
   }
 
   private static RegionDirectoryCommand copyFirst(ByteReader in) throws FormatException {
@@ -170,7 +178,9 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
     moves.forEach(
         (log, move) -> {
           int flags =
-              (move.isForMerge() ? FOR_MERGE : 0) | (move.copy().isPresent() ? WITH_COPY : 0);
+              (move.isForMerge() ? FOR_MERGE : 0)
+                  | (move.copy().isPresent() ? WITH_COPY : 0)
+                  | (move.copy().filter(Move.Transfer::isFork).isPresent() ? WITH_FORK : 0);
           out.u32(log | flags).u64(move.version());
           nodes(out, move.to());
           nodes(out, move.hosts());
@@ -186,7 +196,7 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
   private static Map.Entry<Integer, Move> move(ByteReader in) throws FormatException {
     int log = in.nonNegativeInt("log");
     return Map.entry(
-        log & ~(FOR_MERGE | WITH_COPY),
+        log & ~(FOR_MERGE | WITH_COPY | WITH_FORK),
         new Move(
             in.nonNegativeLong("version"),
             nodes(in),
@@ -195,7 +205,10 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
             (log & WITH_COPY) == 0
                 ? Optional.empty()
                 : Optional.of(
-                    new Move.Transfer(in.nonNegativeInt("giver"), in.nonNegativeInt("taker")))));
+                    new Move.Transfer(
+                        in.nonNegativeInt("giver"),
+                        in.nonNegativeInt("taker"),
+                        (log & WITH_FORK) != 0))));
   }
 
   static void nodes(ByteWriter out, Collection<NodeId> nodes) {

@@ -30,6 +30,9 @@ final class TopologyCodecs {
   /** Marks a partition that was split from another one, whose id follows. */
   private static final int CHILD = 1 << 30;
 
+  /** In the id of a forked child's parent. */
+  private static final int FORKED = 1 << 15;
+
   private TopologyCodecs() {}
 
   static void spec(ByteWriter out, RegionSpec spec) {
@@ -140,7 +143,7 @@ final class TopologyCodecs {
           int number =
               isAlone ? partition.id() : SHARED_LOG | partition.log() << 16 | partition.id();
           if (partition.isChild()) {
-            to.u32(number | CHILD).u16(partition.parent());
+            to.u32(number | CHILD).u16(partition.parent() | (partition.isForked() ? FORKED : 0));
           } else {
             to.u32(number);
           }
@@ -158,7 +161,8 @@ final class TopologyCodecs {
           int number = marked & ~CHILD;
           int id = number & 0xffff;
           int upper = number >>> 16;
-          int parent = number == marked ? id : from.u16();
+          int markedParent = number == marked ? id : from.u16();
+          int parent = markedParent & ~FORKED;
           if (number > 0xffff
               || (number < 0 && (upper & 0x7fff) >= id)
               || (number != marked && parent >= id)) {
@@ -169,7 +173,8 @@ final class TopologyCodecs {
               CodecSupport.<SlotRange>list(from, at -> new SlotRange(at.u16(), at.u16())),
               List.copyOf(CodecSupport.set(from, TopologyCodecs::nodeId)),
               number < 0 ? upper & 0x7fff : id,
-              parent);
+              parent,
+              parent != markedParent);
         });
   }
 

@@ -142,6 +142,9 @@ public final class BalanceDriver {
     } else if (step instanceof BalancePolicy.Split split) {
       var command = new LayoutCommand.SplitPartition(split.partition(), split.number());
       log(split.partition(), "split", nodes.split(cluster, command, /* isDryRun= */ false));
+    } else if (step instanceof BalancePolicy.Divide divide) {
+      var command = new LayoutCommand.DivideLog(divide.log(), divide.partitions());
+      log(divide.partitions().first(), "given a log", nodes.change(cluster, command));
     } else if (step instanceof BalancePolicy.Merge merge) {
       var command = new LayoutCommand.MergePartition(merge.partition());
       log(merge.partition(), "merged", nodes.merge(cluster, command, /* isDryRun= */ false));

@@ -17,6 +17,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
@@ -61,6 +63,9 @@ public final class BalancePolicy {
 
   /** Half of a partition's slots go to a new one. */
   public record Split(int partition, long number) implements Step {}
+
+  /** Some partitions get a log of their own, which another node can lead. */
+  public record Divide(int log, SortedSet<Integer> partitions) implements Step {}
 
   /** A child returns its slots. */
   public record Merge(int partition) implements Step {}
@@ -155,6 +160,9 @@ public final class BalancePolicy {
               config.after(),
               share("node " + transfer.from(), load.ofNode(transfer.from()), load)));
     }
+    for (int log : load.leaders().keySet()) {
+      division(sizes, log).ifPresent(proposals::add);
+    }
     List<Proposal> changes = new ArrayList<>(splits(sizes, notes));
     changes.addAll(sizes.proposals(notes));
     if (!config.maySplit() || !sizes.knowsAllSizes()) {
@@ -222,6 +230,34 @@ public final class BalancePolicy {
     return transfers;
   }
 
+  private static boolean lacksLeaders(SizePolicy sizes, int log) {
+    RegionLoad load = sizes.load();
+    return sizes.isStrained(load.leader(log))
+        && load.replicas(log).stream().anyMatch(node -> load.ledBy(node).isEmpty());
+  }
+
+  /** Takes forked children with about half of the load from a log whose leader needs relief. */
+  private Optional<Proposal> division(SizePolicy sizes, int log) {
+    RegionLoad load = sizes.load();
+    double all = load.ofLeader(log);
+    if (all < config.requestsPerSecondMin() || !lacksLeaders(sizes, log)) {
+      return Optional.empty();
+    }
+    SortedSet<Integer> leaving = new TreeSet<>();
+    double moved = 0;
+    for (PartitionEntry partition : load.layout().sharing(log)) {
+      double requests = RegionLoad.sum(load.ofPartition(partition.id()));
+      if (partition.isForked() && partition.id() != log && 2 * moved + requests < all) {
+        leaving.add(partition.id());
+        moved += requests;
+      }
+    }
+    return Math.max(moved, all - moved) >= RELIEVED * all
+        ? Optional.empty()
+        : Optional.of(
+            new Proposal(new Divide(log, leaving), config.after(), share("log " + log, all, load)));
+  }
+
   /** The worthwhile splits, the busiest first. Adds a note for each that would not help. */
   private List<Proposal> splits(SizePolicy sizes, List<String> notes) {
     RegionLoad load = sizes.load();
@@ -231,10 +267,9 @@ public final class BalancePolicy {
     for (PartitionEntry partition : partitions) {
       List<PartitionLoad> parts = load.ofPartition(partition.id());
       double requests = RegionLoad.sum(parts);
-      // A child's log can get a leader that has none.
+      // A child can get a log of its own, and for it a leader that has none.
       boolean lacksLeaders =
-          sizes.isStrained(load.leader(partition.log()))
-              && partition.replicas().stream().anyMatch(node -> load.ledBy(node).isEmpty());
+          lacksLeaders(sizes, partition.log()) && division(sizes, partition.log()).isEmpty();
       if (requests < config.requestsPerSecondMin()
           || !(lacksLeaders
               || Unevenness.isUneven(requests, total - requests, partitions.size()))) {
@@ -273,6 +308,8 @@ public final class BalancePolicy {
         proposal.why() + ". If that lasts for " + proposal.after().toSeconds() + " s, ";
     if (proposal.step() instanceof Transfer transfer) {
       return condition + transfer.to() + " becomes the leader of partition " + transfer.log();
+    } else if (proposal.step() instanceof Divide) {
+      return condition + "it is divided";
     }
     return condition + (proposal.step() instanceof Split ? "it is split" : "they are merged");
   }

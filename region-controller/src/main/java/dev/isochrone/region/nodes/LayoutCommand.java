@@ -68,7 +68,7 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
    * Gives some of the partitions with a log another one, so that they can move alone. Refused while
    * the log moves. Controllers of the first release can't read this command.
    *
-   * @param partitions at least two, and two others keep the log
+   * @param partitions not the first one; see {@link LogMoves#sharingMin}
    */
   record DivideLog(int log, SortedSet<Integer> partitions) implements LayoutCommand {
     public DivideLog {
@@ -104,6 +104,12 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
       }
     }
   }
+
+  /**
+   * A split whose child shares its parent's log (docs/adr/0185). Controllers of 0.3.0 can't read
+   * it.
+   */
+  record Fork(SplitPartition split) implements LayoutCommand {}
 
   /**
    * A command whose split or merge copies the rows before their slots change hands (docs/adr/0100).

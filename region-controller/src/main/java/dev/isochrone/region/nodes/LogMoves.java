@@ -23,10 +23,15 @@ import java.util.stream.Stream;
  * (docs/adr/0022). Pure functions, with the same result on each member.
  */
 final class LogMoves {
-  /** A log with a single partition has another format. */
-  static final int SHARING_MIN = 2;
-
   private LogMoves() {}
+
+  /**
+   * The fewest partitions that a division leaves to a log. Nodes of 0.3.0 expect another format in
+   * a log with a single one. A fork proves that the region has no such nodes.
+   */
+  static int sharingMin(Layout layout) {
+    return layout.entries().stream().anyMatch(PartitionEntry::isForked) ? 1 : 2;
+  }
 
   static CommandResult<RegionDirectoryState> start(
       RegionDirectoryState state, LayoutCommand.StartMove command, boolean isForMerge) {
@@ -119,13 +124,14 @@ final class LogMoves {
             .map(PartitionEntry::id)
             .collect(Collectors.toSet())
             .equals(command.partitions());
+    int sharingMin = state.layout().map(LogMoves::sharingMin).orElse(1);
     if (isDone) {
       return CommandResult.done(state);
     } else if (state.moves().containsKey(command.log())
         || !ids.containsAll(command.partitions())
         || command.partitions().contains(command.log())
-        || command.partitions().size() < SHARING_MIN
-        || ids.size() - command.partitions().size() < SHARING_MIN) {
+        || command.partitions().size() < sharingMin
+        || ids.size() - command.partitions().size() < sharingMin) {
       return state.refused(
           RefusalCode.INVALID_REQUEST,
           "partitions "

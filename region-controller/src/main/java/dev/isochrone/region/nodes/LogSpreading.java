@@ -1,5 +1,7 @@
 package dev.isochrone.region.nodes;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Zone;
 import dev.isochrone.placement.Layout;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -107,7 +110,8 @@ public final class LogSpreading {
   public static int usableNodes(Layout layout) {
     return layout.partitions().stream()
         .filter(partition -> partition.log() == partition.id())
-        .mapToInt(first -> Math.max(1, layout.sharing(first.log()).size() / LogMoves.SHARING_MIN))
+        .mapToInt(
+            first -> Math.max(1, layout.sharing(first.log()).size() / LogMoves.sharingMin(layout)))
         .sum();
   }
 
@@ -139,21 +143,44 @@ public final class LogSpreading {
     return moves.stream().filter(move -> move.gain() > 0).toList();
   }
 
-  /** The division of a log after which the second half can move to an emptier node. */
+  /**
+   * The divisions of a log after which the new log can move to an emptier node. It gets all that
+   * shall go there, so that a node has few logs.
+   */
   private List<Candidate> divisions(List<PartitionEntry> sharing) {
     int log = sharing.get(0).log();
-    List<PartitionEntry> half =
-        sharing.subList(sharing.size() - sharing.size() / 2, sharing.size());
-    if (half.size() < LogMoves.SHARING_MIN) {
-      return List.of();
+    List<Candidate> divisions = new ArrayList<>();
+    for (NodeId from : region.target(log)) {
+      List<NodeEntry> receivers = receivers(log, from);
+      double fuller = load(node(from), 0);
+      double mean = meanLoad(Stream.concat(Stream.of(node(from)), receivers.stream()).toList());
+      for (NodeEntry to : Iterables.filter(receivers, each -> fuller > UNEVEN * load(each, 0))) {
+        double wanted =
+            Math.min((fuller - mean) * node(from).weight(), (mean - load(to, 0)) * to.weight());
+        parts(sharing)
+            .filter(part -> gain(from, to, part) > 0)
+            .min(Comparator.comparingDouble(part -> Math.abs(count(part) - wanted)))
+            .map(
+                part ->
+                    new DivideLog(log, new TreeSet<>(Lists.transform(part, PartitionEntry::id))))
+            .ifPresent(divide -> divisions.add(new Candidate(divide, fuller - load(to, 0))));
+      }
     }
-    DivideLog divide =
-        new DivideLog(log, new TreeSet<>(half.stream().map(PartitionEntry::id).toList()));
-    return region.target(log).stream()
-        .flatMap(from -> receivers(log, from).stream().map(to -> gain(from, to, half)))
-        .filter(gain -> gain > 0)
-        .map(gain -> new Candidate(divide, gain))
-        .toList();
+    return divisions;
+  }
+
+  /** What could leave a log: its last partitions, or as few as possible from elsewhere. */
+  private Stream<List<PartitionEntry>> parts(List<PartitionEntry> sharing) {
+    int min = LogMoves.sharingMin(region.layout());
+    int size = sharing.size();
+    return Stream.concat(
+        IntStream.rangeClosed(min, size - min).mapToObj(first -> sharing.subList(first, size)),
+        IntStream.range(min, size - min).mapToObj(first -> sharing.subList(first, first + min)));
+  }
+
+  private double meanLoad(List<NodeEntry> nodes) {
+    return nodes.stream().mapToDouble(node -> slots.getOrDefault(node.id(), 0)).sum()
+        / nodes.stream().mapToInt(NodeEntry::weight).sum();
   }
 
   /** The nodes that could take a log over from this one. */

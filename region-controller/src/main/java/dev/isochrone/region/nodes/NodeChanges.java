@@ -42,7 +42,10 @@ record NodeChanges(RegionDirectoryState state) {
     } else if (command instanceof LayoutCommand.DivideLog divide) {
       return LogMoves.divide(state, divide);
     } else if (command instanceof LayoutCommand.SplitPartition split) {
-      return PartitionSplits.split(state, split, isCopiedFirst);
+      return PartitionSplits.split(state, split, isCopiedFirst, /* isFork= */ false);
+    } else if (command instanceof LayoutCommand.Fork fork) {
+      return PartitionSplits.split(
+          state, fork.split(), /* isCopiedFirst= */ true, /* isFork= */ true);
     }
     return PartitionMerges.merge(state, (LayoutCommand.MergePartition) command, isCopiedFirst);
   }

@@ -15,6 +15,10 @@ import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.wire.cluster.PartitionMerge;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Merges partitions. The child's log moves to its parent's nodes, then the parent copies the rows
@@ -40,9 +44,33 @@ public final class PartitionMerges {
     Layout layout = state.layout().orElseThrow();
     PartitionEntry child = layout.partition(command.partition());
     List<NodeId> nodes = layout.mergeTarget(child).replicas();
+    if (layout.sharing(child.log()).size() > 1) {
+      return CommandResult.done(separate(state, child, nodes));
+    }
     return child.replicas().equals(nodes)
         ? CommandResult.done(begin(state, child.id(), state.version() + 1, isCopiedFirst))
         : LogMoves.start(state, new StartMove(child.log(), nodes), /* isForMerge= */ true);
+  }
+
+  /**
+   * Divides a log so that the child is alone, because its log ends with it. The move ends only
+   * after the nodes have followed, also if it changes no members.
+   */
+  private static RegionDirectoryState separate(
+      RegionDirectoryState state, PartitionEntry child, List<NodeId> nodes) {
+    Layout layout = state.layout().orElseThrow();
+    SortedSet<Integer> leaving = new TreeSet<>(Set.of(child.id()));
+    if (child.log() == child.id()) {
+      layout.sharing(child.log()).forEach(other -> leaving.add(other.id()));
+      leaving.remove(child.id());
+    }
+    List<NodeId> hosts = Stream.concat(child.replicas().stream(), nodes.stream()).toList();
+    return state.change(
+        next -> {
+          next.layout = Optional.of(layout.divided(leaving));
+          next.moves.put(
+              child.id(), new Move(state.version() + 1, nodes, hosts, /* isForMerge= */ true));
+        });
   }
 
   /**

@@ -18,15 +18,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Splits partitions: a child with its own log copies rows from the parent on the same nodes, and
- * gets their slots (docs/adr/0038). Pure functions, with the same result on each member.
+ * Splits partitions: a child on the same nodes gets half of the parent's slots. It shares the
+ * parent's log (docs/adr/0185), or below format level 4 has its own (docs/adr/0038). Pure
+ * functions, with the same result on each member.
  */
 public final class PartitionSplits {
   private PartitionSplits() {}
 
   /** Begins to give the upper half of the partition's slots to a new partition. */
   static CommandResult<RegionDirectoryState> split(
-      RegionDirectoryState state, SplitPartition command, boolean isCopiedFirst) {
+      RegionDirectoryState state, SplitPartition command, boolean isCopiedFirst, boolean isFork) {
     if (find(state, command).isPresent()) {
       return CommandResult.done(state);
     }
@@ -38,7 +39,8 @@ public final class PartitionSplits {
       return new CommandResult<>(state, refusal);
     }
     Move.Transfer transfer =
-        new Move.Transfer(command.partition(), state.layout().orElseThrow().entries().size());
+        new Move.Transfer(
+            command.partition(), state.layout().orElseThrow().entries().size(), isFork);
     return CommandResult.done(
         state.change(
             next -> SlotTransfers.begin(next, state.version() + 1, transfer, isCopiedFirst)));

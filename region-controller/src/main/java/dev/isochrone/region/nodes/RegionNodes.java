@@ -325,10 +325,17 @@ public final class RegionNodes {
       ClusterId cluster, RegionDirectoryCommand command) {
     return unless(
         controlPlane.checkCluster(cluster).or(this::checkChangeable),
-        () -> propose(cluster, copyFirstIfOn(command)));
+        () -> propose(cluster, forFormatLevel(command)));
   }
 
-  private RegionDirectoryCommand copyFirstIfOn(RegionDirectoryCommand command) {
+  private boolean canFork() {
+    return FormatFeature.FORKS.isOn(controlPlane.global().formatLevel());
+  }
+
+  private RegionDirectoryCommand forFormatLevel(RegionDirectoryCommand command) {
+    if (command instanceof LayoutCommand.SplitPartition split && canFork()) {
+      return new LayoutCommand.Fork(split);
+    }
     return LayoutCommand.CopyFirst.mayBeginTransfer(command)
             && FormatFeature.COPIES_BEFORE_HAND_OVERS.isOn(controlPlane.global().formatLevel())
         ? new LayoutCommand.CopyFirst((LayoutCommand) command)
@@ -358,7 +365,11 @@ public final class RegionNodes {
     Optional<Refusal> refusal =
         controlPlane
             .checkCluster(cluster)
-            .or(() -> PartitionSplits.checkRoom(directory.state(), command, logsMax))
+            .or(
+                () ->
+                    canFork()
+                        ? Optional.empty()
+                        : PartitionSplits.checkRoom(directory.state(), command, logsMax))
             .or(() -> capacity.checkDisks(directory.state(), command));
     return unless(refusal, () -> change(cluster, command, isDryRun))
         .thenApply(

@@ -47,7 +47,8 @@ final class SlotTransfers {
   static void handOver(RegionDraft next, long version, Move.Transfer transfer) {
     PartitionEntry parent = parent(next, transfer);
     Move inPlace = new Move(version, parent.replicas(), parent.replicas());
-    for (int log : List.of(parent.log(), Math.max(transfer.giver(), transfer.taker()))) {
+    int childLog = transfer.isFork() ? parent.log() : Math.max(transfer.giver(), transfer.taker());
+    for (int log : List.of(parent.log(), childLog)) {
       Move move = next.moves.getOrDefault(log, inPlace);
       next.moves.put(log, new Move(version, move.to(), move.hosts()));
     }

@@ -4,6 +4,8 @@ import static dev.isochrone.region.directory.Places.EU;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.NodeId;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.DiskName;
 import dev.isochrone.region.directory.Places;
@@ -138,14 +140,37 @@ class UpkeepTest {
     return result.state();
   }
 
-  /** Eight partitions share a log. It is divided, and each new node gets half of the partitions. */
   @Test
-  void newNodes_getTheirShareWithFewMoves() {
-    RegionDirectoryState state = LogMovesTest.placed(8);
-    for (int i = 3; i < 6; i++) {
+  void nineNodes_afterSevenSplits_haveOneLogEach() {
+    RegionDirectoryState state = LogMovesTest.placed(1);
+    int number = 0;
+    for (int parent : List.of(0, 0, 1, 0, 1, 2, 3)) {
+      state =
+          apply(state, new LayoutCommand.Fork(new LayoutCommand.SplitPartition(parent, ++number)));
+      state = apply(state, new EndMove(0, state.version()));
+      state = apply(state, new EndMove(0, state.version()));
+    }
+    assertThat(state.layout().orElseThrow().sharing(0)).hasSize(8);
+
+    assertThat(sizesOfLogsOnNineNodes(state)).containsExactlyInAnyOrder(3, 3, 2);
+    assertThat(sizesOfLogsOnNineNodes(LogMovesTest.placed(6))).containsExactly(2, 2, 2);
+  }
+
+  private static List<Integer> sizesOfLogsOnNineNodes(RegionDirectoryState onThree) {
+    RegionDirectoryState state = onThree;
+    for (int i = 3; i < 9; i++) {
       state = apply(state, new Register(Places.node(EU, i)));
     }
-    List<RegionDirectoryCommand> steps = new ArrayList<>();
+    Layout layout = spread(state, new ArrayList<>()).layout().orElseThrow();
+    List<PartitionEntry> logs =
+        layout.partitions().stream().filter(each -> each.id() == each.log()).toList();
+    assertThat(logs).flatMap(PartitionEntry::replicas).doesNotHaveDuplicates();
+    return logs.stream().map(log -> layout.sharing(log.id()).size()).toList();
+  }
+
+  private static RegionDirectoryState spread(
+      RegionDirectoryState before, List<RegionDirectoryCommand> steps) {
+    RegionDirectoryState state = before;
     for (Upkeep next = upkeep(state, Map.of());
         next.step().isPresent();
         next = upkeep(state, Map.of())) {
@@ -156,6 +181,18 @@ class UpkeepTest {
         state = apply(state, LogMovesTest.recorded(state));
       }
     }
+    return state;
+  }
+
+  /** Eight partitions share a log. It is divided, and each new node gets half of the partitions. */
+  @Test
+  void newNodes_getTheirShareWithFewMoves() {
+    RegionDirectoryState state = LogMovesTest.placed(8);
+    for (int i = 3; i < 6; i++) {
+      state = apply(state, new Register(Places.node(EU, i)));
+    }
+    List<RegionDirectoryCommand> steps = new ArrayList<>();
+    state = spread(state, steps);
 
     assertThat(steps).hasSize(4);
     assertThat(steps.get(0)).isInstanceOf(LayoutCommand.DivideLog.class);

@@ -74,7 +74,13 @@ public final class FetchedDirectoryWire {
             .addAllTo(move.to().stream().map(NodeId::name).toList())
             .addAllHost(move.hosts().stream().map(NodeId::name).toList());
     move.copy()
-        .ifPresent(copy -> proto.getCopyBuilder().setGiver(copy.giver()).setTaker(copy.taker()));
+        .ifPresent(
+            copy ->
+                proto
+                    .getCopyBuilder()
+                    .setGiver(copy.giver())
+                    .setTaker(copy.taker())
+                    .setFork(copy.isFork()));
     return proto.build();
   }
 
@@ -153,7 +159,10 @@ public final class FetchedDirectoryWire {
                 /* isForMerge= */ false,
                 move.hasCopy()
                     ? Optional.of(
-                        new Move.Transfer(move.getCopy().getGiver(), move.getCopy().getTaker()))
+                        new Move.Transfer(
+                            move.getCopy().getGiver(),
+                            move.getCopy().getTaker(),
+                            move.getCopy().getFork()))
                     : Optional.empty()));
   }
 

@@ -45,14 +45,16 @@ public final class SlotChanges {
 
   /** The layout in which the slots have changed hands. */
   public static Layout after(Layout layout, Move.Transfer transfer) {
-    return transfer.isMerge() ? merge(layout, transfer) : halve(layout, transfer.giver());
+    return transfer.isMerge()
+        ? merge(layout, transfer)
+        : halve(layout, transfer.giver(), transfer.isFork());
   }
 
   public static int count(List<SlotRange> slots) {
     return slots.stream().mapToInt(SlotRange::size).sum();
   }
 
-  private static Layout halve(Layout layout, int id) {
+  private static Layout halve(Layout layout, int id, boolean isFork) {
     PartitionEntry parent = layout.partition(id);
     List<SlotRange> kept = new ArrayList<>();
     List<SlotRange> given = new ArrayList<>();
@@ -70,7 +72,9 @@ public final class SlotChanges {
     List<PartitionEntry> partitions = new ArrayList<>(layout.entries());
     int child = partitions.size();
     partitions.set(id, parent.withSlots(kept));
-    partitions.add(new PartitionEntry(child, given, parent.replicas(), child, id));
+    partitions.add(
+        new PartitionEntry(
+            child, given, parent.replicas(), isFork ? parent.log() : child, id, isFork));
     return new Layout(layout.version() + 1, partitions);
   }
 

@@ -10,13 +10,18 @@ import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.consensus.StateSource;
+import dev.isochrone.consensus.StateTransfer;
 import dev.isochrone.consensus.leadership.MemberMover;
 import dev.isochrone.consensus.simulation.SimulatedGroup;
 import dev.isochrone.consensus.simulation.SimulatedNetwork;
 import dev.isochrone.model.NodeId;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -35,6 +40,7 @@ final class RaftLog implements SimulatedGroup.MemberFactory<GenericProposal<?>> 
           /* keptEntriesMax= */ Long.MAX_VALUE);
 
   private final SimulationScheduler scheduler;
+  private final Map<MemberId, StateTransfer> transfers = new HashMap<>();
   private final SimulatedGroup<GenericProposal<?>> group;
   private @Nullable ReplicatedStateMachine<GenericProposal<?>> joining;
 
@@ -48,6 +54,20 @@ final class RaftLog implements SimulatedGroup.MemberFactory<GenericProposal<?>> 
     joining = new GenericProposal.GenericStateMachine<>(state, entry -> {}, () -> {});
     group.restart(server.member());
     return new GenericProposal.GenericGroup<>(group.member(server.member()), state);
+  }
+
+  /** The same for a member that fetches states by itself. */
+  <P extends Proposal> Group<P> join(
+      Server server, ReplicatedStateMachine<P> state, StateTransfer transfer) {
+    transfers.put(server.member(), transfer);
+    return join(server, state);
+  }
+
+  @Override
+  public StateSource fetch(
+      MemberId member, MemberId from, ReplicatedStateMachine<GenericProposal<?>> ofSender)
+      throws IOException {
+    return transfers.getOrDefault(member, any -> ofSender.export()).fetch(from);
   }
 
   SimulatedGroup<?> group() {

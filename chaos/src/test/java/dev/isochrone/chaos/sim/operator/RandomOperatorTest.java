@@ -40,6 +40,8 @@ class RandomOperatorTest {
               "removed regions",
               "forgotten regions",
               "steps Sync",
+              "steps Fork",
+              "divided logs",
               "steps Begin",
               "steps Take",
               "moved replicas",
@@ -57,6 +59,30 @@ class RandomOperatorTest {
   void run_heirIsLostBeforeTheLateWrites_recordsThemAndKeepsTheRows(long seed) {
     assertThat(OperatorRun.run(seed, Set.of(Action.LOSE_HEIR, Action.SPLIT, Action.MERGE)).counts())
         .containsKeys("forgotten regions", "writes that are conflict records");
+  }
+
+  @Test
+  void run_splitsMergesAndMoves_coverMissedForks() {
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    Set<Action> actions =
+        Set.of(
+            Action.SPLIT,
+            Action.MERGE,
+            Action.DRAIN,
+            Action.KILL,
+            Action.ISOLATE,
+            Action.EMPTY_DISK);
+    long from = Long.getLong("operator.from", 1);
+    assertAll(
+        LongStream.range(from, from + Long.getLong("operator.seeds", 10))
+            .mapToObj(
+                seed ->
+                    () ->
+                        OperatorRun.run(seed, actions)
+                            .counts()
+                            .forEach((event, times) -> counts.merge(event, times, Integer::sum))));
+    LOG.info("{}", counts);
+    assertThat(counts).containsKeys("steps Fork", "steps Take", "divided logs", "orphans");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.sim.operator;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import com.google.common.collect.Maps;
 import dev.isochrone.chaos.sim.FlushedRecoveryPoints;
 import dev.isochrone.chaos.sim.SimulatedLoop;
@@ -11,6 +13,8 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.consensus.StateSource;
+import dev.isochrone.consensus.StateTransfer;
 import dev.isochrone.consensus.leadership.MemberMover;
 import dev.isochrone.consensus.shared.SharedLog;
 import dev.isochrone.model.row.ChangeBatch;
@@ -39,18 +43,26 @@ import dev.isochrone.zone.replicas.SplitRunner;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.StoreConfig;
+import dev.isochrone.zone.store.StoreLoader;
+import dev.isochrone.zone.store.StoreVerifier;
 import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.MemoryHistoryFiles;
 import dev.isochrone.zone.store.history.TableWindows;
+import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -74,20 +86,29 @@ final class Replicas implements LocalReplicas {
           ReplicaStatus.Overdue.NONE,
           ReplicaStatus.Content.EMPTY);
 
-  /** The files of one partition. */
-  record Disk(MemoryEngine engine, MemoryHistoryFiles history) {
+  /**
+   * The files of one partition.
+   *
+   * @param left where it has left its log, until it follows the next one
+   */
+  record Disk(
+      MemoryEngine engine, MemoryHistoryFiles history, int log, Optional<LogPosition> left) {
+    static Disk empty(int log) {
+      return new Disk(new MemoryEngine(), new MemoryHistoryFiles(), log, Optional.empty());
+    }
+
     /** A copy without what was not synced. */
     Disk reopened() {
-      return new Disk(engine.reopened(), history.reopened());
+      return new Disk(engine.reopened(), history.reopened(), log, left);
+    }
+
+    Disk following(int next, Optional<LogPosition> end) {
+      return new Disk(engine, history, next, end);
     }
   }
 
   private record Open(
-      PartitionReplica replica,
-      Links links,
-      RaftLog log,
-      MemberMover mover,
-      TableClearer clearer) {}
+      PartitionReplica replica, Links links, MemberMover mover, TableClearer clearer) {}
 
   private final Node node;
   private @Nullable RegionInbox inbox;
@@ -97,6 +118,8 @@ final class Replicas implements LocalReplicas {
   private final SplitRunner splits;
   private final HistoryFetch historyFetch;
   private final SortedMap<Integer, Open> open = new TreeMap<>();
+  private final Map<Integer, SharedLog> logs = new TreeMap<>();
+  private final Set<Integer> failedFetches = new TreeSet<>();
   private RegionEntry region;
 
   /** The directory that the replicas follow. */
@@ -158,13 +181,13 @@ final class Replicas implements LocalReplicas {
         each.clearer().step();
       }
       if (node.scheduler.chance(2)) {
-        each.log().group().purge(node.member());
+        raft(logOf(each.replica())).group().purge(node.member());
       }
     }
     split();
     splits
         .findHandOver(region)
-        .filter(any -> !isHandingOver)
+        .filter(log -> !isHandingOver && haveChild(log))
         .ifPresent(
             log -> {
               isHandingOver = true;
@@ -221,7 +244,18 @@ final class Replicas implements LocalReplicas {
   private void move(PartitionEntry first) {
     int log = first.log();
     Open own = open.get(log);
-    if (!planned().hosts(log).contains(node.id())) {
+    if (logOf(first) != log) {
+      return;
+    }
+    if (own != null) {
+      sharing(log).stream().filter(id -> !open.containsKey(id)).forEach(id -> add(id, log));
+    }
+    NavigableSet<Integer> leaving = leaving(log);
+    Optional<Integer> orphan =
+        sharing(log).stream().filter(id -> splits.isOrphan(entry(id))).findFirst();
+    if (own != null && !leaving.isEmpty() && leaving.stream().allMatch(this::hasLeftDurably)) {
+      follow(log, leaving);
+    } else if (!planned().hosts(log).contains(node.id())) {
       if (stores.containsKey(log)
           && (first.isMerged()
               ? splits.mayDelete(region.layout(), first)
@@ -230,7 +264,11 @@ final class Replicas implements LocalReplicas {
         delete(first);
       }
     } else if (own == null) {
-      open(first);
+      open(log);
+    } else if (!leaving.isEmpty()) {
+      divide(log, own.replica().group(), leaving);
+    } else if (orphan.isPresent()) {
+      recover(log, own.replica().group(), orphan.get());
     } else if (own.replica().isLeader()
         && region.moves().containsKey(log)
         && !splits.mustKeepMembers(region, log)) {
@@ -245,7 +283,7 @@ final class Replicas implements LocalReplicas {
           group.confirmLeadership(),
           confirmation -> {
             if (confirmation == Confirmation.CONFIRMED
-                && own.log()
+                && raft(log)
                     .group()
                     .members()
                     .equals(move.to().stream().map(PartitionReplica::member).toList())) {
@@ -261,66 +299,202 @@ final class Replicas implements LocalReplicas {
     return node.call(controller, () -> controller.parts().nodes().change(World.CLUSTER, command));
   }
 
-  private void open(PartitionEntry first) {
-    RaftLog log = node.site().log(first);
-    List<Integer> sharing = sharing(first);
+  /** Unlike the product, it waits only for a majority, so that more nodes miss a fork. */
+  private boolean haveChild(int log) {
+    Move.Transfer copy = SlotChanges.findCopy(region.moves()).orElseThrow();
+    List<MemberId> members = raft(log).group().members();
+    return !copy.isFork()
+        || 2
+                * members.stream()
+                    .filter(member -> findAt(member, copy.taker(), log).isPresent())
+                    .count()
+            > members.size();
+  }
+
+  private Optional<PartitionReplica> findAt(MemberId member, int partition, int log) {
+    return node.site().openNodes().stream()
+        .filter(other -> other.member().equals(member) && node.reaches(other))
+        .filter(other -> other.replicas().left(partition).isEmpty())
+        .flatMap(other -> other.replicas().find(partition).stream())
+        .filter(replica -> logOf(replica) == log)
+        .findAny();
+  }
+
+  private StateSource fetch(int partition, MemberId from) throws IOException {
+    Optional<PartitionReplica> sender = findAt(from, partition, logOf(entry(partition)));
+    if (sender.isEmpty()) {
+      failedFetches.add(partition);
+      throw new IOException(from + " does not have this replica");
+    }
+    failedFetches.remove(partition);
+    sender.get().store().requestFlush();
+    return sender.get().store().exports().open();
+  }
+
+  /** As {@code OrphanRecovery}. */
+  private void recover(int log, Group<?> group, int orphan) {
+    if (group.isLeader()) {
+      group.resign();
+    } else if (group.leader().isPresent()) {
+      try (StateSource state = fetch(orphan, group.leader().get())) {
+        if (state.position().isAfter(shared(log).purgeableUpTo())
+            && state.position().index() <= group.status().appliedIndex()) {
+          node.scheduler.count("orphans");
+          var unused = find(orphan).orElseThrow().store().install(state.open());
+          close(log);
+        }
+      } catch (IOException e) {
+        node.scheduler.trace(node + " gets no state of " + orphan);
+      }
+    }
+  }
+
+  /** As {@code LogDivision}. */
+  private NavigableSet<Integer> leaving(int log) {
+    Map<LogPosition, NavigableSet<Integer>> left = new TreeMap<>();
+    Map<Integer, NavigableSet<Integer>> next = new TreeMap<>();
+    for (int id : sharing(log)) {
+      if (left(id).isPresent()) {
+        left.computeIfAbsent(left(id).get(), any -> new TreeSet<>()).add(id);
+      } else if (entry(id).log() != log) {
+        next.computeIfAbsent(entry(id).log(), any -> new TreeSet<>()).add(id);
+      }
+    }
+    return Stream.concat(left.values().stream(), next.values().stream())
+        .findFirst()
+        .orElseGet(TreeSet::new);
+  }
+
+  private void divide(int log, Group<?> group, NavigableSet<Integer> leaving) {
+    int next = leaving.first();
+    if (left(next).isEmpty() && group.isLeader() && find(next).orElseThrow().isLeader()) {
+      var unused = shared(log).leave(leaving);
+    } else if (!group.isLeader()
+        && !Collections.disjoint(failedFetches, leaving)
+        && (entry(next).isMerged()
+            || planned().hosts(next).stream()
+                .anyMatch(host -> findAt(PartitionReplica.member(host), next, next).isPresent()))) {
+      node.scheduler.count("missed divisions");
+      close(log);
+      leaving.forEach(id -> stores.put(id, Disk.empty(next)));
+    }
+  }
+
+  private Optional<LogPosition> left(int partition) {
+    return Optional.ofNullable(stores.get(partition)).flatMap(Disk::left);
+  }
+
+  private boolean isUnborn(int partition) {
+    return SharedLog.isUnborn(find(partition).orElseThrow().group());
+  }
+
+  private boolean hasLeftDurably(int partition) {
+    return left(partition)
+        .filter(end -> isUnborn(partition) || !end.isAfter(find(partition).orElseThrow().durable()))
+        .isPresent();
+  }
+
+  private void follow(int log, NavigableSet<Integer> leaving) {
+    node.scheduler.count("divided logs");
+    int next = leaving.first();
+    RaftLog founded = node.site().divided(next, raft(log));
+    if (!leaving.stream().allMatch(this::isUnborn)) {
+      founded.group().found(node.member(), raft(log).group(), left(next).orElseThrow());
+    }
+    note(leaving, next, Optional.empty());
+    create(next).adopt(shared(log), leaving);
+    start(next);
+  }
+
+  private void note(Set<Integer> partitions, int log, Optional<LogPosition> left) {
+    partitions.forEach(id -> stores.computeIfPresent(id, (any, disk) -> disk.following(log, left)));
+  }
+
+  private SharedLog create(int log) {
+    logs.put(
+        log,
+        new SharedLog(
+            new GroupId(new UUID(0, log)),
+            log,
+            node.member(),
+            RaftLog.CONFIG.entryBytesMax(),
+            context.responseBatch(),
+            (position, leaving) -> note(leaving, log, Optional.of(position))));
+    return shared(log);
+  }
+
+  private SharedLog shared(int log) {
+    return Objects.requireNonNull(logs.get(log));
+  }
+
+  private RaftLog raft(int log) {
+    return node.site().log(entry(log).withLog(log));
+  }
+
+  private PartitionEntry entry(int partition) {
+    return planned().layout().partition(partition);
+  }
+
+  private int logOf(PartitionEntry partition) {
+    return Optional.ofNullable(stores.get(partition.id())).map(Disk::log).orElse(partition.log());
+  }
+
+  private static int logOf(PartitionReplica replica) {
+    return (int) replica.groupId().value().getLeastSignificantBits();
+  }
+
+  private void open(int log) {
+    SharedLog shared = create(log);
+    for (int partition : sharing(log)) {
+      add(partition, log);
+      left(partition).ifPresent(end -> shared.setLeft(partition));
+    }
+    start(log);
+  }
+
+  private void start(int log) {
     try {
-      if (sharing.size() == 1) {
-        open(
-            first.id(),
-            log,
-            new PartitionReplica.GroupFactory() {
-              @Override
-              public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
-                return log.join(node, state);
-              }
-            });
-        return;
-      }
-      SharedLog shared =
-          new SharedLog(
-              new GroupId(new UUID(0, 0)),
-              first.log(),
-              node.member(),
-              RaftLog.CONFIG.entryBytesMax(),
-              context.responseBatch(),
-              (position, leaving) -> {});
-      for (int partition : sharing) {
-        open(
-            partition,
-            log,
-            new PartitionReplica.GroupFactory() {
-              @Override
-              public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
-                return shared.add(
-                    partition,
-                    state,
-                    from -> {
-                      throw new IOException("the simulated group exports all states");
-                    });
-              }
-            });
-      }
-      shared.start((state, transfer) -> log.join(node, state));
+      shared(log).start((state, transfer) -> raft(log).join(node, state, transfer));
     } catch (IOException e) {
       throw new AssertionError(e);
     }
   }
 
-  private void open(int partition, RaftLog log, PartitionReplica.GroupFactory factory)
+  private void add(int partition, int log) {
+    StateTransfer transfer = from -> fetch(partition, from);
+    try {
+      open(
+          partition,
+          log,
+          new PartitionReplica.GroupFactory() {
+            @Override
+            public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
+              return entry(partition).isForked()
+                  ? shared(log).addFork(partition, state, transfer)
+                  : shared(log).add(partition, state, transfer);
+            }
+          });
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private void open(int partition, int log, PartitionReplica.GroupFactory factory)
       throws IOException {
-    Disk disk =
-        stores
-            .getOrDefault(partition, new Disk(new MemoryEngine(), new MemoryHistoryFiles()))
-            .reopened();
+    Disk disk = stores.getOrDefault(partition, Disk.empty(log)).reopened();
     stores.put(partition, disk);
+    FlushedRecoveryPoints recoveryPoints = new FlushedRecoveryPoints();
+    recoveryPoints.onInstalled(StoreLoader.loadMetadata(disk.engine()));
+    try (KvSnapshot stored = disk.engine().snapshot()) {
+      StoreVerifier.verify(stored, () -> true);
+    }
     PartitionStore store =
         PartitionStore.openWithoutThread(
             disk.engine(),
             HistoryConfig.inMemory(disk.history(), new TableWindows(node::directory)),
             STORE,
             context.ticker(),
-            new FlushedRecoveryPoints(),
+            recoveryPoints,
             node + "-" + partition,
             fault -> node.scheduler.fail(node + " can't flush", fault));
     Layout layout = preambles.regionOf(partition).layout();
@@ -348,7 +522,6 @@ final class Replicas implements LocalReplicas {
                   new Open(
                       replica,
                       links,
-                      log,
                       mover,
                       new TableClearer(replica, context.ticker(), new LongAdder())));
               return links;
@@ -370,21 +543,26 @@ final class Replicas implements LocalReplicas {
   private void delete(PartitionEntry first) {
     node.scheduler.trace(node + " deletes log " + first.log());
     node.scheduler.count(first.isMerged() ? "merged replicas" : "moved replicas");
-    for (int partition : sharing(first)) {
+    close(first.log());
+    sharing(first.log()).forEach(stores::remove);
+    node.site().log(first).group().erase(node.member());
+  }
+
+  private void close(int log) {
+    for (int partition : sharing(log)) {
+      failedFetches.remove(partition);
       Optional.ofNullable(open.remove(partition))
           .ifPresent(
               each -> {
                 each.links().close();
                 each.replica().close();
               });
-      stores.remove(partition);
     }
-    node.site().log(first).group().erase(node.member());
   }
 
-  private List<Integer> sharing(PartitionEntry first) {
+  private List<Integer> sharing(int log) {
     return planned().layout().entries().stream()
-        .filter(each -> each.log() == first.log())
+        .filter(each -> logOf(each) == log)
         .map(PartitionEntry::id)
         .toList();
   }
@@ -395,7 +573,7 @@ final class Replicas implements LocalReplicas {
   }
 
   private void stop(Open each) {
-    each.log().group().crash(node.member());
+    raft(logOf(each.replica())).group().crash(node.member());
     each.links().close();
     each.replica().store().abandon();
   }

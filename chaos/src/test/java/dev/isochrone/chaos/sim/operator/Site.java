@@ -64,6 +64,13 @@ final class Site {
                 partition.replicas().stream().map(PartitionReplica::member).toList()));
   }
 
+  /** The log that is divided from another one. */
+  RaftLog divided(int log, RaftLog former) {
+    return logs.computeIfAbsent(
+        log,
+        number -> new RaftLog(world.scheduler(), world.network().lan(), former.group().members()));
+  }
+
   /** Whether most members of the partition's log run, and one of them has opened it. */
   boolean hasMajority(PartitionEntry partition) {
     List<Node> running =

@@ -3,6 +3,7 @@ package dev.isochrone.zone.replicas;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.shared.SharedLog;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.zone.disk.LogNotes;
@@ -100,7 +101,9 @@ final class LogDivision {
     return end.isPresent()
         && replicas
             .apply(partition)
-            .filter(replica -> !end.get().isAfter(replica.durable()))
+            .filter(
+                replica ->
+                    !end.get().isAfter(replica.durable()) || SharedLog.isUnborn(replica.group()))
             .isPresent();
   }
 }

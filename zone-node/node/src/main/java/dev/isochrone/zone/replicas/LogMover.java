@@ -4,6 +4,7 @@ import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.consensus.leadership.MemberMover;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
@@ -67,6 +68,7 @@ public final class LogMover implements AutoCloseable {
   // Accessed by the scheduler's thread only.
   private final LogDivision division;
   private final SplitRunner splits;
+  private final OrphanRecovery orphans;
   private final Map<Integer, MemberMover> movers = new HashMap<>();
   private final LeaderSpreading leaders;
 
@@ -89,6 +91,7 @@ public final class LogMover implements AutoCloseable {
     this.scheduler = Threads.scheduler("moves-" + self);
     this.division = new LogDivision(replicas.logs(), node.data().logNotes(), replicas::find);
     this.splits = new SplitRunner(replicas::find, replicas.disk()::isFull, ticker);
+    this.orphans = new OrphanRecovery(replicas.logs(), ticker);
     this.leaders = new LeaderSpreading(self, ticker);
   }
 
@@ -141,7 +144,24 @@ public final class LogMover implements AutoCloseable {
     splits.run(region);
     splits
         .findHandOver(region)
+        .filter(log -> haveChild(region, log))
         .ifPresent(log -> report(region, log, move -> calls.endMove(log, move.version())));
+  }
+
+  /**
+   * Whether the members that answer have opened the child of a fork, and are a majority. Only they
+   * keep its rows when they apply the fork.
+   */
+  private boolean haveChild(RegionEntry region, int log) {
+    Move.Transfer copy = SlotChanges.findCopy(region.moves()).orElseThrow();
+    Group<?> group = replicas.find(log).orElseThrow().group();
+    return !copy.isFork()
+        || (group.status().role() instanceof MemberStatus.Leader leader
+            && 2 * (leader.followers().size() + 1) > group.members().size()
+            && leader.followers().keySet().stream()
+                .allMatch(
+                    member ->
+                        ask(region, log, copy.taker(), member).join() instanceof Outcome.Done<?>));
   }
 
   private void spreadLeaders(RegionEntry region) {
@@ -197,6 +217,10 @@ public final class LogMover implements AutoCloseable {
     if (isStopped && region.target(log).contains(self)) {
       // It was dismissed, and shall join again. A failure would have ended the process.
       boolean unused = replicas.tryClose(log);
+    } else if (isHost && replica.isPresent() && !replicas.tryOpenChildren(log)) {
+      boolean unused = replicas.tryClose(log);
+    } else if (!leaving.isEmpty() && division.follow(log, leaving)) {
+      log(log, "has lost the partitions " + leaving + ", which have their own now");
     } else if (isHost && replica.isPresent() && !leaving.isEmpty()) {
       divide(region, log, replica.get().group(), leaving);
     } else if (isHost && replica.isEmpty()) {
@@ -206,7 +230,13 @@ public final class LogMover implements AutoCloseable {
       leave(region, log);
     } else if (isHost) {
       Group<?> group = replica.orElseThrow().group();
-      if (group.isLeader()
+      List<Integer> empty =
+          logs.sharing(log).stream().filter(splits::isOrphan).map(PartitionEntry::id).toList();
+      if (!empty.isEmpty()) {
+        if (orphans.tryFetch(log, empty, group)) {
+          boolean unused = replicas.tryClose(log);
+        }
+      } else if (group.isLeader()
           && region.moves().containsKey(log)
           && !splits.mustKeepMembers(region, log)) {
         lead(region, log, group);
@@ -217,9 +247,7 @@ public final class LogMover implements AutoCloseable {
   /** The members change only after that, because they found the next group. */
   private void divide(RegionEntry region, int log, Group<?> group, NavigableSet<Integer> partitions)
       throws IOException {
-    if (division.follow(log, partitions)) {
-      log(log, "has lost the partitions " + partitions + ", which have their own now");
-    } else if (group.isLeader()) {
+    if (group.isLeader()) {
       division.propose(region, log, group, partitions);
     } else if (isMissed(region, partitions)) {
       LOG.warn("log {}: fetching the partitions {}, which left it long ago", log, partitions);
@@ -235,10 +263,11 @@ public final class LogMover implements AutoCloseable {
   private boolean isMissed(RegionEntry region, NavigableSet<Integer> partitions) {
     int next = partitions.first();
     return replicas.logs().isFetchFailing(partitions)
-        && region.hosts(next).stream()
-            .filter(node -> !node.equals(self))
-            .map(node -> ask(region, next, PartitionReplica.member(node)).join())
-            .anyMatch(answer -> answer instanceof Outcome.Done<?>);
+        && (!region.layout().contains(next)
+            || region.hosts(next).stream()
+                .filter(node -> !node.equals(self))
+                .map(node -> ask(region, next, PartitionReplica.member(node)).join())
+                .anyMatch(answer -> answer instanceof Outcome.Done<?>));
   }
 
   // Leading a group whose members change
@@ -251,10 +280,28 @@ public final class LogMover implements AutoCloseable {
     // The move of a split or merge changes no members, so it does not wait for one that is down.
     boolean hasMoved =
         region.hosts(log).equals(region.target(log))
-            || mover.advance(group, PartitionLogs.members(region, region.target(log)));
+            || (!hasNewMemberWithoutRows(region, log, group)
+                && mover.advance(group, PartitionLogs.members(region, region.target(log))));
     if (hasMoved) {
       report(region, log, move -> end(move, log, group));
     }
+  }
+
+  /** A member that got the log instead of a state has yet to fetch its forked children. */
+  private boolean hasNewMemberWithoutRows(RegionEntry region, int log, Group<?> group) {
+    Set<MemberId> members = group.settledMembers().orElse(Set.of());
+    List<NodeEntry> added =
+        region.nodes().values().stream()
+            .filter(node -> members.contains(PartitionReplica.member(node.id())))
+            .filter(
+                node ->
+                    region.target(log).contains(node.id())
+                        && !region.layout().partition(log).replicas().contains(node.id()))
+            .toList();
+    return replicas.logs().sharing(log).stream()
+        .filter(PartitionEntry::isForked)
+        .flatMap(child -> histories.ask(child.id(), group.id(), added).stream())
+        .anyMatch(other -> other.status().applied().equals(HlcTimestamp.MIN));
   }
 
   /** Reports the end of a log's move, unless the last report is still on its way. */
@@ -353,11 +400,16 @@ public final class LogMover implements AutoCloseable {
 
   private CompletableFuture<Outcome<Set<MemberId>>> ask(
       RegionEntry region, int log, MemberId member) {
+    return ask(region, log, log, member);
+  }
+
+  private CompletableFuture<Outcome<Set<MemberId>>> ask(
+      RegionEntry region, int log, int partition, MemberId member) {
     NodeEntry node = region.nodes().get(new NodeId(member.name()));
     return node == null
         ? CompletableFuture.completedFuture(
             Outcome.refused(Refusal.of(RefusalCode.NOT_READY, member + " is not in the directory")))
-        : calls.members(replicas.logs().subject(log), member, node.internal());
+        : calls.members(replicas.logs().subject(log, partition), member, node.internal());
   }
 
   /** Logs an event once, however often it is repeated. */

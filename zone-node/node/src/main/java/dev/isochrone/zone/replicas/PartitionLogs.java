@@ -8,6 +8,7 @@ import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.consensus.StateSource;
 import dev.isochrone.consensus.StateTransfer;
 import dev.isochrone.consensus.ratis.LogDamagedException;
 import dev.isochrone.consensus.ratis.LogLostException;
@@ -35,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -64,6 +66,9 @@ final class PartitionLogs {
 
   /** By partition, when a state could last not be fetched; written by any thread. */
   private final Map<Integer, Long> failedFetches = new ConcurrentHashMap<>();
+
+  /** By partition. */
+  private final Map<Integer, StateTransfer> fetchers = new HashMap<>();
 
   /** Those whose partitions are being opened. */
   private final SortedMap<Integer, Common> opening = new TreeMap<>();
@@ -104,17 +109,20 @@ final class PartitionLogs {
             throw e;
           }
         };
-    boolean isAlone = sharing(partition.log()).size() == 1;
+    fetchers.put(partition.id(), fetcher);
     return new PartitionReplica.GroupFactory() {
       @Override
       public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state)
           throws IOException {
-        if (isAlone) {
-          return PartitionLogs.this.join(partition, state, states);
-        }
-        Common common = opening.computeIfAbsent(partition.log(), log -> create(partition));
+        Common running = commonLogs.get(partition.log());
+        Common common =
+            running != null
+                ? running
+                : opening.computeIfAbsent(partition.log(), log -> create(partition));
         store.exports().share(common.exports());
-        return common.log().add(partition.id(), state, states);
+        return partition.isForked()
+            ? common.log().addFork(partition.id(), state, states)
+            : common.log().add(partition.id(), state, states);
       }
     };
   }
@@ -135,7 +143,7 @@ final class PartitionLogs {
   void start() throws IOException {
     for (Map.Entry<Integer, Common> common : opening.entrySet()) {
       SharedLog log = common.getValue().log();
-      addFormer(common.getKey(), log);
+
       for (PartitionEntry partition : sharing(common.getKey())) {
         if (notes().leaving(partition.id()).isPresent()) {
           log.setLeft(partition.id());
@@ -146,11 +154,19 @@ final class PartitionLogs {
     opening.clear();
   }
 
-  /** A log can have entries of all partitions that ever shared one with its own. */
-  private void addFormer(int number, SharedLog log) {
-    currentRegion.get().layout().partitions().stream()
-        .filter(partition -> logOf(partition) != number)
-        .forEach(partition -> log.addFormer(partition.id()));
+  /** Fetches the state of an open replica from another member. */
+  StateSource fetch(int partition, MemberId from) throws IOException {
+    return Objects.requireNonNull(fetchers.get(partition)).fetch(from);
+  }
+
+  /** A running log has all entries after this position. */
+  LogPosition purgeableUpTo(int log) {
+    return Objects.requireNonNull(commonLogs.get(log)).log().purgeableUpTo();
+  }
+
+  /** Forgets a log whose replicas are closed. */
+  void onClosed(int log) {
+    commonLogs.remove(log);
   }
 
   private void start(int log, Common common) throws IOException {
@@ -177,8 +193,8 @@ final class PartitionLogs {
   /** The partitions that share a log on this node, ascending; also one that has merged. */
   List<PartitionEntry> sharing(int log) {
     return currentRegion.get().layout().entries().stream()
-        .map(partition -> partition.withLog(logOf(partition)))
-        .filter(partition -> partition.log() == log)
+        .filter(partition -> logOf(partition) == log)
+        .map(partition -> partition.log() == log ? partition : partition.withLog(log))
         .toList();
   }
 
@@ -198,11 +214,14 @@ final class PartitionLogs {
 
   /**
    * Refuses a directory that lets partitions share a log although each has its own: that would hide
-   * their entries. No division leaves a partition alone with a log.
+   * their entries.
    */
   private void requireNoOwnLogs(int log) throws IOException {
     for (PartitionEntry partition : currentRegion.get().layout().partitions()) {
-      if (partition.log() == log && partition.id() != log && hasOwnLog(partition)) {
+      if (partition.log() == log
+          && partition.id() != log
+          && !partition.isForked()
+          && hasOwnLog(partition)) {
         throw new IOException(
             "partition "
                 + partition.id()
@@ -263,7 +282,7 @@ final class PartitionLogs {
     notes().follow(partitions, next);
     Common common = create(first(next));
     common.log().adopt(from.log(), partitions);
-    addFormer(next, common.log());
+
     start(next, common);
   }
 
@@ -276,15 +295,20 @@ final class PartitionLogs {
     return subject(first(log));
   }
 
+  /** A partition in that group. */
+  GrpcPeerTermClient.Subject subject(int log, int partition) {
+    return subject(first(log), partition);
+  }
+
   private <P extends Proposal> Group<P> join(
       PartitionEntry partition, ReplicatedStateMachine<P> state, StateTransfer states)
       throws IOException {
-    List<PartitionEntry> all = sharing(partition.log());
+
     GroupContext groupContext =
         new GroupContext(
             new GrpcPeerTermClient(subject(partition), this::server, node.channels()),
             states,
-            (group, cause) -> onStopped.accept(all, cause));
+            (group, cause) -> onStopped.accept(sharing(partition.log()), cause));
     GroupId group = group(partition);
     List<Member> members = members(partition);
     try {

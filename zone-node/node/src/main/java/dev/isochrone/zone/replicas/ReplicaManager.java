@@ -209,7 +209,9 @@ public final class ReplicaManager implements LocalReplicas {
    * the log is only moving to this node, the group has yet to accept it.
    */
   public void open(int log) throws IOException {
-    if (!tryClose(log)) {
+    if (logs.logOf(planned().layout().partition(log)) != log) {
+      return; // Its partitions have yet to leave their former log on this node.
+    } else if (!tryClose(log)) {
       throw new IOException("the former replicas with log " + log + " are still being read");
     }
     try {
@@ -233,6 +235,28 @@ public final class ReplicaManager implements LocalReplicas {
   }
 
   /**
+   * Adds the children of new splits to a running log. A child waits for its parent's conversion,
+   * and the split waits for the child.
+   *
+   * @return false if the log must be opened again instead
+   */
+  boolean tryOpenChildren(int log) throws IOException {
+    for (PartitionEntry child : logs.sharing(log)) {
+      if (find(child.id()).isEmpty()
+          && find(child.parent()).stream()
+              .allMatch(parent -> parent.store().runStatus().isConverted())) {
+        Path files = context.data().partition(child.id());
+        if (!child.isForked() || Files.exists(files)) {
+          return false; // It may have a state, and the log has skipped its entries.
+        }
+        context.data().logNotes().follow(List.of(child.id()), log);
+        open(child, files);
+      }
+    }
+    return true;
+  }
+
+  /**
    * Stops serving the replicas with this log, and closes them if nobody reads them any more.
    * Returns whether they are closed; repeat the call until then.
    */
@@ -252,6 +276,7 @@ public final class ReplicaManager implements LocalReplicas {
     }
     retired.forEach(partition -> partition.replica().close());
     partitions.forEach(retiredReplicas::remove);
+    logs.onClosed(log);
     return true;
   }
 

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.replicas;
 
+import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
@@ -15,7 +16,9 @@ import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SlotTransferReader;
 import dev.isochrone.zone.partition.split.SplitPlan;
 import dev.isochrone.zone.partition.split.SplitStep;
+import dev.isochrone.zone.store.SlotSum;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PartitionMetadataCodec;
@@ -35,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the region's split or merge as far as this node leads its partitions: docs/adr/0038,
- * 0040 and 0100. The next leader continues from the logs alone. Used by one thread.
+ * 0040, 0100 and 0185. The next leader continues from the logs alone. Used by one thread.
  */
 public final class SplitRunner {
   private static final Logger LOG = LoggerFactory.getLogger(SplitRunner.class);
@@ -75,6 +78,12 @@ public final class SplitRunner {
 
   private long syncSteps;
 
+  /** Present while this node's replica of a parent prepares its fork. */
+  private Optional<SlotSum> sum = Optional.empty();
+
+  /** Whether that replica leads, and its sum is complete. */
+  private boolean mayFork;
+
   public SplitRunner(
       IntFunction<Optional<PartitionReplica>> replicas, BooleanSupplier isDiskFull, Ticker ticker) {
     this.replicas = replicas;
@@ -113,7 +122,9 @@ public final class SplitRunner {
    */
   public Optional<Integer> findHandOver(RegionEntry region) {
     return SlotChanges.findCopy(region.moves())
-        .filter(copy -> copy.equals(transfer) && sync.filter(RowSync::isCaughtUp).isPresent())
+        .filter(
+            copy ->
+                copy.equals(transfer) && (mayFork || sync.filter(RowSync::isCaughtUp).isPresent()))
         .filter(copy -> replicas.apply(copy.giver()).filter(PartitionReplica::canGive).isPresent())
         .filter(any -> !isDiskFull.getAsBoolean())
         .map(copy -> region.layout().partition(Math.min(copy.giver(), copy.taker())).log());
@@ -135,7 +146,7 @@ public final class SplitRunner {
       return isTaken ? Optional.empty() : Optional.of(merge);
     }
     return SplitPlan.lastChild(layout)
-        .map(child -> new Transfer(child.parent(), child.id()))
+        .map(child -> new Transfer(child.parent(), child.id(), child.isForked()))
         .filter(split -> layout.contains(split.giver()))
         .filter(
             split ->
@@ -167,14 +178,18 @@ public final class SplitRunner {
     Optional<PartitionReplica> giver = found.map(Transfer::giver).flatMap(replicas::apply);
     Optional<PartitionReplica> taker = found.map(Transfer::taker).flatMap(replicas::apply);
     if (giver.isEmpty() || taker.isEmpty()) {
-      endSync();
+      endCopy();
       return Optional.empty();
     }
     if (!found.orElseThrow().equals(transfer)) {
+      endCopy();
       transfer = found.get();
       released = Bytes.EMPTY;
       logged.clear();
       giver.get().resumePrepares();
+    }
+    if (transfer.isFork() && isYetToFork(giver.get(), transfer.taker())) {
+      return fork(region, giver.get());
     }
     SplitProgress progress = taker.get().metadata().parts().split();
     boolean isSyncing =
@@ -182,16 +197,57 @@ public final class SplitRunner {
             || (SlotChanges.findCopy(region.moves()).isPresent()
                 && !progress.isTaking()
                 && !isTaken(taker.get()));
-    if (isSyncing && taker.get().isLeader()) {
+    if (isSyncing && !transfer.isFork() && taker.get().isLeader()) {
       return hasRoom(taker.get()) ? sync(region, giver.get(), taker.get()) : Optional.empty();
     }
-    endSync();
+    endCopy();
     return afterGive(giver.get(), taker.get());
+  }
+
+  private static boolean isYetToFork(PartitionReplica parent, int child) {
+    SplitProgress split = parent.metadata().parts().split();
+    return split.partitions() <= child
+        || split
+            .transfer()
+            .filter(given -> given.partition() == child && !given.isForked())
+            .isPresent();
+  }
+
+  /** Whether this node has a forked child that is empty, and that no entry of its log will fill. */
+  public boolean isOrphan(PartitionEntry child) {
+    return child.isForked()
+        && replicas
+            .apply(child.id())
+            // The parent first, because a fork changes it last.
+            .filter(
+                own ->
+                    replicas
+                        .apply(child.parent())
+                        .filter(
+                            parent ->
+                                parent.groupId().equals(own.groupId())
+                                    && isYetToFork(parent, child.id()))
+                        .isEmpty())
+            .filter(own -> own.durable().equals(LogPosition.START))
+            .isPresent();
+  }
+
+  /** Followers sum, too, or they would have to while they apply the fork. */
+  private Optional<Step> fork(RegionEntry region, PartitionReplica parent) {
+    log(transfer.giver(), "sums the rows of partition " + transfer.taker());
+    sum = Optional.of(parent.store().slotSum());
+    mayFork =
+        sum.get().advance(SlotSet.of(givenSlots(region, parent).orElseThrow()))
+            && parent.isLeader();
+    return given(parent)
+        // Otherwise the whole log would wait for the flush of GIVE.
+        .filter(given -> mayFork && !given.giver().applied().isAfter(parent.durable()))
+        .map(given -> new Step(parent, new SplitStep.Fork(given.partition()), () -> {}));
   }
 
   private Optional<Step> sync(RegionEntry region, PartitionReplica giver, PartitionReplica taker) {
     if (sync.filter(running -> running.connects(giver, taker)).isEmpty()) {
-      endSync();
+      endCopy();
       sync =
           givenSlots(region, giver)
               .map(
@@ -217,7 +273,10 @@ public final class SplitRunner {
         : Optional.of(child.slots());
   }
 
-  private void endSync() {
+  private void endCopy() {
+    sum.ifPresent(SlotSum::cancel);
+    sum = Optional.empty();
+    mayFork = false;
     sync.ifPresent(RowSync::close);
     sync = Optional.empty();
   }

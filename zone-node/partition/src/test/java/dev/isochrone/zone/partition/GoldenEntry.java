@@ -437,7 +437,7 @@ enum GoldenEntry {
           at(42),
           List.of(
               new RetentionCommand.Detach(List.of(7, 8)),
-              new RetentionCommand.Clear(Map.of(7, new Digest(-1, 2)))));
+              new RetentionCommand.Clear(Map.of(7, new Digest(-1, 2)), 0)));
     }
   },
   DEPART("depart", "6b4cc7733c696e5d569f563fb674b4edc491999dae9f1c1214b06f01d739cef0") {

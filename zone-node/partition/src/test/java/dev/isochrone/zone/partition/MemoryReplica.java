@@ -83,7 +83,8 @@ final class MemoryReplica {
     apply(
         new PreambleCommand.Rule(Entries.RULE.rule().dropped()),
         new RetentionCommand.Detach(List.of(Entries.TABLE)));
-    return new RetentionCommand.Clear(Map.of(Entries.TABLE, metadata().digest()));
+    return new RetentionCommand.Clear(
+        Map.of(Entries.TABLE, metadata().digest()), metadata().parts().split().partitions());
   }
 
   <T> T readTransfer(Function<SlotTransferReader, T> reading) {

@@ -10,10 +10,12 @@ import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.RowHistory;
+import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.RunStatus;
+import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.ConflictLog;
 import dev.isochrone.zone.store.memory.DeadRanges;
@@ -27,6 +29,7 @@ import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.OutboxRecord;
 import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.PartitionMetadataCodec;
 import dev.isochrone.zone.store.record.RecordKeyspace;
 import dev.isochrone.zone.store.record.SessionCodec;
 import dev.isochrone.zone.store.record.StoredRecord;
@@ -38,6 +41,7 @@ import dev.isochrone.zone.store.transfer.StoreExports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -95,6 +99,7 @@ public final class PartitionStore implements AutoCloseable {
   private final StoreExports exports;
   private final HistoryLog historyLog;
   private final RowHistory history;
+  private final SlotSum slotSum;
 
   /** What the node allows the memtables, if that is less than the configuration allows. */
   private volatile long memoryShare = Long.MAX_VALUE / 2;
@@ -130,12 +135,14 @@ public final class PartitionStore implements AutoCloseable {
 
     @Override
     public void onFlushing() {
+      slotSum.onWriting();
       historyLog.sync();
     }
 
     @Override
     public void onWritten(Iterable<KvChange> changes) {
       watcher.ifPresent(keys -> keys.onWritten(changes));
+      slotSum.onWritten(changes);
     }
 
     @Override
@@ -168,6 +175,7 @@ public final class PartitionStore implements AutoCloseable {
       String name,
       Consumer<Throwable> onFailure) {
     this.engine = engine;
+    this.slotSum = new SlotSum(engine);
     this.config = config;
     this.ticker = ticker;
     this.recoveryPoints = recoveryPoints;
@@ -442,6 +450,12 @@ public final class PartitionStore implements AutoCloseable {
     completedEntry = new CompletedEntry(metadata, sessions);
     completeEntry(metadata);
     view.active().endEntry(outbox.last());
+    if (!view.active().dropped().isEmpty()) {
+      var unused = flush();
+      awaitFlushes(); // No later entry may find the rows.
+      slotSum.cancel();
+      subscribers.forEach(RowChanges::close);
+    }
     flushIfDue();
     if (isFull()) {
       var unused = flusher.hurry();
@@ -624,12 +638,59 @@ public final class PartitionStore implements AutoCloseable {
    * the store has no content, also after it is opened again.
    */
   public PartitionMetadata install(InputStream state) throws IOException {
-    completedEntry = null;
-    flusher.suspend();
-    exports.release();
+    suspend();
     PartitionMetadata installed = StateInstall.install(engine, state);
     recoveryPoints.onInstalled(installed);
     historyLog.onInstalled(installed);
+    resume(installed);
+    return installed;
+  }
+
+  /** Prepares {@link #drop}. */
+  public SlotSum slotSum() {
+    return slotSum;
+  }
+
+  /**
+   * Apply thread: removes the rows and conflict records of some slots at the end of this entry.
+   * They must not have changed since the last {@link #flush}.
+   */
+  public SlotSum.Total drop(SlotSet slots) {
+    awaitFlushes();
+    insideEntry = true;
+    source.readableView().active().drop(slots);
+    return slotSum.take(slots, flusher.flushedMetadata());
+  }
+
+  private void awaitFlushes() {
+    var unused = flusher.hurry();
+    flusher.awaitBelow(0);
+  }
+
+  /**
+   * Apply thread: fills an empty store with what another one is about to {@link #drop}. On return
+   * that survives a power loss.
+   */
+  public void inherit(PartitionStore parent, PartitionMetadata metadata) throws IOException {
+    suspend();
+    List<KvChange> records =
+        new ArrayList<>(PartitionMetadataCodec.changes(PartitionMetadata.EMPTY, metadata));
+    records.add(SessionCodec.digest(metadata.applied(), metadata.sessionDigest()));
+    engine.inherit(parent.engine, parent.source.view().active().dropped(), KvBatch.of(records));
+    recoveryPoints.onInherited(metadata);
+    resume(metadata);
+  }
+
+  private void suspend() {
+    completedEntry = null;
+    flusher.suspend();
+    exports.release();
+    slotSum.onWriting();
+    slotSum.cancel();
+  }
+
+  private void resume(PartitionMetadata installed) {
+    slotSum.onWritten(List.of());
 
     lastFrozen = installed.applied();
     outbox.reset(installed.outbox());
@@ -638,7 +699,6 @@ public final class PartitionStore implements AutoCloseable {
     watcher.ifPresent(FlushedKeys::onMissed);
     subscribers.forEach(RowChanges::close);
     flusher.resume(installed);
-    return installed;
   }
 
   /**
@@ -681,6 +741,7 @@ public final class PartitionStore implements AutoCloseable {
       try {
         flusher.stop(mode);
       } finally {
+        slotSum.cancel();
         historyLog.close();
         engine.close();
       }

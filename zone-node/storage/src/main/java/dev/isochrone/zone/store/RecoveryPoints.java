@@ -44,6 +44,11 @@ public interface RecoveryPoints {
    */
   void onInstalled(PartitionMetadata metadata) throws IOException;
 
+  /** Like {@link #onInstalled}, for runs that were verified when another store wrote them. */
+  default void onInherited(PartitionMetadata metadata) throws IOException {
+    onInstalled(metadata);
+  }
+
   /** The position of the last verified checkpoint; START if there is none. Thread-safe. */
   LogPosition checkpointed();
 

@@ -283,6 +283,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     if (stateMachine.hasLeft()) {
       throw new IllegalStateException("the partition is between two logs");
     }
+    store.requestFlush(); // For the next attempt, if this state is too old.
     store.exports().send(held, receiver);
   }
 

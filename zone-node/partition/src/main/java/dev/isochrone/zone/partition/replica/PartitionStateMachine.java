@@ -21,9 +21,11 @@ import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,8 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   private volatile boolean isFarBehindLog;
   private volatile boolean hasLeft;
+  private volatile IntFunction<Optional<ReplicatedStateMachine<?>>> unborn =
+      any -> Optional.empty();
   private volatile HlcTimestamp lastChange;
 
   private volatile TimeGaps timeGaps;
@@ -63,7 +67,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   PartitionStateMachine(PartitionStore store, PartitionReplica.Context context) {
     this.store = store;
-    this.state = new PartitionState(store);
+    this.state = new PartitionState(store, this::createChild);
     this.context = context;
     this.clock = context.clock();
     this.timestampAssigner = new TimestampAssigner(clock, () -> state.metadata().time().last());
@@ -247,8 +251,28 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   @Override
   public void install(StateSource source) throws IOException {
     try (InputStream in = source.open()) {
-      state.restart(store.install(in));
+      restart(store.install(in));
     }
+  }
+
+  @Override
+  public void onShared(IntFunction<Optional<ReplicatedStateMachine<?>>> finder) {
+    unborn = finder;
+  }
+
+  private void createChild(int partition, PartitionMetadata metadata) {
+    if (unborn.apply(partition).orElse(null) instanceof PartitionStateMachine child) {
+      try {
+        child.store.inherit(store, metadata);
+      } catch (IOException e) {
+        throw new UncheckedIOException("could not create partition " + partition, e);
+      }
+      child.restart(metadata);
+    }
+  }
+
+  private void restart(PartitionMetadata stored) {
+    state.restart(stored);
     timeGaps = TimeGaps.of(state.metadata(), timeGaps.start());
     activity.wake();
     lastChange = state.metadata().time().announced().closed();

@@ -137,8 +137,10 @@ public sealed interface RetentionCommand extends Command {
    * Removes all rows and conflict records of detached tables.
    *
    * @param digests each table's part of the partition's digest, by table id
+   * @param partitions that of the {@code SplitProgress} when they were summed; a later split voids
+   *     them
    */
-  record Clear(Map<Integer, Digest> digests) implements RetentionCommand {
+  record Clear(Map<Integer, Digest> digests, int partitions) implements RetentionCommand {
     private static final CommandKind KIND = new CommandKind(122, "clear_tables", Clear::read);
 
     public Clear {
@@ -149,7 +151,7 @@ public sealed interface RetentionCommand extends Command {
     public Bytes encode() {
       ByteWriter out = new ByteWriter().varint(digests.size());
       digests.forEach((table, digest) -> out.u32(table).u64(digest.high()).u64(digest.low()));
-      return KIND.frame(out);
+      return KIND.frame(partitions == 0 ? out : out.u32(partitions));
     }
 
     private static Clear read(ByteReader in) throws FormatException {
@@ -157,7 +159,7 @@ public sealed interface RetentionCommand extends Command {
       for (int left = in.count(Integer.BYTES + 2 * Long.BYTES); left > 0; left--) {
         digests.put(in.nonNegativeInt("table id"), new Digest(in.u64(), in.u64()));
       }
-      return new Clear(digests);
+      return new Clear(digests, in.remaining() == 0 ? 0 : in.nonNegativeInt("partitions"));
     }
 
     @Override

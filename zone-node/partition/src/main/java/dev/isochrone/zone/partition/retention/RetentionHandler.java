@@ -67,6 +67,9 @@ public record RetentionHandler(StateView state, PartitionRows rows, Consumer<Act
   }
 
   ApplyResult clear(RetentionCommand.Clear command) {
+    if (command.partitions() != state.split().partitions()) {
+      return ApplyResult.Acknowledged.NOTED;
+    }
     SortedMap<Integer, ActiveRule> rules = state.rules();
     for (Map.Entry<Integer, Digest> table : command.digests().entrySet()) {
       ActiveRule rule = rules.get(table.getKey());

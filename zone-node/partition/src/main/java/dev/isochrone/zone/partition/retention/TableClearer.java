@@ -10,6 +10,7 @@ import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PartitionMetadataCodec;
+import dev.isochrone.zone.store.record.SplitProgress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -53,6 +54,9 @@ public final class TableClearer {
   /** The sum in which the last step has ended, by table id. */
   private Map<Integer, TableSum> unfinished = Map.of();
 
+  /** Changes with each split, which takes rows of detached tables, too. */
+  private int partitions;
+
   /**
    * Creates the clearer of a replica.
    *
@@ -91,7 +95,14 @@ public final class TableClearer {
         return;
       }
       PartitionMetadata flushed = PartitionMetadataCodec.read(engine);
-      if (tables(flushed, TableClearer::awaitsClearing).equals(tables)) {
+      SplitProgress split = flushed.parts().split();
+      if (partitions != split.partitions()) {
+        partitions = split.partitions();
+        unfinished = Map.of();
+      }
+      boolean isSplitting =
+          split.transfer().filter(given -> !given.isMerge() && !given.isForked()).isPresent();
+      if (!isSplitting && tables(flushed, TableClearer::awaitsClearing).equals(tables)) {
         propose(sum(tables, engine), flushed);
       } else {
         replica.store().requestFlush();
@@ -124,7 +135,7 @@ public final class TableClearer {
           replica
               .propose(
                   new RetentionCommand.Clear(
-                      Maps.transformValues(sums, sum -> sum.digest(flushed))))
+                      Maps.transformValues(sums, sum -> sum.digest(flushed)), partitions))
               .thenAccept(outcome -> removed.add(outcome instanceof Outcome.Done ? entries : 0));
     }
   }

@@ -11,7 +11,9 @@ import dev.isochrone.model.row.ConflictCodec;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.store.SlotSum;
 import dev.isochrone.zone.store.history.HistoryLog;
+import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.Keyspaces;
@@ -188,6 +190,16 @@ public final class PartitionRows {
       observer.onTableCleared(tableId);
     }
     store.requestFlush();
+  }
+
+  /** Takes slots out of the digest, and returns their part; see {@link PartitionStore#drop}. */
+  public SlotSum.Total drop(SlotSet slots) {
+    SlotSum.Total total = store.drop(slots);
+    digest = digest.minus(total.digest());
+    for (RowObserver observer : observers) {
+      observer.onSlotsDropped(total);
+    }
+    return total;
   }
 
   private void notifyObservers(

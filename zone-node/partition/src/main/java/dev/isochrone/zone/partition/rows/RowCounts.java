@@ -3,6 +3,7 @@ package dev.isochrone.zone.partition.rows;
 import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.zone.store.SlotSum;
 import dev.isochrone.zone.store.record.RowCountKey;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Map;
@@ -48,6 +49,11 @@ public final class RowCounts implements RowObserver {
   @Override
   public void onTableCleared(int tableId) {
     RowCountKey.ofTable(counts(), tableId).keySet().forEach(key -> counts = counts.without(key));
+  }
+
+  @Override
+  public void onSlotsDropped(SlotSum.Total total) {
+    total.counts().forEach((key, count) -> changes.merge(key, -count, Long::sum));
   }
 
   private void add(StoredKey key, @Nullable StoredRow row, long change) {

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.partition.rows;
 
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.zone.store.SlotSum;
 import dev.isochrone.zone.store.record.StoredRow;
 import org.jspecify.annotations.Nullable;
 
@@ -37,4 +38,7 @@ public interface RowObserver {
 
   /** All rows of a dropped table are gone, without a call for each. */
   default void onTableCleared(int tableId) {}
+
+  /** A split has taken these rows away, without a call for each. */
+  default void onSlotsDropped(SlotSum.Total total) {}
 }

@@ -5,6 +5,10 @@ import dev.isochrone.zone.partition.StateView;
 import dev.isochrone.zone.partition.dedup.SessionTable;
 import dev.isochrone.zone.partition.rows.OutboxAppender;
 import dev.isochrone.zone.partition.rows.PartitionRows;
+import dev.isochrone.zone.store.SlotSum;
+import dev.isochrone.zone.store.kv.SlotSet;
+import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SplitProgress;
@@ -24,12 +28,20 @@ public final class SlotHandler {
         PartitionMetadata.Parts parts);
   }
 
+  /** The partitions of the same log that wait for their rows. */
+  @FunctionalInterface
+  public interface Children {
+    /** Lets a child inherit what this partition drops, unless it has a state or is not here. */
+    void create(int child, PartitionMetadata metadata);
+  }
+
   private final StateView state;
   private final PartitionRows rows;
   private final OutboxAppender outbox;
   private final SessionTable sessions;
   private final Consumer<StoredRecord> transactions;
   private final Loader loader;
+  private final Children children;
   private SplitProgress progress = SplitProgress.NONE;
 
   public SlotHandler(
@@ -38,13 +50,15 @@ public final class SlotHandler {
       OutboxAppender outbox,
       SessionTable sessions,
       Consumer<StoredRecord> transactions,
-      Loader loader) {
+      Loader loader,
+      Children children) {
     this.state = state;
     this.rows = rows;
     this.outbox = outbox;
     this.sessions = sessions;
     this.transactions = transactions;
     this.loader = loader;
+    this.children = children;
   }
 
   /** Continues from stored metadata, or from the result of a split or merge. */
@@ -59,10 +73,35 @@ public final class SlotHandler {
   ApplyResult split(SlotCommand.Split command) {
     if (command.step() instanceof SplitStep.Give && state.hasPrepares()) {
       return ApplyResult.Acknowledged.NOTED; // The leader prepares no more, and proposes it again.
+    } else if (command.step() instanceof SplitStep.Fork fork) {
+      progress
+          .transfer()
+          .filter(given -> given.partition() == fork.child() && !given.isForked())
+          .ifPresent(this::fork);
+      return ApplyResult.Acknowledged.NOTED;
     }
     new SplitApplier(state.current(), rows, outbox, sessions, transactions, state.entryAt())
         .apply(command.step())
         .ifPresent(result -> loader.load(result.identity(), result.time(), result.parts()));
     return ApplyResult.Acknowledged.NOTED;
+  }
+
+  /** The child is durable before this entry is, so a replay never needs the dropped rows. */
+  private void fork(SplitProgress.SlotTransfer given) {
+    SlotSum.Total total = rows.drop(SlotSet.of(given.taker().slots()));
+    progress = progress.forked();
+    PartitionMetadata empty =
+        new PartitionMetadata(
+            state.current().applied(),
+            Optional.empty(),
+            PartitionMetadata.Time.NONE,
+            PartitionMetadata.OutboxMarks.EMPTY,
+            Lineage.INTACT,
+            Digest.ZERO,
+            0,
+            PartitionMetadata.Parts.EMPTY
+                .withRules(given.giver().parts().rules())
+                .with(SplitProgress.NONE.adopting(SlotEntries.afterSync())));
+    children.create(given.partition(), empty.withContent(total.digest(), total.counts()));
   }
 }

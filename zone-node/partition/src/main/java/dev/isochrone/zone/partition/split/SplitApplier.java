@@ -207,8 +207,12 @@ record SplitApplier(
     PartitionMetadata parent = transfer.giver();
     SortedMap<Origin, PeerProgress> peers = new TreeMap<>(parent.parts().peers());
     peers.replaceAll((peer, progress) -> inherit(progress));
-    // The child may have copied rows that the parent has cleared since, so it clears its own.
-    SortedMap<Integer, ActiveRule> rules = ActiveRules.reattach(parent.parts().rules());
+    // A forked child has the rules that fit its rows. Another one may have copied rows that the
+    // parent has cleared since, so it clears its own.
+    SortedMap<Integer, ActiveRule> rules =
+        before.parts().rules().isEmpty()
+            ? ActiveRules.reattach(parent.parts().rules())
+            : before.parts().rules();
     HlcTimestamp closed = parent.time().closed();
     return new Result(
         Optional.of(transfer.taker()),

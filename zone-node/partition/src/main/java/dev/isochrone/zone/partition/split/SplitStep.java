@@ -40,6 +40,12 @@ public sealed interface SplitStep {
   }
 
   /**
+   * Each replica of the parent hands the rows and conflict records that it has given away to its
+   * node's replica of the child, which shares its log: docs/adr/0185.
+   */
+  record Fork(int child) implements SplitStep {}
+
+  /**
    * The child takes a part of what its parent's store has of it.
    *
    * @param after the position in that store up to which the child had come

@@ -23,6 +23,7 @@ final class SplitStepCodec {
   private static final int ABSORB = 5;
   private static final int TAKE = 6;
   private static final int SYNC = 7;
+  private static final int FORK = 8;
 
   private SplitStepCodec() {}
 
@@ -35,6 +36,8 @@ final class SplitStepCodec {
       out.u8(SYNC).u32(sync.giver()).bytes(sync.after()).bytes(sync.upTo());
       return SplitProgressCodec.write(
           out, sync.changes().stream().map(SplitStepCodec::toEntry).toList());
+    } else if (step instanceof SplitStep.Fork fork) {
+      return out.u8(FORK).u32(fork.child());
     } else if (step instanceof SplitStep.Adopt adopt) {
       return write(out.u8(ADOPT), adopt);
     } else if (step instanceof SplitStep.Absorb absorb) {
@@ -70,6 +73,7 @@ final class SplitStepCodec {
               in.bytes(),
               in.bytes(),
               SplitProgressCodec.entries(in).stream().map(SplitStepCodec::toChange).toList());
+      case FORK -> new SplitStep.Fork(in.nonNegativeInt("child"));
       case ADOPT -> adopt(in);
       case BEGIN -> new SplitStep.Begin(in.bytes(), SplitProgressCodec.transfer(in));
       case RELEASE -> release(in);

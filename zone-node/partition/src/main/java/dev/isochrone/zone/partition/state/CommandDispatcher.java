@@ -76,7 +76,7 @@ final class CommandDispatcher implements StateView {
   private HlcTimestamp commandAt = HlcTimestamp.MIN;
 
   /** Continues from the store's content, which has this metadata. */
-  CommandDispatcher(PartitionStore store, PartitionMetadata stored) {
+  CommandDispatcher(PartitionStore store, PartitionMetadata stored, SlotHandler.Children children) {
     this.store = store;
     sessions = new SessionTable(SessionTable.Bounds.DEFAULT, store.sessions());
     before = stored.withSessionDigest(sessions.digest());
@@ -94,7 +94,8 @@ final class CommandDispatcher implements StateView {
     losses = new LossHandler(this, applier, outbox, stored.lineage());
     homes = new OwnershipHandler(this, outbox, sessions);
     transactions = new TransactionHandler(this, applier, open, store);
-    splits = new SlotHandler(this, rows, appender, sessions, transactions::adopt, this::load);
+    splits =
+        new SlotHandler(this, rows, appender, sessions, transactions::adopt, this::load, children);
     retention = new RetentionHandler(this, rows, preamble::setRule);
 
     load(stored.identity(), stored.time(), stored.parts());

@@ -10,6 +10,7 @@ import dev.isochrone.zone.partition.preamble.PreambleCommand;
 import dev.isochrone.zone.partition.retention.RetentionCommand;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
+import dev.isochrone.zone.partition.split.SlotHandler;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.PartitionStore;
@@ -42,21 +43,28 @@ public final class PartitionState {
               TransactionCommand.KINDS));
 
   private final PartitionStore store;
+  private final SlotHandler.Children children;
   private volatile CommandDispatcher dispatcher;
   private volatile PartitionMetadata metadata;
   private final RowArrivals arrivals = new RowArrivals();
 
   /** Continues from the content of an open store. */
   public PartitionState(PartitionStore store) {
+    this(store, (child, first) -> {});
+  }
+
+  /** The same for a partition whose splits create children. */
+  public PartitionState(PartitionStore store, SlotHandler.Children children) {
+    this.children = children;
     this.store = store;
-    this.dispatcher = new CommandDispatcher(store, store.openedMetadata());
+    this.dispatcher = new CommandDispatcher(store, store.openedMetadata(), children);
     this.metadata = dispatcher.before();
     arrivals.onStart(metadata.time().closed());
   }
 
   /** Continues from a state that was installed into the store. */
   public void restart(PartitionMetadata installed) {
-    dispatcher = new CommandDispatcher(store, installed);
+    dispatcher = new CommandDispatcher(store, installed, children);
     arrivals.onStart(installed.time().closed());
     metadata = dispatcher.before();
   }

@@ -159,11 +159,26 @@ public final class CheckpointManager implements RecoveryPoints {
       CheckpointManager manager =
           new CheckpointManager(replica, lock, recovered, config, onFailure);
       manager.engine.onDamage(manager::arrangeRepair);
+      manager.completeFork(recovered.metadata());
       opened = true;
       return manager;
     } finally {
       if (!opened) {
         lock.close();
+      }
+    }
+  }
+
+  /** A crash may have come before {@link #onInherited}, and no log has the rows of such a child. */
+  private void completeFork(PartitionMetadata metadata) throws IOException {
+    if (lastCheckpoint.equals(LogPosition.START)
+        && metadata.identity().isEmpty()
+        && metadata.parts().split().isTaking()) {
+      try {
+        onInherited(metadata);
+      } catch (IOException | RuntimeException e) {
+        engine.close();
+        throw e;
       }
     }
   }
@@ -366,9 +381,19 @@ public final class CheckpointManager implements RecoveryPoints {
 
   @Override
   public void onInstalled(PartitionMetadata metadata) throws IOException {
+    replaceNow(metadata, CheckpointFiles.Depth.EVERYTHING);
+  }
+
+  @Override
+  public void onInherited(PartitionMetadata metadata) throws IOException {
+    replaceNow(metadata, CheckpointFiles.Depth.RECORDS);
+  }
+
+  private void replaceNow(PartitionMetadata metadata, CheckpointFiles.Depth depth)
+      throws IOException {
     awaitVerifier(); // The verifier reads a copy of the old content.
     checkpointFiles.copy(engine, metadata.applied());
-    verifyAndPublish(CheckpointFiles.Depth.EVERYTHING, () -> {});
+    verifyAndPublish(depth, () -> {});
   }
 
   /**

@@ -12,8 +12,13 @@ import java.util.Set;
  *
  * @param changes strictly ascending by {@link KvChange#ORDER}, so each key occurs once; engines
  *     write sorted batches several times faster than unsorted ones
+ * @param dropped the slots whose rows and conflict records a flush removes; it changes none of them
  */
-public record KvBatch(Set<ColumnFamily> emptied, List<KvChange> changes) {
+public record KvBatch(Set<ColumnFamily> emptied, List<KvChange> changes, SlotSet dropped) {
+  public KvBatch(Set<ColumnFamily> emptied, List<KvChange> changes) {
+    this(emptied, changes, SlotSet.EMPTY);
+  }
+
   public KvBatch {
     emptied = Set.copyOf(emptied);
     changes = List.copyOf(changes);
@@ -28,7 +33,9 @@ public record KvBatch(Set<ColumnFamily> emptied, List<KvChange> changes) {
   /** The batch with further changes, in any order. */
   public KvBatch with(Iterable<KvChange> others) {
     return new KvBatch(
-        emptied, ImmutableList.sortedCopyOf(KvChange.ORDER, Iterables.concat(others, changes)));
+        emptied,
+        ImmutableList.sortedCopyOf(KvChange.ORDER, Iterables.concat(others, changes)),
+        dropped);
   }
 
   /** Creates a batch from changes in any order; each key may occur once. */

@@ -88,7 +88,25 @@ public interface KvEngine extends AutoCloseable {
         }
       }
     }
+    if (!batch.dropped().isEmpty()) {
+      try (KvSnapshot stored = snapshot()) {
+        batch
+            .dropped()
+            .entriesIn(stored)
+            .forEach(entry -> changes.add(new KvChange.Delete(entry.family(), entry.key())));
+      }
+    }
     write(new KvBatch(batch.emptied(), List.of()).with(changes), step);
+  }
+
+  /**
+   * Writes the first batch of an empty engine, together with the rows and conflict records that
+   * another engine of the same kind has in some slots.
+   */
+  default void inherit(KvEngine parent, SlotSet slots, KvBatch batch) {
+    try (KvSnapshot stored = parent.snapshot()) {
+      write(batch.with(List.copyOf(slots.entriesIn(stored))));
+    }
   }
 
   /**

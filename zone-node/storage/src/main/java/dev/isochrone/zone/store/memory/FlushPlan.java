@@ -53,7 +53,8 @@ final class FlushPlan {
         changes.add(RecordsDigest.after(stored, keyspace -> frozen.records(keyspace).values()));
       }
     }
-    return KvBatch.of(changes); // Most changes are already in order, so sorting takes one pass.
+    changes.sort(KvChange.ORDER); // Most changes are already in order, so that takes one pass.
+    return new KvBatch(Set.of(), changes, frozen.dropped());
   }
 
   /** The tables that the memtable's entries have cleared. */

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.OutboxRecord;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -54,6 +55,7 @@ public final class Memtable {
   private final CompletableFuture<LogPosition> flushed = new CompletableFuture<>();
   private @Nullable PartitionMetadata metadata;
   private SessionChanges sessions = SessionChanges.NONE;
+  private SlotSet dropped = SlotSet.EMPTY;
 
   // The apply thread writes these, any thread reads them.
   private volatile long bytes; // of the outbox and the records
@@ -102,6 +104,15 @@ public final class Memtable {
     StoredRecord before = records(record.keyspace()).put(record.key(), record);
     addBytes(bytesOf(record) - (before == null ? 0 : bytesOf(before)));
     return before;
+  }
+
+  /** Lets the flush remove the rows and conflict records of some slots from the engine. */
+  public void drop(SlotSet slots) {
+    dropped = slots;
+  }
+
+  public SlotSet dropped() {
+    return dropped;
   }
 
   void append(OutboxRecord change) {

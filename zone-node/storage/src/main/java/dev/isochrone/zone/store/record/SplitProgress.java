@@ -19,7 +19,9 @@ import java.util.Optional;
  *   taking    empty     position   the last SYNC   BEGIN in a split, TAKE in a merge
  * </pre>
  *
- * <p>Below format level 3 there is no SYNC, and the first ADOPT or ABSORB enters "taking".
+ * <p>Below format level 3 there is no SYNC, and the first ADOPT or ABSORB enters "taking". From
+ * level 4 on, a split has no SYNC either: the parent's FORK creates the child in that state
+ * (docs/adr/0185).
  *
  * @param partitions the number of the region's partition ids after the last split or merge; 0 if
  *     there was none
@@ -47,8 +49,13 @@ public record SplitProgress(
    *
    * @param taker the taker's identity, with all slots that it will have
    * @param giver the giver's metadata when it gave the slots away
+   * @param isForked whether FORK has taken the rows and conflict records to the child
    */
-  public record SlotTransfer(PartitionIdentity taker, PartitionMetadata giver) {
+  public record SlotTransfer(PartitionIdentity taker, PartitionMetadata giver, boolean isForked) {
+    public SlotTransfer(PartitionIdentity taker, PartitionMetadata giver) {
+      this(taker, giver, /* isForked= */ false);
+    }
+
     public SlotTransfer {
       giver = giver.withSessionDigest(0); // As it is read from a store.
     }
@@ -92,6 +99,16 @@ public record SplitProgress(
   /** Whether the partition was split, or began by a split. */
   public boolean hasHappened() {
     return partitions > 0;
+  }
+
+  /** Returns a copy whose transfer is forked. */
+  public SplitProgress forked() {
+    return new SplitProgress(
+        partitions,
+        since,
+        transfer.map(it -> new SlotTransfer(it.taker(), it.giver(), /* isForked= */ true)),
+        adopted,
+        merged);
   }
 
   /** Returns a copy that is settled. */

@@ -18,12 +18,16 @@ import java.util.Optional;
 /** Encodes what splits put into stores and logs: docs/formats.md, sections 8 and 11. */
 public final class SplitProgressCodec {
   private static final int HAS_MERGED = 1 << 31;
+  private static final int IS_FORKED = 1 << 30;
 
   private SplitProgressCodec() {}
 
   static Bytes encode(SplitProgress split) {
     boolean hasMerged = !split.merged().isEmpty();
-    ByteWriter out = new ByteWriter().u32(split.partitions() | (hasMerged ? HAS_MERGED : 0));
+    boolean isForked = split.transfer().filter(SplitProgress.SlotTransfer::isForked).isPresent();
+    ByteWriter out =
+        new ByteWriter()
+            .u32(split.partitions() | (hasMerged ? HAS_MERGED : 0) | (isForked ? IS_FORKED : 0));
     out.hlc(split.since()).bytes(split.adopted());
     if (hasMerged) {
       split.merged().write(out);
@@ -40,7 +44,9 @@ public final class SplitProgressCodec {
         (word & HAS_MERGED) == 0 ? MergedPartitions.NONE : MergedPartitions.read(in);
     Optional<SplitProgress.SlotTransfer> transfer =
         in.remaining() == 0 ? Optional.empty() : Optional.of(transfer(in));
-    return new SplitProgress(word & ~HAS_MERGED, since, transfer, adopted, merged);
+    SplitProgress split =
+        new SplitProgress(word & ~(HAS_MERGED | IS_FORKED), since, transfer, adopted, merged);
+    return (word & IS_FORKED) == 0 ? split : split.forked();
   }
 
   /** Writes the giver's metadata as the entries that a store would have of it. */

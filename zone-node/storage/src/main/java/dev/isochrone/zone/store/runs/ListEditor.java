@@ -132,8 +132,13 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
   RunList merge(RunList list, MergePolicy.Merge merge) throws IOException {
     if (merge instanceof MergePolicy.Newest newest) {
       RunStack stack = list.stacks().get(newest.stack());
-      Run merged = write(new Input(entriesOf(stack.newest(newest.runs()))), (key, bytes) -> true);
-      return list.replace(newest.stack(), 1, List.of(stack.with(merged, newest.runs())));
+      Input input = new Input(entriesOf(stack.newest(newest.runs())));
+      RunStack merged =
+          input.hasNext() // A split may hide all their entries.
+              ? stack.with(write(input, (key, bytes) -> true), newest.runs())
+              : new RunStack(
+                  stack.from(), stack.runs().subList(newest.runs(), stack.runs().size()));
+      return list.replace(newest.stack(), 1, List.of(merged));
     }
     MergePolicy.Complete complete = (MergePolicy.Complete) merge;
     List<RunStack> stacks =

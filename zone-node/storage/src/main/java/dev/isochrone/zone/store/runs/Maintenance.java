@@ -78,6 +78,36 @@ final class Maintenance {
     }
   }
 
+  /** A flush removes slots from the committed list. */
+  void onSlotsDropped() {
+    scrub = scrub.map(Scrub::restarted);
+  }
+
+  /** Takes over when the next scrub is due, and returns what must be committed for that. */
+  List<KvChange> inherit(Maintenance parent) {
+    scrub = parent.scrub.map(Scrub::restarted);
+    return scrub.stream().<KvChange>map(Scrub::change).toList();
+  }
+
+  /** Converts the rest at once. A split waits for conversions, but a replica can be away then. */
+  void completeConversion() {
+    ListEditor editor = new ListEditor(files, config.policy(), () -> {});
+    try {
+      while (!commits.list().isComplete()) {
+        if (Conversion.isCopied(commits.list())) {
+          scrubStack(editor);
+        } else if (!merge(config.policy().overdue(commits.list()), editor)) {
+          commits.commit(
+              Conversion.step(records, commits.list(), editor), NO_RECORDS, editor.step());
+        }
+      }
+    } catch (IOException e) {
+      commits.abort();
+      throw new StoreException(
+          StoreException.Problem.IO, "could not convert " + files + " for a split", e);
+    }
+  }
+
   /** What a flush must commit with its entries. */
   List<KvChange> changes() {
     return isScrubbing() ? List.of(scrub.orElseThrow().change()) : List.of();
@@ -100,7 +130,9 @@ final class Maintenance {
         editor -> {
           obstacle = Optional.empty();
           boolean hasMerged =
-              mergeCleared(editor) || merge(config.policy().due(commits.list()), editor);
+              mergeCleared(editor)
+                  || trim(editor)
+                  || merge(config.policy().due(commits.list()), editor);
           boolean hasAdvanced =
               commits.list().isComplete() ? (emptyXodus() || scrubIfDue(editor)) : convert(editor);
           return hasMerged || hasAdvanced;
@@ -166,6 +198,20 @@ final class Maintenance {
           new RunList(list.stacks(), Optional.empty(), Set.of()), NO_RECORDS, editor.step());
     }
     return merge(next, editor);
+  }
+
+  /** Frees the space of another partition's entries, so that its erasures and moves take effect. */
+  private boolean trim(ListEditor editor) throws IOException {
+    RunList list = commits.list();
+    int position = SharedRuns.nextToTrim(list);
+    if (position < 0) {
+      return false;
+    }
+    Optional<RunStack> own = SharedRuns.unfiltered(list.stacks().get(position), editor.step());
+    own.ifPresent(
+        stack ->
+            commits.commit(list.replace(position, 1, List.of(stack)), NO_RECORDS, editor.step()));
+    return own.isPresent() || merge(Optional.of(new MergePolicy.Complete(position, 1)), editor);
   }
 
   private boolean lacksRoom(String work, long bytes) {

@@ -8,6 +8,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import java.lang.ref.WeakReference;
@@ -44,14 +45,38 @@ final class Run {
    * What the list of runs says about a run.
    *
    * @param keyId that of the key which encrypts it, or {@link Keyring#PLAIN}
+   * @param hidden the slots whose entries the file may have for another partition
    */
-  record Description(long number, int keyId, long entries, BlockHandle root) {
+  record Description(long number, int keyId, long entries, BlockHandle root, SlotSet hidden) {
+    /** In the number of entries. */
+    private static final long HIDES = 1L << 62;
+
+    Description(long number, int keyId, long entries, BlockHandle root) {
+      this(number, keyId, entries, root, SlotSet.EMPTY);
+    }
+
+    Description hiding(SlotSet slots) {
+      return new Description(number, keyId, entries, root, slots);
+    }
+
     void write(ByteWriter out) {
-      out.u64(number).u32(keyId).u64(entries).u64(root.offset()).u32(root.length());
+      out.u64(number).u32(keyId).u64(hidden.isEmpty() ? entries : entries | HIDES);
+      out.u64(root.offset()).u32(root.length());
+      if (!hidden.isEmpty()) {
+        hidden.write(out);
+      }
     }
 
     static Description read(ByteReader in) throws FormatException {
-      return new Description(in.u64(), in.u32(), in.u64(), new BlockHandle(in.u64(), in.u32()));
+      long number = in.u64();
+      int keyId = in.u32();
+      long entries = in.u64();
+      return new Description(
+          number,
+          keyId,
+          entries & ~HIDES,
+          new BlockHandle(in.u64(), in.u32()),
+          (entries & HIDES) == 0 ? SlotSet.EMPTY : SlotSet.read(in));
     }
   }
 
@@ -85,6 +110,23 @@ final class Run {
     return description;
   }
 
+  /** The same file, of which readers see all but these slots. */
+  Run hiding(SlotSet slots) {
+    Run same = new Run(files, description.hiding(slots), envelope);
+    same.loadedRoot = loadedRoot;
+    return same;
+  }
+
+  /** Whether the file may have entries of another partition; see {@link SharedRuns}. */
+  boolean isFiltered() {
+    return !description.hidden().isEmpty();
+  }
+
+  /** Whether an entry of the file belongs to another partition. */
+  boolean hides(Bytes key, Bytes value) {
+    return isFiltered() && RunKeys.isIn(description.hidden(), key, value);
+  }
+
   long number() {
     return description.number();
   }
@@ -113,7 +155,8 @@ final class Run {
     BlockHandle handle = childOf(section.index(), section.index().seek(key));
     Block data = caches ? data(handle) : dataPastCache(handle);
     int position = data.seek(key);
-    return data.key(position).equals(key) ? data.value(position) : null;
+    Bytes value = data.key(position).equals(key) ? data.value(position) : null;
+    return (value == null || hides(key, value)) ? null : value;
   }
 
   /** Where a get finds its answer. */
@@ -145,6 +188,11 @@ final class Run {
 
   /** The entries at or above the bound if ascending, and those below it if descending. Lazy. */
   Iterator<KvEntry> scan(Bytes bound, ScanDirection direction) {
+    return isFiltered() ? SharedRuns.scan(this, bound, direction) : scanFile(bound, direction);
+  }
+
+  /** The same, with the hidden entries. */
+  Iterator<KvEntry> scanFile(Bytes bound, ScanDirection direction) {
     return new Scan(bound, direction);
   }
 
@@ -153,6 +201,7 @@ final class Run {
     return FluentIterable.from(entriesIfIntact(description.root()))
         .transformAndConcat(section -> entriesIfIntact(BlockHandle.decode(section.value(), 0)))
         .transformAndConcat(data -> entriesIfIntact(BlockHandle.decode(data.value(), 0)))
+        .filter(entry -> !hides(entry.key(), entry.value()))
         .iterator();
   }
 

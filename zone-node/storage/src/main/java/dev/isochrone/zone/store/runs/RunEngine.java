@@ -14,6 +14,7 @@ import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.RunStatus;
+import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import java.io.IOException;
@@ -114,17 +115,48 @@ final class RunEngine implements FileEngine {
     beginWrite();
     if (empties) {
       maintenance.reset();
+    } else if (!batch.dropped().isEmpty()) {
+      maintenance.completeConversion();
+      maintenance.onSlotsDropped();
     }
     // A cleared table proves that the cluster has the level of runs, even if this node lags.
     if (!commits.list().equals(RunList.NONE) || !clearedTables.isEmpty()) {
       while (!empties && maintenance.mergeOverdue(step)) {}
-      add(empties ? RunList.EMPTY : commits.list(), batch, rows, clearedTables, step);
+      RunList list = empties ? RunList.EMPTY : SharedRuns.hide(commits.list(), batch.dropped());
+      add(list, batch, rows, clearedTables, step);
     } else if (mayConvert.getAsBoolean() && (empties || !Conversion.hasEntries(records))) {
       add(RunList.EMPTY, batch, rows, clearedTables, step);
     } else {
       records.write(batch, rows, step);
     }
     refusesWrites = false;
+  }
+
+  /**
+   * Links the parent's runs. The child continues its schedule of scrubs, which erasures rely on.
+   */
+  @Override
+  public synchronized void inherit(KvEngine parent, SlotSet slots, KvBatch batch) {
+    RunEngine from = (RunEngine) parent;
+    from.completeConversion();
+    beginWrite();
+    RunList linked = from.commits.read(list -> SharedRuns.link(list, from.files, files));
+    commits.commit(
+        SharedRuns.hide(linked, slots.complement()),
+        batch.with(maintenance.inherit(from.maintenance)),
+        () -> {});
+    refusesWrites = false;
+  }
+
+  /** Waits for a running merge only if there is something to convert. */
+  private void completeConversion() {
+    if (!commits.list().isComplete()) {
+      synchronized (this) {
+        beginWrite();
+        maintenance.completeConversion();
+        refusesWrites = false;
+      }
+    }
   }
 
   @GuardedBy("this")
@@ -236,7 +268,7 @@ final class RunEngine implements FileEngine {
   @Override
   public long storedBytes() {
     RunList list = commits.list();
-    return records.storedBytes() + (list.isComplete() ? list.bytes() : 0);
+    return records.storedBytes() + (list.isComplete() ? SharedRuns.ownBytes(list) : 0);
   }
 
   @Override

@@ -72,6 +72,12 @@ final class RunFiles {
     return new Run(this, run, new BlockEnvelope(run.number(), key));
   }
 
+  /** Gives a run of another store a name here. It keeps its number, which its checksums cover. */
+  void link(RunFiles from, long run) throws IOException {
+    disk.delete(path(run)); // A crash may have left it.
+    disk.link(from.path(run), path(run));
+  }
+
   /** Begins a run under the primary key. */
   RunWriter create() throws IOException {
     Optional<DataKey> key = keys.primary();

@@ -10,6 +10,7 @@ import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.SlotSet;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -39,7 +40,7 @@ final class RunKeys {
   static final Bytes END = Bytes.wrap(new byte[] {-1});
 
   private static final int TUPLE = 2;
-  private static final int TABLE_END = 1 + Integer.BYTES;
+  static final int TABLE_END = 1 + Integer.BYTES;
 
   private RunKeys() {}
 
@@ -63,6 +64,17 @@ final class RunKeys {
 
   static int tableIdOf(Bytes key) {
     return ByteBuffer.wrap(key.shared()).getInt(1);
+  }
+
+  static boolean isTuple(Bytes key) {
+    return key.at(0) == TUPLE;
+  }
+
+  /** Whether an entry belongs to these slots. The deletion of a tuple entry names no slot. */
+  static boolean isIn(SlotSet slots, Bytes key, Bytes value) {
+    return isTuple(key)
+        ? !value.isEmpty() && slots.contains(value, 0)
+        : slots.contains(key, TABLE_END);
   }
 
   /** The keys of a table: a range for each kind. */

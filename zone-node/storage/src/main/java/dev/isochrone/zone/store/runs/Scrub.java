@@ -45,6 +45,11 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
     return !next.isEmpty();
   }
 
+  /** A pass that is under way begins again. */
+  Scrub restarted() {
+    return isUnderWay() ? new Scrub(endedMillis, BELOW_ALL, Digest.ZERO) : this;
+  }
+
   /** Checks all blocks of the stacks up to a key, and adds their entries. */
   Scrub advance(RunList list, Bytes end, ContentDigest digest, Runnable step) {
     int first = list.positionOf(next);
@@ -83,9 +88,7 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
       rest = rest.minus(contribution(entry, digest));
       bytes += entry.key().length() + entry.value().length();
     }
-    return passed.hasNext()
-        ? new Scrub(endedMillis, BELOW_ALL, Digest.ZERO)
-        : new Scrub(endedMillis, next, rest);
+    return passed.hasNext() ? restarted() : new Scrub(endedMillis, next, rest);
   }
 
   /** A row also adds the hash of its key, which its tuple entry takes away again. */

@@ -3,6 +3,7 @@ package dev.isochrone.zone.store.runs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Streams;
+import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
@@ -11,6 +12,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.Samples;
+import dev.isochrone.zone.store.SlotSum;
 import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.StoreVerifier;
 import dev.isochrone.zone.store.checkpoint.CheckpointManager;
@@ -20,9 +22,11 @@ import dev.isochrone.zone.store.kv.EngineOpener;
 import dev.isochrone.zone.store.kv.FileEngine;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.RowCountKey;
+import dev.isochrone.zone.store.record.SplitProgress;
 import dev.isochrone.zone.store.record.StoredRecord;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.store.session.SessionChanges;
@@ -172,6 +176,35 @@ final class DiskReplica implements EngineOpener, AutoCloseable {
     var flushed = store().flush();
     while (store().flushStep()) {}
     var unused = flushed.join();
+  }
+
+  /** Applies an entry that gives slots to a child, which may have got them before a crash. */
+  void fork(SlotSet slots, DiskReplica child) throws IOException {
+    long index = metadata.applied().index() + 1;
+    SlotSum.Total given = store().drop(slots);
+    if (child.store().durable().equals(LogPosition.START)) {
+      PartitionMetadata rows = Samples.metadata(index, given.digest(), given.counts());
+      child.metadata =
+          new PartitionMetadata(
+              rows.applied(),
+              rows.identity(),
+              rows.time(),
+              rows.outbox(),
+              rows.lineage(),
+              rows.digest(),
+              0,
+              rows.parts().with(SplitProgress.NONE.adopting(Bytes.wrap(new byte[] {1}))));
+      child.digestsByIndex.put(index, given.digest());
+      child.store().inherit(store(), child.metadata);
+    }
+    SortedMap<RowCountKey, Long> counts = new TreeMap<>(metadata.parts().rowCounts());
+    given.counts().forEach((key, count) -> counts.merge(key, -count, Long::sum));
+    counts.values().removeIf(count -> count == 0);
+    PartitionMetadata next =
+        Samples.metadata(index, metadata.digest().minus(given.digest()), counts);
+    metadata = next;
+    digestsByIndex.put(index, next.digest());
+    store().endEntry(() -> next, () -> SessionChanges.NONE);
   }
 
   /** Makes a complete checkpoint. */

@@ -1,0 +1,85 @@
+package dev.isochrone.zone.replicas;
+
+import dev.isochrone.consensus.Group;
+import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.consensus.MemberId;
+import dev.isochrone.consensus.MemberStatus;
+import dev.isochrone.consensus.StateSource;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets a state for a forked child whose fork this node has missed, or whose files it has lost:
+ * docs/adr/0185. No log has the child's first rows. Used by one thread; blocks.
+ */
+final class OrphanRecovery {
+  private static final Logger LOG = LoggerFactory.getLogger(OrphanRecovery.class);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
+  private final PartitionLogs logs;
+  private final Ticker ticker;
+
+  /** By log. */
+  private final Map<Integer, TimeLimit> pauses = new HashMap<>();
+
+  OrphanRecovery(PartitionLogs logs, Ticker ticker) {
+    this.logs = logs;
+    this.ticker = ticker;
+  }
+
+  /** Returns whether a child's state is on the disk, so that opening the log again installs it. */
+  boolean tryFetch(int log, List<Integer> orphans, Group<?> group) throws IOException {
+    if (group.isLeader() && group.members().size() == 1) {
+      throw new IOException(
+          "the only replica of partition %s has lost its files; see 'The only replica is lost' in docs/operating/failures.md"
+              .formatted(orphans.get(0)));
+    }
+    TimeLimit pause = pauses.get(log);
+    if (!isFollowing(group) || (pause != null && !pause.isExpired())) {
+      return false;
+    }
+    pauses.put(log, TimeLimit.in(RETRY_INTERVAL, ticker));
+    Optional<MemberId> leader = group.leader().filter(member -> !member.equals(group.self()));
+    if (leader.isEmpty()) {
+      group.resign();
+      return false;
+    }
+    boolean hasState = false;
+    for (int orphan : orphans) {
+      hasState |= tryFetch(log, orphan, group, leader.get());
+    }
+    return hasState;
+  }
+
+  private boolean tryFetch(int log, int orphan, Group<?> group, MemberId leader)
+      throws IOException {
+    LOG.warn(
+        "partition {} lacks the rows of its split; fetching its state from {}", orphan, leader);
+    try (StateSource state = logs.fetch(orphan, leader)) {
+      // The log must continue the state. If the log is behind, the pieces wait for the next
+      // attempt.
+      if (state.position().equals(LogPosition.START)
+          || logs.purgeableUpTo(log).isAfter(state.position())) {
+        state.discard();
+      } else if (isFollowing(group) && state.position().index() <= group.commitIndex()) {
+        state.persist();
+        return true;
+      }
+      return false;
+    }
+  }
+
+  /** False while the log itself may get the states of all its partitions. */
+  private static boolean isFollowing(Group<?> group) {
+    MemberStatus status = group.status();
+    return status.appliedIndex() >= 0 && !(status.role() instanceof MemberStatus.Disconnected);
+  }
+}

@@ -1,0 +1,185 @@
+package dev.isochrone.zone.store;
+
+import com.google.common.collect.Iterables;
+import com.google.common.primitives.Ints;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvEngine;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.SlotSet;
+import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.Keyspaces;
+import dev.isochrone.zone.store.record.PartitionMetadata;
+import dev.isochrone.zone.store.record.RecordsDigest;
+import dev.isochrone.zone.store.record.RowCountKey;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sums the digest and the row counts that an engine has in some slots, so that a split need not
+ * read them while its log waits. It walks the engine in steps, and each flush corrects the sum for
+ * the keys that the walk has left behind. Nothing is stored. Thread-safe; blocks on the disk.
+ */
+public final class SlotSum {
+  /** A flush may have to wait for a step. */
+  private static final long STEP_BYTES_MAX = 8L << 20;
+
+  /** An entry takes as long as this many further bytes. */
+  private static final int ENTRY_BYTES = 100;
+
+  private static final List<ColumnFamily> FAMILIES = ColumnFamily.BY_TABLE;
+
+  /** A part of a partition's digest and row counts. */
+  public record Total(Digest digest, SortedMap<RowCountKey, Long> counts) {}
+
+  private final KvEngine engine;
+  private final Map<Integer, Digest> digestsByTable = new HashMap<>();
+  private final SortedMap<RowCountKey, Long> counts = new TreeMap<>();
+  private SlotSet slots = SlotSet.EMPTY;
+
+  // Where the walk continues.
+  private int family;
+  private Bytes next = Bytes.EMPTY;
+
+  private boolean isWriting;
+
+  /** The content before the running flush; null if no sum had begun then. */
+  private @Nullable KvSnapshot beforeFlush;
+
+  SlotSum(KvEngine engine) {
+    this.engine = engine;
+  }
+
+  /** Takes a step, and returns whether the sum of these slots is complete. */
+  public boolean advance(SlotSet wanted) {
+    return advance(wanted, STEP_BYTES_MAX);
+  }
+
+  /** The same with a step of this size. */
+  public synchronized boolean advance(SlotSet wanted, long bytesMax) {
+    if (!wanted.equals(slots)) {
+      cancel();
+      slots = wanted;
+    }
+    if (beforeFlush != null) {
+      walk(beforeFlush, bytesMax);
+    } else if (!isWriting) {
+      try (KvSnapshot store = engine.snapshot()) {
+        walk(store, bytesMax);
+      }
+    }
+    return family == FAMILIES.size();
+  }
+
+  private void walk(KvSnapshot store, long bytesMax) {
+    for (long bytes = 0; family < FAMILIES.size(); family++, next = Bytes.EMPTY) {
+      Iterator<KvEntry> entries = store.from(FAMILIES.get(family), next);
+      while (entries.hasNext()) {
+        KvEntry entry = entries.next();
+        if (slots.contains(entry.key(), Integer.BYTES)) {
+          add(FAMILIES.get(family), entry, 1);
+          next = Bytes.wrap(Arrays.copyOf(entry.key().shared(), entry.key().length() + 1));
+        } else {
+          next = slots.nextEdge(entry.key(), Integer.BYTES);
+          entries = store.from(FAMILIES.get(family), next);
+        }
+        bytes += ENTRY_BYTES + entry.value().length();
+        if (bytes >= bytesMax) {
+          return;
+        }
+      }
+    }
+  }
+
+  private void add(ColumnFamily of, KvEntry entry, long sign) {
+    int table = Ints.fromByteArray(entry.key().shared());
+    Digest digest = RecordsDigest.of(Keyspaces.of(of).orElseThrow(), entry);
+    if (of == ColumnFamily.ROWS && !RecordCodec.isTombstone(entry.value())) {
+      counts.merge(
+          new RowCountKey(table, KeyedRow.of(entry).row().version().stamp().origin()),
+          sign,
+          Long::sum);
+    }
+    digestsByTable.merge(table, sign > 0 ? digest : Digest.ZERO.minus(digest), Digest::plus);
+  }
+
+  /** Completes the sum, and ends it. No flush may be running. */
+  synchronized Total take(SlotSet wanted, PartitionMetadata flushed) {
+    if (isWriting || !advance(wanted, Long.MAX_VALUE)) {
+      throw new IllegalStateException("the store is being written");
+    }
+    digestsByTable.keySet().removeIf(flushed::isCleared);
+    counts
+        .entrySet()
+        .removeIf(each -> each.getValue() == 0 || flushed.isCleared(each.getKey().tableId()));
+    Total total =
+        new Total(
+            digestsByTable.values().stream().reduce(Digest.ZERO, Digest::plus),
+            new TreeMap<>(counts));
+    cancel();
+    return total;
+  }
+
+  /** Forgets the sum, so that flushes have no work with it. */
+  public synchronized void cancel() {
+    closeSnapshot();
+    slots = SlotSet.EMPTY;
+    family = 0;
+    next = Bytes.EMPTY;
+    digestsByTable.clear();
+    counts.clear();
+  }
+
+  /** The engine is about to change; {@link #onWritten} must follow. */
+  synchronized void onWriting() {
+    isWriting = true;
+    beforeFlush = slots.isEmpty() ? null : engine.snapshot();
+  }
+
+  synchronized void onWritten(Iterable<KvChange> changes) {
+    try {
+      KvSnapshot before = beforeFlush;
+      if (before != null) {
+        Iterables.filter(changes, this::isSummed).forEach(change -> follow(change, before));
+      }
+    } catch (StoreException e) {
+      cancel(); // The next walk reports it.
+    }
+    closeSnapshot();
+    isWriting = false;
+  }
+
+  private boolean isSummed(KvChange change) {
+    int index = FAMILIES.indexOf(change.family());
+    return index >= 0
+        && slots.contains(change.key(), Integer.BYTES)
+        && (index < family || (index == family && change.key().compareTo(next) < 0));
+  }
+
+  private void follow(KvChange change, KvSnapshot before) {
+    before
+        .get(change.family(), change.key())
+        .ifPresent(value -> add(change.family(), new KvEntry(change.key(), value), -1));
+    if (change instanceof KvChange.Put put) {
+      add(put.family(), new KvEntry(put.key(), put.value()), 1);
+    }
+  }
+
+  private void closeSnapshot() {
+    if (beforeFlush != null) {
+      beforeFlush.close();
+      beforeFlush = null;
+    }
+  }
+}

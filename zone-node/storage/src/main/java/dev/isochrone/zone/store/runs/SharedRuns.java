@@ -1,0 +1,108 @@
+package dev.isochrone.zone.store.runs;
+
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterables;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.SlotSet;
+import dev.isochrone.zone.store.kv.StoreException;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the parent and the child of a split use the same files: docs/adr/0186. Each run hides the
+ * slots of the other partition, until maintenance has trimmed its stack.
+ *
+ * <pre>
+ *   hidden entries of a stack   trimming
+ *   none                        keeps the files, and ends the filter
+ *   all                         deletes this partition's links to the files
+ *   some                        rewrites the others
+ * </pre>
+ */
+final class SharedRuns {
+  private SharedRuns() {}
+
+  /** The list without some slots. Later runs may have them again, after a merge of partitions. */
+  static RunList hide(RunList list, SlotSet slots) {
+    return slots.isEmpty()
+        ? list
+        : map(list, run -> run.hiding(run.description().hidden().union(slots)));
+  }
+
+  /** Links the runs of another store into a directory without runs, and opens them there. */
+  static RunList link(RunList list, RunFiles from, RunFiles to) {
+    try {
+      for (Run run : list.runs().toList()) {
+        to.link(from, run.number());
+      }
+    } catch (IOException e) {
+      throw new StoreException(StoreException.Problem.IO, "could not link the runs of " + from, e);
+    }
+    return map(list, run -> to.open(run.description()));
+  }
+
+  private static RunList map(RunList list, UnaryOperator<Run> change) {
+    return list.replace(
+        0, list.stacks().size(), list.stacks().stream().map(stack -> map(stack, change)).toList());
+  }
+
+  private static RunStack map(RunStack stack, UnaryOperator<Run> change) {
+    return new RunStack(stack.from(), stack.runs().stream().map(change).toList());
+  }
+
+  /** The position of a stack that is yet to be trimmed; -1 if there is none. */
+  static int nextToTrim(RunList list) {
+    return Iterables.indexOf(
+        list.stacks(), stack -> stack.runs().stream().anyMatch(Run::isFiltered));
+  }
+
+  /** The stack without its filters; empty if they hide anything. */
+  static Optional<RunStack> unfiltered(RunStack stack, Runnable step) {
+    for (Run run : Iterables.filter(stack.runs(), Run::isFiltered)) {
+      for (Iterator<KvEntry> all = run.scanFile(Bytes.EMPTY, ScanDirection.ASCENDING);
+          all.hasNext();
+          step.run()) {
+        KvEntry entry = all.next();
+        if (run.hides(entry.key(), entry.value())) {
+          return Optional.empty();
+        }
+      }
+    }
+    return Optional.of(map(stack, run -> run.hiding(SlotSet.EMPTY)));
+  }
+
+  /** Estimates the size of the list's own entries. A split halves the slots. */
+  static long ownBytes(RunList list) {
+    return list.runs().mapToLong(run -> run.isFiltered() ? run.bytes() / 2 : run.bytes()).sum();
+  }
+
+  /** Scans a filtered run. Only among tuple entries does it have to read the hidden ones. */
+  static Iterator<KvEntry> scan(Run run, Bytes bound, ScanDirection direction) {
+    SlotSet hidden = run.description().hidden();
+    return new AbstractIterator<>() {
+      private Iterator<KvEntry> entries = run.scanFile(bound, direction);
+
+      @Override
+      protected @Nullable KvEntry computeNext() {
+        while (entries.hasNext()) {
+          KvEntry entry = entries.next();
+          if (!run.hides(entry.key(), entry.value())) {
+            return entry;
+          } else if (!RunKeys.isTuple(entry.key())) {
+            Bytes edge =
+                direction == ScanDirection.ASCENDING
+                    ? hidden.nextEdge(entry.key(), RunKeys.TABLE_END)
+                    : hidden.previousEdge(entry.key(), RunKeys.TABLE_END);
+            entries = run.scanFile(edge, direction);
+          }
+        }
+        return endOfData();
+      }
+    };
+  }
+}
