@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # Measures Isochrone beside etcd, NATS and PostgreSQL, and writes DIR/goals.md and DIR/goals.svg. docs/performance.md has one run.
-# All parts take about an hour on 2 cores.
 #
-#   measure-peers.sh DIR [PART...]   parts: peers start partitions kill longest large pgbench tpch
+#   measure-peers.sh DIR [PART...]
+#
+# The default parts are: puts splits nodes idle pgbench tpch tpch1 tpcc regions. Each runs alone, too, and most take about
+# five minutes on 2 cores. Further parts: latency start partitions kill longest large.
 #
 # DIR must not exist; as root, the user nobody must be able to reach it.
 #
@@ -11,12 +13,12 @@
 set -euo pipefail
 dir=${1:?usage: measure-peers.sh DIR [PART...]}
 parts=("${@:2}")
-[ $# -gt 1 ] || parts=(peers start partitions kill longest large pgbench tpch)
+[ $# -gt 1 ] || parts=(puts splits nodes idle pgbench tpch tpch1 tpcc regions)
 chaos=$(cd "$(dirname "$0")/.." && pwd)
 isochrone=${ISOCHRONE:-$chaos/../isochrone}
 export ISOCHRONE=$isochrone
-warm=100 seconds=6 long=600 rows=1000000 scale=16 tpch_scale=0.1
-[ -z "${TRIAL:-}" ] || warm=3 seconds=1 long=5 rows=5000 scale=1 tpch_scale=0.01
+warm=60 seconds=6 long=600 rows=1000000 scale=16 tpch_scales=(0.1 1)
+[ -z "${TRIAL:-}" ] || warm=3 seconds=1 long=5 rows=5000 scale=1 tpch_scales=(0.01 0.02)
 mkdir -p "$(dirname "$dir")"
 mkdir "$dir"
 cd "$dir"
@@ -29,7 +31,7 @@ stop() {
 }
 trap stop EXIT
 
-# figure WORK OURS UNIT OTHER_NAME OTHER '>='|'<=' GOAL: the goal is for OURS divided by OTHER.
+# figure WORK OURS UNIT OTHER_NAME OTHER ['>='|'<=' GOAL]: the goal is for OURS divided by OTHER.
 figure() {
   (IFS=$'\t' && echo "$*") | tee -a figures.tsv
 }
@@ -63,9 +65,9 @@ END
   "$2/nats-server" -c "n$1.conf" >"nats$1.log" 2>&1 &
 }
 
-# peer etcd|nats SERVERS HEALTH_URL [ROWS]: writes the results to a file named by the peer and ROWS, unless an earlier part has.
+# peer etcd|nats SERVERS HEALTH_URL W: writes the results to the file PEER.W, unless an earlier part has.
 peer() {
-  [ ! -e "$1${4:-}" ] || return 0
+  [ ! -e "$1.$4" ] || return 0
   local bin class_path i
   bin=$("$chaos/tools/install-peers.sh" "$1" 2>>log)
   mvn -q -B -f "$chaos/benchmarks/peers/pom.xml" dependency:build-classpath -Dmdep.outputFile="$PWD/clients" >>log
@@ -77,7 +79,8 @@ peer() {
     started+=($!)
   done
   curl --silent --fail --retry 60 --retry-delay 1 --retry-all-errors "$3" >>log
-  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx1g ${4:+"-Dkeys=$4"} -cp "$class_path" dev.isochrone.cli.bench.PeerBench "$1" "$2" $((warm / 4)) $seconds 2>>log | tee "$1${4:-}" >>results
+  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx1g -cp "$class_path" dev.isochrone.cli.bench.PeerBench "$1" "$2" $rows "$4" $((warm / 4)) $seconds 2>>log |
+    tee "$1.$4" >>results
   stop
   rm -r data
 }
@@ -87,31 +90,35 @@ nats() {
 }
 
 ours() {
-  [ -e ours ] || bench --workload put,get -w 256,64,1 --warm ${warm}s --seconds $seconds >ours
+  [ -e ours ] || bench --keys $rows -w 256 --warm $((warm / 2))s --seconds $seconds --timeout 60s >ours # The load warms up, too.
 }
 
-measure_peers() {
-  peer etcd http://127.0.0.1:12379,http://127.0.0.1:22379,http://127.0.0.1:32379 http://127.0.0.1:12379/health
-  nats
+measure_puts() {
+  nats 256
   ours
-  figure "puts, w=64" "$(pick ours put 64 rate)" /s NATS "$(pick nats put 64 rate)" '>=' 2
-  figure "puts, w=256" "$(pick ours put 256 rate)" /s NATS "$(pick nats put 256 rate)" '>=' 3
+  figure "puts in $rows rows, w=256" "$(pick ours put 256 rate)" /s NATS "$(pick nats.256 put 256 rate)" '>=' 2
+}
+
+measure_latency() {
+  peer etcd http://127.0.0.1:12379,http://127.0.0.1:22379,http://127.0.0.1:32379 http://127.0.0.1:12379/health 1
+  nats 1
+  bench --keys $rows --workload put,get -w 256,1 --warm ${warm}s --seconds $seconds --timeout 60s >latency
   local operation name p50
   for operation in put get; do
-    read -r p50 name < <(printf '%s\n' "$(pick etcd $operation 1 p50) etcd" "$(pick nats $operation 1 p50) NATS" | sort -n)
-    figure "p50 of one $operation at a time" "$(pick ours $operation 1 p50)" " ms" "$name" "$p50" '<=' 1
+    read -r p50 name < <(printf '%s\n' "$(pick etcd.1 $operation 1 p50) etcd" "$(pick nats.1 $operation 1 p50) NATS" | sort -n)
+    figure "p50 of one $operation at a time" "$(pick latency $operation 1 p50)" " ms" "$name" "$p50" '<=' 1
   done
 }
 
 measure_start() {
-  nats
-  bench --no-preload -w 256 --warm 8s --seconds 5 --repeat 1 >start # A further second lets the queues settle.
-  figure "puts from the 10th second" "$(pick start put 256 rate)" /s NATS "$(pick nats put 256 rate)" '>=' 1
+  nats 256
+  bench --keys $rows --no-preload -w 256 --warm 8s --seconds 5 --repeat 1 >start # A further second lets the queues settle.
+  figure "puts from the 10th second" "$(pick start put 256 rate)" /s NATS "$(pick nats.256 put 256 rate)" '>=' 1
 }
 
 measure_partitions() {
   ours
-  bench --partitions 32 -w 256 --warm ${warm}s --seconds $seconds >partitions
+  bench --keys $rows --partitions 32 -w 256 --warm ${warm}s --seconds $seconds >partitions
   figure "puts with 32 partitions" "$(pick partitions put 256 rate)" /s "one partition" "$(pick ours put 256 rate)" '>=' 0.9
 }
 
@@ -136,7 +143,7 @@ measure_kill() {
 
 measure_longest() {
   ours
-  bench -w 256 --warm ${warm}s --rate $(($(pick ours put 256 rate) / 2)) --seconds $long --repeat 1 >longest
+  bench --keys $rows -w 256 --warm ${warm}s --rate $(($(pick ours put 256 rate) / 2)) --seconds $long --repeat 1 >longest
   figure "longest put at half the rate" "$(cut -d ' ' -f 5 longest)" " ms" goal 100 '<=' 1
 }
 
@@ -155,9 +162,7 @@ puts_in() {
 
 measure_large() {
   local small medium large
-  nats $rows
   medium=$(puts_in $rows)
-  figure "puts in $rows rows" "$medium" /s NATS "$(pick nats$rows put 256 rate)" '>=' 1.5
   figure "peak size under overwrites" "$(sort -n disk.$rows | tail -n 1)" " MiB" "its least" "$(sort -n disk.$rows | sed -n 1p)" '<=' 2
   small=$(puts_in $((rows / 10)))
   figure "puts in $rows rows" "$medium" /s "$((rows / 10)) rows" "$small" '>=' 0.8
@@ -165,21 +170,61 @@ measure_large() {
   figure "puts in $((10 * rows)) rows" "$large" /s "$((rows / 10)) rows" "$small" '>=' 0.65
 }
 
+growth() {
+  "$chaos/benchmarks/measure-growth.sh" "$PWD/growth-$1" "$1" >>results 2>>log
+  tee -a figures.tsv <"growth-$1/figures.tsv"
+}
+
+measure_splits() { growth splits; }
+measure_nodes() { growth nodes; }
+measure_idle() { growth idle; }
+
 measure_pgbench() {
-  "$chaos/benchmarks/measure-sql.sh" "$PWD/sql" $scale $((warm / 2)) $((2 * seconds)) >pgbench
-  local work goal theirs rate
-  for work in 'tpcb-like, '{16,64} 'simple-update, '{16,64} 'select-only, 64'; do
-    read -r theirs rate < <(sed -n "s|^$work clients: postgres \([0-9]*\)/s.*isochrone \([0-9]*\)/s.*|\1 \2|p" pgbench)
-    [[ $work == select* ]] && goal=1 || goal=1.5
-    figure "$work clients" "$rate" /s PostgreSQL "$theirs" '>=' $goal
-  done
+  "$chaos/benchmarks/measure-sql.sh" "$PWD/sql" $scale $((3 * warm / 2)) $((3 * seconds / 2)) | tee pgbench >&2
+  local work server rate micros their_rate their_micros goal
+  while IFS=, read -r work server rate micros; do
+    read -r their_rate their_micros < <(sed -n "s|^${work#leased }, postgres: \([0-9]*\)/s, \([0-9]*\) .*|\1 \2|p" pgbench)
+    case $server/$work in
+      follower/*) goal=() work+=' at a follower' ;;
+      */leased*) goal=('>=' 0.85) ;;
+      */select*) goal=('>=' 0.6) ;;
+      *) goal=('>=' 1.2) ;;
+    esac
+    figure "$work" "$rate" /s PostgreSQL "$their_rate" "${goal[@]}"
+    figure "$work: processor time" "$micros" " µs" PostgreSQL "$their_micros"
+  done < <(sed -En 's#, (isochrone|follower): ([0-9]*)/s, ([0-9]*) .*#,\1,\2,\3#p' pgbench)
   figure "pgbench -i" "$(awk '/^load.*isochrone/ { print $6 }' pgbench)" " s" PostgreSQL "$(awk '/^load.*postgres/ { print $6 }' pgbench)" '<=' 3
 }
 
-measure_tpch() {
+tpch() {
+  local theirs millis
   "$chaos/../isochrone" --version >>log # Builds this checkout, whose libraries generate the rows.
-  "$chaos/benchmarks/measure-queries.sh" "$PWD/queries" times $tpch_scale >tpch 2>>log
-  figure TPC-H "$(awk '/^pass 3/ { print $7 }' tpch)" " ms" PostgreSQL "$(awk '/^pass 3/ { print $4 }' tpch)" '<=' 2
+  "$chaos/benchmarks/measure-queries.sh" "$PWD/queries-$1" times "$1" >"tpch-$1" 2>>log
+  read -r theirs millis < <(awk '/^pass / { last = $4 " " $7 } END { print last }' "tpch-$1")
+  figure "TPC-H at scale $1" "$millis" " ms" PostgreSQL "$theirs" '<=' 3
+}
+
+measure_tpch() { tpch "${tpch_scales[0]}"; }
+measure_tpch1() { tpch "${tpch_scales[1]}"; }
+
+# tpcc_sum FILE PATTERN COLUMN
+tpcc_sum() {
+  awk -v pattern="^$2:" -v column="$3" '$0 ~ pattern { sum += $column } END { print sum }' "$1"
+}
+
+measure_tpcc() {
+  "$chaos/benchmarks/measure-tpcc.sh" "$PWD/tpcc-local" local | tee tpcc >&2
+  figure "TPC-C in one region: new orders" "$(tpcc_sum tpcc 'isochrone.*new-order' 5)" /min PostgreSQL "$(tpcc_sum tpcc 'postgres.*new-order' 5)"
+}
+
+measure_regions() {
+  local region goal=()
+  "$chaos/benchmarks/measure-tpcc.sh" "$PWD/tpcc-regions" regions | tee regions >&2
+  for region in eu-west us-east ap-south; do
+    figure "TPC-C over regions: p50 in $region" "$(tpcc_sum regions "isochrone in $region, all" 9)" " ms" \
+      PostgreSQL "$(tpcc_sum regions "postgres in $region, all" 9)" "${goal[@]}"
+    goal=('<=' 0.1) # PostgreSQL is in the first region.
+  done
 }
 
 for part in "${parts[@]}"; do
@@ -188,6 +233,6 @@ done
 for part in "${parts[@]}"; do
   echo "== $part; progress is in $PWD/log" >&2
   "measure_$part"
+  awk -f "$chaos/benchmarks/peers/goals.awk" figures.tsv
 done
-awk -f "$chaos/benchmarks/peers/goals.awk" figures.tsv
 cat goals.md

@@ -26,17 +26,14 @@ import java.util.stream.Stream;
  * that command, it talks to the leader. It prints lines of operation, requests in flight, rate, and
  * p50 in ms.
  *
- * <p>Arguments: {@code etcd|nats SERVER,... WARM_SECONDS SECONDS}. The property {@code keys} sets
- * the number of rows.
+ * <p>Arguments: {@code etcd|nats SERVER,... ROWS IN_FLIGHT WARM_SECONDS SECONDS}. With one request
+ * in flight, it also measures gets.
  */
-final class PeerBench {
-  private static final int KEYS = Integer.getInteger("keys", 100_000);
+record PeerBench(int rows, int outstanding, Duration warm, Duration each) {
   private static final int VALUE_BYTES = 100;
   private static final String KEY_ZERO = "key-000000000000";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final byte[][] VALUES = new byte[1_024][VALUE_BYTES];
-
-  private PeerBench() {}
 
   public static void main(String[] arguments) throws Exception {
     Random random = new Random(1);
@@ -45,44 +42,37 @@ final class PeerBench {
     }
     Map<Workload, RequestFactory.Sending> requests =
         arguments[0].equals("etcd") ? etcd(arguments[1]) : nats(arguments[1]);
-    Duration warm = Duration.ofSeconds(Long.parseLong(arguments[2]));
-    Duration each = Duration.ofSeconds(Long.parseLong(arguments[3]));
+    PeerBench bench =
+        new PeerBench(
+            Integer.parseInt(arguments[2]),
+            Integer.parseInt(arguments[3]),
+            Duration.ofSeconds(Long.parseLong(arguments[4])),
+            Duration.ofSeconds(Long.parseLong(arguments[5])));
 
-    PutWindow.putAll(KEYS, 256, requests.get(Workload.PUT)::send);
-    measure(Workload.PUT, requests, List.of(256, 64, 1), warm, each);
-    measure(Workload.GET, requests, List.of(1), warm, each);
+    PutWindow.putAll(bench.rows, 256, requests.get(Workload.PUT)::send);
+    bench.measure(Workload.PUT, requests.get(Workload.PUT));
+    if (bench.outstanding == 1) {
+      bench.measure(Workload.GET, requests.get(Workload.GET));
+    }
     System.exit(0); // The clients' threads are no daemons.
   }
 
-  private static void measure(
-      Workload workload,
-      Map<Workload, RequestFactory.Sending> requests,
-      List<Integer> levels,
-      Duration warm,
-      Duration each)
+  private void measure(Workload workload, RequestFactory.Sending sending)
       throws InterruptedException {
-    RequestFactory.Sending sending = requests.get(workload);
     run(sending, 256, warm);
-    for (int outstanding : levels) {
-      run(sending, outstanding, BenchPlan.SETTLE);
-      List<RunResult> runs = new ArrayList<>();
-      for (int i = 0; i < 3; i++) {
-        runs.add(run(sending, outstanding, each));
-      }
-      RunResult median = new WorkloadResult(workload, outstanding, runs).median();
-      System.out.printf(
-          Locale.ROOT,
-          "%s %d %.0f %.2f%n",
-          workload,
-          outstanding,
-          median.rate(),
-          median.millisAt(50));
+    run(sending, outstanding, BenchPlan.SETTLE);
+    List<RunResult> runs = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      runs.add(run(sending, outstanding, each));
     }
+    RunResult median = new WorkloadResult(workload, outstanding, runs).median();
+    System.out.printf(
+        Locale.ROOT, "%s %d %.0f %.2f%n", workload, outstanding, median.rate(), median.millisAt(50));
   }
 
-  private static RunResult run(RequestFactory.Sending sending, int outstanding, Duration time)
+  private RunResult run(RequestFactory.Sending sending, int outstanding, Duration time)
       throws InterruptedException {
-    return new ClosedLoop(Ticker.system(), new Random(), KEYS, TIMEOUT)
+    return new ClosedLoop(Ticker.system(), new Random(), rows, TIMEOUT)
         .run(sending, new ClosedLoop.Run(outstanding, time, RequestRate.AT_ONCE), elapsed -> {});
   }
 
