@@ -127,6 +127,8 @@ public enum FormatFeature {
   MULTI_MASTER_SQL(4),
   /** A prepare waits for the standbys, and a deputy passes the decision on. */
   SHORT_COMMITS(4),
+  /** The small calls of transactions share one stream for each pair of nodes. */
+  STREAMED_CALLS(4),
   /** The global directory replaces standbys that are away or behind. */
   STANDBY_CHOICES(4),
   /** Leaders find lost transactions, and settle records whose rows a transaction has written. */

@@ -1,5 +1,6 @@
 package dev.isochrone.wire.grpc;
 
+import dev.isochrone.api.internal.v1.ParticipantsGrpc;
 import dev.isochrone.api.internal.v1.ForwardHeader;
 import dev.isochrone.api.internal.v1.ForwardedOperations;
 import dev.isochrone.api.internal.v1.ForwardingGrpc;
@@ -64,7 +65,12 @@ public final class OperationClients<Q> {
             operations -> ForwardedOperations.newBuilder().setOperations(operations).build()));
   }
 
-  /**
+  /** Creates clients for the calls of transactions between nodes. */
+public static OperationClients<Operations> forParticipants(Channels channels) {
+ return new OperationClients<>(channels, new StreamProtocol<>(ParticipantsGrpc.getConverseMethod(), Operations.Builder::build, Operations.Builder::build));
+}
+
+/**
    * Returns the client of this server.
    *
    * @throws IllegalStateException the channels are closed, or there are too many

@@ -1,5 +1,16 @@
 package dev.isochrone.zone.transaction.grpc;
 
+import java.util.concurrent.Future;
+import dev.isochrone.api.v1.Operation;
+import dev.isochrone.wire.SharedHeader;
+import dev.isochrone.api.v1.Operations;
+import dev.isochrone.wire.RefusalWire;
+import com.google.protobuf.ByteString;
+import dev.isochrone.wire.grpc.OperationClients;
+import io.grpc.Status;
+import dev.isochrone.api.v1.OperationAnswer;
+import dev.isochrone.wire.grpc.OperationClient;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.api.internal.v1.ParticipantCall;
 import dev.isochrone.api.internal.v1.ParticipantReply;
 import dev.isochrone.api.internal.v1.ParticipantsGrpc;
@@ -41,14 +52,18 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
   private static final Refusal STOPPING =
       Refusal.later(RefusalCode.NOT_READY, "this server is stopping", Duration.ZERO);
 
-  private final NodeParts node;
+  /** A larger call would hold up those behind it in the stream. */
+private static final int STREAMED_BYTES_MAX = 64 << 10;
+
+private final NodeParts node;
+private final OperationClients<Operations> streams;
   private final PartitionLeaders leaders;
   private final ScheduledExecutorService timer;
   private final ExecutorService disk;
   private final ExecutorService spills;
 
   GrpcEnvironment(NodeParts node) {
-    this.node = node;
+    this.node = node; this.streams = OperationClients.forParticipants(node.channels());
     this.leaders =
         new PartitionLeaders(node.directory(), node.self().id(), node.clockProber().regions());
     this.timer = Threads.scheduler("pauses-" + node.self().id());
@@ -67,14 +82,14 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
     return leaders.call(
         new RequestForwarder.Target(region.region(), partition),
         deadline,
-        (leader, onOutcome) -> send(leader, request, call.isLogged(), deadline, onOutcome));
+        (leader, onOutcome) -> send(leader, request, call, deadline, onOutcome));
   }
 
   @Override
   public CompletableFuture<Outcome<Reply>> toNode(
       RegionEntry region, NodeEntry other, Call call, TimeLimit deadline) {
     CompletableFuture<Outcome<Reply>> reply = new CompletableFuture<>();
-    send(other, toProto(region, 0, call), call.isLogged(), deadline, reply::complete);
+    send(other, toProto(region, 0, call), call, deadline, reply::complete);
     return reply;
   }
 
@@ -90,26 +105,13 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
   private void send(
       NodeEntry to,
       ParticipantCall request,
-      boolean isLogged,
-      TimeLimit deadline,
-      Consumer<Outcome<Reply>> onOutcome) {
-    UnaryCall.Reply<ParticipantReply> reply =
-        new UnaryCall.Reply<>() {
-          @Override
-          public void onAnswer(ParticipantReply answer) {
-            onOutcome.accept(fromProto(answer, isLogged));
-          }
-
-          @Override
-          public void onFailure(StatusRuntimeException failure, GrpcRefusals.SendState sendState) {
-            onOutcome.accept(
-                Outcome.refused(
-                    isLogged
-                        ? GrpcRefusals.ofWrite(failure, sendState)
-                        : GrpcRefusals.ofRead(failure)));
-          }
-        };
-    Channel channel;
+      Call call, TimeLimit deadline, Consumer<Outcome<Reply>> onOutcome) {
+Answer reply = new Answer(call.isLogged(), onOutcome);
+if (FormatFeature.STREAMED_CALLS.isOn(formatLevel()) && request.getCall().size() <= STREAMED_BYTES_MAX && !(call instanceof Call.Scan || call instanceof Call.Compute)) {
+  streams.to(to.internal()).send(Operation.newBuilder().setInternal(request.toByteString()), deadline, reply);
+  return;
+}
+Channel channel;
     try {
       channel = node.channels().to(to.internal());
     } catch (IllegalStateException e) {
@@ -125,9 +127,24 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
         });
   }
 
-  private static Outcome<Reply> fromProto(ParticipantReply answer, boolean isLogged) {
+  /** Passes on the result of a call, whichever way it took. */
+private record Answer(boolean isLogged, Consumer<Outcome<Reply>> onOutcome) implements UnaryCall.Reply<ParticipantReply>, OperationClient.Reply {
+@Override public void onAnswer(ParticipantReply answer) { onOutcome.accept(decode(answer.getReply(), isLogged)); }
+
+@Override public void onAnswer(OperationAnswer answer, SharedHeader shared) {
+ if (answer.hasRefused()) { onOutcome.accept(Outcome.refused(RefusalWire.fromProto(answer.getRefused()))); }
+ else if (answer.getInternal().isEmpty()) { onFailure(Status.INTERNAL.asRuntimeException(), GrpcRefusals.SendState.SENT); }
+ else { onOutcome.accept(decode(answer.getInternal(), isLogged)); }
+}
+
+@Override public void onFailure(StatusRuntimeException failure, GrpcRefusals.SendState sendState) {
+ onOutcome.accept(Outcome.refused(isLogged ? GrpcRefusals.ofWrite(failure, sendState) : GrpcRefusals.ofRead(failure)));
+}
+}
+
+private static Outcome<Reply> decode(ByteString reply, boolean isLogged) {
     try {
-      return Outcome.done(CallCodec.decodeReply(ProtoBytes.fromProto(answer.getReply())));
+      return Outcome.done(CallCodec.decodeReply(ProtoBytes.fromProto(reply)));
     } catch (FormatException e) {
       return Outcome.refused(
           Refusal.of(
@@ -136,12 +153,13 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
     }
   }
 
-  /** Never completes once the node stops. */
+  /** Never completes once the node stops. A caller that completes it saves the timer a wake-up. */
   @Override
   public CompletableFuture<?> after(Duration pause) {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     try {
-      var unused = timer.schedule(() -> over.complete(true), pause.toNanos(), TimeUnit.NANOSECONDS);
+      Future<?> task = timer.schedule(() -> over.complete(true), pause.toNanos(), TimeUnit.NANOSECONDS);
+var unused = over.thenRun(() -> task.cancel(/* mayInterruptIfRunning= */ false));
     } catch (RejectedExecutionException e) {
       // The ports are closing, so no caller waits.
     }

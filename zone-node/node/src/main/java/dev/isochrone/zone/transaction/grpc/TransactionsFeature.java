@@ -1,5 +1,8 @@
 package dev.isochrone.zone.transaction.grpc;
 
+import io.grpc.stub.ServerCalls;
+import io.grpc.ServerMethodDefinition;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.api.internal.v1.CutRequest;
 import dev.isochrone.api.internal.v1.DeparturesGrpc;
 import dev.isochrone.api.internal.v1.ParticipantCall;
@@ -35,7 +38,7 @@ import java.util.concurrent.CompletableFuture;
 public final class TransactionsFeature implements NodeFeature {
   private final NodeParts node;
   private final GrpcEnvironment environment;
-  private final Transactions transactions;
+  private final Transactions transactions; private final CallStreams streams;
 
   public TransactionsFeature(
       NodeParts node, LocalNode localNode, Gateway gateway, LocalReplicas replicas) {
@@ -50,7 +53,8 @@ public final class TransactionsFeature implements NodeFeature {
             environment,
             node.random(),
             node.config().memory().transactionBytes());
-    node.stalls().addSource(transactions::findBlockers);
+    this.streams = new CallStreams(this::serve, node.replicaContext().responseBatch(), node.ticker());
+node.stalls().addSource(transactions::findBlockers);
   }
 
   public Transactions transactions() {
@@ -60,13 +64,13 @@ public final class TransactionsFeature implements NodeFeature {
   @Override
   public void serve(Services clients, Services servers) {
     servers.add(
-        ParticipantsGrpc.getCallMethod(),
-        this::serve,
+        ParticipantsGrpc.getCallMethod(), request -> serve(request, CallDeadlines.of(node.ticker())),
         reply ->
             ParticipantReply.newBuilder()
                 .setReply(ProtoBytes.toProto(CallCodec.encode(reply)))
                 .build());
-    servers.add(DeparturesGrpc.getCutMethod(), this::cut, CutWire::toProto);
+    servers.add(ServerMethodDefinition.create(ParticipantsGrpc.getConverseMethod(), ServerCalls.asyncBidiStreamingCall(streams::open)));
+servers.add(DeparturesGrpc.getCutMethod(), this::cut, CutWire::toProto);
   }
 
   private CompletableFuture<Outcome<CutAnswer>> cut(CutRequest request) throws RefusedException {
@@ -84,11 +88,11 @@ public final class TransactionsFeature implements NodeFeature {
     }
   }
 
-  private CompletableFuture<Outcome<Reply>> serve(ParticipantCall request) throws RefusedException {
+  private CompletableFuture<Outcome<Reply>> serve(ParticipantCall request, TimeLimit deadline) throws RefusedException {
     requireOwnRegion(request.getClusterId(), request.getOrigin());
     try {
       Call call = CallCodec.decodeCall(ProtoBytes.fromProto(request.getCall()));
-      return transactions.serve(request.getPartition(), call, CallDeadlines.of(node.ticker()));
+      return transactions.serve(request.getPartition(), call, deadline);
     } catch (FormatException e) {
       throw Refusal.of(RefusalCode.INVALID_REQUEST, "invalid call: " + e.problem()).asException();
     }
@@ -103,4 +107,6 @@ public final class TransactionsFeature implements NodeFeature {
   public void closeReaders() {
     environment.close();
   }
+
+@Override public void closeStreams() { streams.close(); }
 }

@@ -103,10 +103,9 @@ record LockCalls(
   private Step<Reply> await(
       PartitionReplica leader, Call.Acquire call, LockQueue.Turn turn, TimeLimit deadline) {
     Duration wait = Comparators.min(call.patience(), deadline.remaining().dividedBy(2));
-    CompletableFuture<Outcome<Boolean>> isGranted =
-        turn.isGranted()
-            .applyToEither(environment.after(wait).thenApply(any -> false), Outcome::done);
-    return new Step<>(isGranted)
+    CompletableFuture<?> timeout = environment.after(wait);
+CompletableFuture<Outcome<Boolean>> isGranted = turn.isGranted().applyToEither(timeout.thenApply(any -> false), Outcome::done);
+    return new Step<>(isGranted).always(() -> timeout.complete(null))
         .then(
             yes ->
                 yes
