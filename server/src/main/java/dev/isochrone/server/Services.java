@@ -34,14 +34,14 @@ public final class Services {
 
   /** Adds a unary method that completes its calls itself. */
   public <Q, A> void add(MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> handler) {
- add(ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall(handler)));
-}
+    add(ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall(handler)));
+  }
 
-/** Adds a method of any kind. */
-public void add(ServerMethodDefinition<?, ?> method) {
- String service = Objects.requireNonNull(method.getMethodDescriptor().getServiceName());
- methods.computeIfAbsent(service, name -> new ArrayList<>()).add(method);
-}
+  /** Adds a method of any kind. */
+  public void add(ServerMethodDefinition<?, ?> method) {
+    String service = Objects.requireNonNull(method.getMethodDescriptor().getServiceName());
+    methods.computeIfAbsent(service, name -> new ArrayList<>()).add(method);
+  }
 
   /** Adds a unary method. A refusal that its handler throws or returns ends the call. */
   public <Q, T, A> void add(

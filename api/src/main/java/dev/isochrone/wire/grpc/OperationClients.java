@@ -1,9 +1,9 @@
 package dev.isochrone.wire.grpc;
 
-import dev.isochrone.api.internal.v1.ParticipantsGrpc;
 import dev.isochrone.api.internal.v1.ForwardHeader;
 import dev.isochrone.api.internal.v1.ForwardedOperations;
 import dev.isochrone.api.internal.v1.ForwardingGrpc;
+import dev.isochrone.api.internal.v1.ParticipantsGrpc;
 import dev.isochrone.api.v1.DataGrpc;
 import dev.isochrone.api.v1.OperationAnswers;
 import dev.isochrone.api.v1.Operations;
@@ -66,11 +66,16 @@ public final class OperationClients<Q> {
   }
 
   /** Creates clients for the calls of transactions between nodes. */
-public static OperationClients<Operations> forParticipants(Channels channels) {
- return new OperationClients<>(channels, new StreamProtocol<>(ParticipantsGrpc.getConverseMethod(), Operations.Builder::build, Operations.Builder::build));
-}
+  public static OperationClients<Operations> forParticipants(Channels channels) {
+    return new OperationClients<>(
+        channels,
+        new StreamProtocol<>(
+            ParticipantsGrpc.getConverseMethod(),
+            Operations.Builder::build,
+            Operations.Builder::build));
+  }
 
-/**
+  /**
    * Returns the client of this server.
    *
    * @throws IllegalStateException the channels are closed, or there are too many

@@ -52,7 +52,8 @@ public final class Schema {
   /** The prefix of the chosen database. */
   private final Optional<String> scope;
 
-  private final Map<String, Schema> byPrefix = new ConcurrentHashMap<>(); private final Map<Integer, Relation> byOid = new ConcurrentHashMap<>();
+  private final Map<String, Schema> byPrefix = new ConcurrentHashMap<>();
+  private final Map<Integer, Relation> byOid = new ConcurrentHashMap<>();
 
   // By the OIDs of objects. A table's defaults and checks are bound to one schema, so none is
   // shared.
@@ -369,12 +370,18 @@ public final class Schema {
   }
 
   public Optional<Relation> relation(int oid) {
-Relation known = byOid.get(oid);
-if (known != null) { return Optional.of(known); }
-Optional<Relation> found = objectWithOid(oid).flatMap(object -> relationsOf(object).filter(relation -> relation.oid() == oid).findFirst());
-found.ifPresent(relation -> byOid.put(oid, relation));
-return found;
-}
+    Relation known = byOid.get(oid);
+    if (known != null) {
+      return Optional.of(known);
+    }
+    Optional<Relation> found =
+        objectWithOid(oid)
+            .flatMap(
+                object ->
+                    relationsOf(object).filter(relation -> relation.oid() == oid).findFirst());
+    found.ifPresent(relation -> byOid.put(oid, relation));
+    return found;
+  }
 
   /** The relation to which an OID belongs, and its indexes. */
   public Stream<Relation> relationsAround(int oid) {

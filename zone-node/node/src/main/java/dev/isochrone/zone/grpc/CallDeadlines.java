@@ -17,11 +17,15 @@ public final class CallDeadlines {
   /** The deadline of the call that this thread serves, at most 10 s from now. */
   public static TimeLimit of(Ticker ticker) {
     @Nullable Deadline deadline = Context.current().getDeadline();
-    return of(ticker, deadline == null ? TIMEOUT_MAX : Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS)));
-}
+    return of(
+        ticker,
+        deadline == null
+            ? TIMEOUT_MAX
+            : Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS)));
+  }
 
-/** The same for a call that names its remaining time. */
-public static TimeLimit of(Ticker ticker, Duration remaining) {
-return TimeLimit.in(remaining.compareTo(TIMEOUT_MAX) < 0 ? remaining : TIMEOUT_MAX, ticker);
-}
+  /** The same for a call that names its remaining time. */
+  public static TimeLimit of(Ticker ticker, Duration remaining) {
+    return TimeLimit.in(remaining.compareTo(TIMEOUT_MAX) < 0 ? remaining : TIMEOUT_MAX, ticker);
+  }
 }

@@ -127,42 +127,49 @@ class RowLocksTest extends BankFixture {
     done(prepared);
   }
 
-  @Test void lock_ofAHeldRow_asksOnlyBeforeARemoval() {
-Transaction holder = begin(banks.asia);
-done(lock(holder, ann, RowLockMode.UPDATE));
-LockedRows again = done(lock(holder, ann, RowLockMode.WRITE));
-put(holder, ann, 11);
+  @Test
+  void lock_ofAHeldRow_waitsOnlyBeforeARemoval() {
+    Transaction holder = begin(banks.asia);
+    done(lock(holder, ann, RowLockMode.UPDATE));
+    LockedRows again = done(lock(holder, ann, RowLockMode.WRITE));
+    put(holder, ann, 11);
 
-assertThat(amounts(again.rows())).containsExactly(10L);
-assertThat(again.granted()).isEmpty();
-assertThat(amounts(done(lock(holder, ann, RowLockMode.WRITE)).rows())).containsExactly(11L);
-assertThat(holder.roundTrips()).isEqualTo(1);
-done(lock(holder, ann, RowLockMode.KEY_WRITE));
-assertThat(holder.roundTrips()).isEqualTo(2);
-done(commit(holder));
-}
+    assertThat(amounts(again.rows())).containsExactly(10L);
+    Transaction inserter = begin(banks.eu);
+    var duplicate = lock(inserter, ann, RowLockMode.NONE);
+    assertThat(duplicate).isNotDone();
+    assertThat(amounts(done(lock(holder, ann, RowLockMode.WRITE)).rows())).containsExactly(11L);
+    assertThat(holder.roundTrips()).isEqualTo(1);
+    done(lock(holder, ann, RowLockMode.KEY_WRITE));
+    assertThat(holder.roundTrips()).isEqualTo(2);
+    done(commit(holder));
+    done(duplicate);
+    inserter.rollBack();
+  }
 
-@Test void lock_ofARowThatWasGivenBack_readsItAgain() {
-Transaction holder = begin(banks.asia);
-done(lock(holder, ann, RowLockMode.UPDATE));
-done(holder.locking().unlockSince(0));
-done(commit(transfer(banks.eu, ann, amy)));
+  @Test
+  void lock_ofARowThatWasGivenBack_readsItAgain() {
+    Transaction holder = begin(banks.asia);
+    done(lock(holder, ann, RowLockMode.UPDATE));
+    done(holder.locking().unlockSince(0));
+    done(commit(transfer(banks.eu, ann, amy)));
 
-assertThat(amounts(done(lock(holder, ann, RowLockMode.WRITE)).rows())).containsExactly(9L);
-done(commit(holder));
-}
+    assertThat(amounts(done(lock(holder, ann, RowLockMode.WRITE)).rows())).containsExactly(9L);
+    done(commit(holder));
+  }
 
-@Test void commit_afterRereadingARowWhoseLockWasLost_fails() {
-Transaction holder = begin(banks.asia);
-done(lock(holder, ann, RowLockMode.UPDATE));
-banks.eu.gateway.writes().locks().release(holder.id());
-done(commit(transfer(banks.eu, ann, amy)));
-done(lock(holder, ann, RowLockMode.WRITE));
+  @Test
+  void commit_afterRereadingARowWhoseLockWasLost_fails() {
+    Transaction holder = begin(banks.asia);
+    done(lock(holder, ann, RowLockMode.UPDATE));
+    banks.eu.gateway.writes().locks().release(holder.id());
+    done(commit(transfer(banks.eu, ann, amy)));
+    done(lock(holder, ann, RowLockMode.WRITE));
 
-assertThat(codeOf(commit(holder))).isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
-}
+    assertThat(codeOf(commit(holder))).isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
+  }
 
-@Test
+  @Test
   void unlock_lockOfAnEarlierStatement_stays() {
     Transaction holder = begin(banks.eu);
     done(lock(holder, ann, RowLockMode.WRITE));

@@ -1,20 +1,14 @@
 package dev.isochrone.zone.transaction.grpc;
 
-import java.util.concurrent.Future;
-import dev.isochrone.api.v1.Operation;
-import dev.isochrone.wire.SharedHeader;
-import dev.isochrone.api.v1.Operations;
-import dev.isochrone.wire.RefusalWire;
 import com.google.protobuf.ByteString;
-import dev.isochrone.wire.grpc.OperationClients;
-import io.grpc.Status;
-import dev.isochrone.api.v1.OperationAnswer;
-import dev.isochrone.wire.grpc.OperationClient;
-import dev.isochrone.model.FormatFeature;
 import dev.isochrone.api.internal.v1.ParticipantCall;
 import dev.isochrone.api.internal.v1.ParticipantReply;
 import dev.isochrone.api.internal.v1.ParticipantsGrpc;
+import dev.isochrone.api.v1.Operation;
+import dev.isochrone.api.v1.OperationAnswer;
+import dev.isochrone.api.v1.Operations;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
@@ -25,7 +19,11 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.Threads;
 import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.RefusalWire;
+import dev.isochrone.wire.SharedHeader;
 import dev.isochrone.wire.grpc.GrpcRefusals;
+import dev.isochrone.wire.grpc.OperationClient;
+import dev.isochrone.wire.grpc.OperationClients;
 import dev.isochrone.wire.grpc.UnaryCall;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.grpc.PartitionLeaders;
@@ -36,11 +34,13 @@ import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import io.grpc.Channel;
 import io.grpc.Context;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -53,17 +53,18 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
       Refusal.later(RefusalCode.NOT_READY, "this server is stopping", Duration.ZERO);
 
   /** A larger call would hold up those behind it in the stream. */
-private static final int STREAMED_BYTES_MAX = 64 << 10;
+  private static final int STREAMED_BYTES_MAX = 64 << 10;
 
-private final NodeParts node;
-private final OperationClients<Operations> streams;
+  private final NodeParts node;
+  private final OperationClients<Operations> streams;
   private final PartitionLeaders leaders;
   private final ScheduledExecutorService timer;
   private final ExecutorService disk;
   private final ExecutorService spills;
 
   GrpcEnvironment(NodeParts node) {
-    this.node = node; this.streams = OperationClients.forParticipants(node.channels());
+    this.node = node;
+    this.streams = OperationClients.forParticipants(node.channels());
     this.leaders =
         new PartitionLeaders(node.directory(), node.self().id(), node.clockProber().regions());
     this.timer = Threads.scheduler("pauses-" + node.self().id());
@@ -105,13 +106,19 @@ private final OperationClients<Operations> streams;
   private void send(
       NodeEntry to,
       ParticipantCall request,
-      Call call, TimeLimit deadline, Consumer<Outcome<Reply>> onOutcome) {
-Answer reply = new Answer(call.isLogged(), onOutcome);
-if (FormatFeature.STREAMED_CALLS.isOn(formatLevel()) && request.getCall().size() <= STREAMED_BYTES_MAX && !(call instanceof Call.Scan || call instanceof Call.Compute)) {
-  streams.to(to.internal()).send(Operation.newBuilder().setInternal(request.toByteString()), deadline, reply);
-  return;
-}
-Channel channel;
+      Call call,
+      TimeLimit deadline,
+      Consumer<Outcome<Reply>> onOutcome) {
+    Answer reply = new Answer(call.isLogged(), onOutcome);
+    if (FormatFeature.STREAMED_CALLS.isOn(formatLevel())
+        && request.getCall().size() <= STREAMED_BYTES_MAX
+        && !(call instanceof Call.Scan || call instanceof Call.Compute)) {
+      streams
+          .to(to.internal())
+          .send(Operation.newBuilder().setInternal(request.toByteString()), deadline, reply);
+      return;
+    }
+    Channel channel;
     try {
       channel = node.channels().to(to.internal());
     } catch (IllegalStateException e) {
@@ -128,21 +135,33 @@ Channel channel;
   }
 
   /** Passes on the result of a call, whichever way it took. */
-private record Answer(boolean isLogged, Consumer<Outcome<Reply>> onOutcome) implements UnaryCall.Reply<ParticipantReply>, OperationClient.Reply {
-@Override public void onAnswer(ParticipantReply answer) { onOutcome.accept(decode(answer.getReply(), isLogged)); }
+  private record Answer(boolean isLogged, Consumer<Outcome<Reply>> onOutcome)
+      implements UnaryCall.Reply<ParticipantReply>, OperationClient.Reply {
+    @Override
+    public void onAnswer(ParticipantReply answer) {
+      onOutcome.accept(decode(answer.getReply(), isLogged));
+    }
 
-@Override public void onAnswer(OperationAnswer answer, SharedHeader shared) {
- if (answer.hasRefused()) { onOutcome.accept(Outcome.refused(RefusalWire.fromProto(answer.getRefused()))); }
- else if (answer.getInternal().isEmpty()) { onFailure(Status.INTERNAL.asRuntimeException(), GrpcRefusals.SendState.SENT); }
- else { onOutcome.accept(decode(answer.getInternal(), isLogged)); }
-}
+    @Override
+    public void onAnswer(OperationAnswer answer, SharedHeader shared) {
+      if (answer.hasRefused()) {
+        onOutcome.accept(Outcome.refused(RefusalWire.fromProto(answer.getRefused())));
+      } else if (answer.getInternal().isEmpty()) {
+        onFailure(Status.INTERNAL.asRuntimeException(), GrpcRefusals.SendState.SENT);
+      } else {
+        onOutcome.accept(decode(answer.getInternal(), isLogged));
+      }
+    }
 
-@Override public void onFailure(StatusRuntimeException failure, GrpcRefusals.SendState sendState) {
- onOutcome.accept(Outcome.refused(isLogged ? GrpcRefusals.ofWrite(failure, sendState) : GrpcRefusals.ofRead(failure)));
-}
-}
+    @Override
+    public void onFailure(StatusRuntimeException failure, GrpcRefusals.SendState sendState) {
+      onOutcome.accept(
+          Outcome.refused(
+              isLogged ? GrpcRefusals.ofWrite(failure, sendState) : GrpcRefusals.ofRead(failure)));
+    }
+  }
 
-private static Outcome<Reply> decode(ByteString reply, boolean isLogged) {
+  private static Outcome<Reply> decode(ByteString reply, boolean isLogged) {
     try {
       return Outcome.done(CallCodec.decodeReply(ProtoBytes.fromProto(reply)));
     } catch (FormatException e) {
@@ -158,8 +177,9 @@ private static Outcome<Reply> decode(ByteString reply, boolean isLogged) {
   public CompletableFuture<?> after(Duration pause) {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     try {
-      Future<?> task = timer.schedule(() -> over.complete(true), pause.toNanos(), TimeUnit.NANOSECONDS);
-var unused = over.thenRun(() -> task.cancel(/* mayInterruptIfRunning= */ false));
+      Future<?> task =
+          timer.schedule(() -> over.complete(true), pause.toNanos(), TimeUnit.NANOSECONDS);
+      var unused = over.thenRun(() -> task.cancel(/* mayInterruptIfRunning= */ false));
     } catch (RejectedExecutionException e) {
       // The ports are closing, so no caller waits.
     }

@@ -1,13 +1,11 @@
 package dev.isochrone.zone.transaction.grpc;
 
-import io.grpc.stub.ServerCalls;
-import io.grpc.ServerMethodDefinition;
-import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.api.internal.v1.CutRequest;
 import dev.isochrone.api.internal.v1.DeparturesGrpc;
 import dev.isochrone.api.internal.v1.ParticipantCall;
 import dev.isochrone.api.internal.v1.ParticipantReply;
 import dev.isochrone.api.internal.v1.ParticipantsGrpc;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -30,6 +28,8 @@ import dev.isochrone.zone.transaction.Transactions;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.CallCodec;
 import dev.isochrone.zone.transaction.protocol.Reply;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.stub.ServerCalls;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -38,7 +38,8 @@ import java.util.concurrent.CompletableFuture;
 public final class TransactionsFeature implements NodeFeature {
   private final NodeParts node;
   private final GrpcEnvironment environment;
-  private final Transactions transactions; private final CallStreams streams;
+  private final Transactions transactions;
+  private final CallStreams streams;
 
   public TransactionsFeature(
       NodeParts node, LocalNode localNode, Gateway gateway, LocalReplicas replicas) {
@@ -53,8 +54,9 @@ public final class TransactionsFeature implements NodeFeature {
             environment,
             node.random(),
             node.config().memory().transactionBytes());
-    this.streams = new CallStreams(this::serve, node.replicaContext().responseBatch(), node.ticker());
-node.stalls().addSource(transactions::findBlockers);
+    this.streams =
+        new CallStreams(this::serve, node.replicaContext().responseBatch(), node.ticker());
+    node.stalls().addSource(transactions::findBlockers);
   }
 
   public Transactions transactions() {
@@ -64,13 +66,17 @@ node.stalls().addSource(transactions::findBlockers);
   @Override
   public void serve(Services clients, Services servers) {
     servers.add(
-        ParticipantsGrpc.getCallMethod(), request -> serve(request, CallDeadlines.of(node.ticker())),
+        ParticipantsGrpc.getCallMethod(),
+        request -> serve(request, CallDeadlines.of(node.ticker())),
         reply ->
             ParticipantReply.newBuilder()
                 .setReply(ProtoBytes.toProto(CallCodec.encode(reply)))
                 .build());
-    servers.add(ServerMethodDefinition.create(ParticipantsGrpc.getConverseMethod(), ServerCalls.asyncBidiStreamingCall(streams::open)));
-servers.add(DeparturesGrpc.getCutMethod(), this::cut, CutWire::toProto);
+    servers.add(
+        ServerMethodDefinition.create(
+            ParticipantsGrpc.getConverseMethod(),
+            ServerCalls.asyncBidiStreamingCall(streams::open)));
+    servers.add(DeparturesGrpc.getCutMethod(), this::cut, CutWire::toProto);
   }
 
   private CompletableFuture<Outcome<CutAnswer>> cut(CutRequest request) throws RefusedException {
@@ -88,7 +94,8 @@ servers.add(DeparturesGrpc.getCutMethod(), this::cut, CutWire::toProto);
     }
   }
 
-  private CompletableFuture<Outcome<Reply>> serve(ParticipantCall request, TimeLimit deadline) throws RefusedException {
+  private CompletableFuture<Outcome<Reply>> serve(ParticipantCall request, TimeLimit deadline)
+      throws RefusedException {
     requireOwnRegion(request.getClusterId(), request.getOrigin());
     try {
       Call call = CallCodec.decodeCall(ProtoBytes.fromProto(request.getCall()));
@@ -108,5 +115,8 @@ servers.add(DeparturesGrpc.getCutMethod(), this::cut, CutWire::toProto);
     environment.close();
   }
 
-@Override public void closeStreams() { streams.close(); }
+  @Override
+  public void closeStreams() {
+    streams.close();
+  }
 }

@@ -104,8 +104,10 @@ record LockCalls(
       PartitionReplica leader, Call.Acquire call, LockQueue.Turn turn, TimeLimit deadline) {
     Duration wait = Comparators.min(call.patience(), deadline.remaining().dividedBy(2));
     CompletableFuture<?> timeout = environment.after(wait);
-CompletableFuture<Outcome<Boolean>> isGranted = turn.isGranted().applyToEither(timeout.thenApply(any -> false), Outcome::done);
-    return new Step<>(isGranted).always(() -> timeout.complete(null))
+    CompletableFuture<Outcome<Boolean>> isGranted =
+        turn.isGranted().applyToEither(timeout.thenApply(any -> false), Outcome::done);
+    return new Step<>(isGranted)
+        .always(() -> timeout.complete(null))
         .then(
             yes ->
                 yes

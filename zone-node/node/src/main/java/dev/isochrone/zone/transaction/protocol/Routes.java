@@ -157,8 +157,10 @@ public record Routes(Directory directory) {
 
   /** Orders partitions by their slots, so that a split keeps the order of the rows. */
   private List<Batch> group(List<LocatedRow> rows) {
-    if (rows.size() == 1) { return List.of(new Batch(partition(rows.get(0)), List.of(rows.get(0).place().key()))); }
-Map<OriginPartition, Integer> firstSlots = new HashMap<>();
+    if (rows.size() == 1) {
+      return List.of(new Batch(partition(rows.get(0)), List.of(rows.get(0).place().key())));
+    }
+    Map<OriginPartition, Integer> firstSlots = new HashMap<>();
     SortedMap<OriginPartition, List<StoredKey>> groups =
         new TreeMap<>(
             Comparator.comparing(OriginPartition::origin)
