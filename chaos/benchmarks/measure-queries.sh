@@ -95,12 +95,18 @@ total() {
   awk '{ sum += $1 } END { printf "%.0f ms", sum }' "$1.ms"
 }
 
+# The nodes get the default memory of a production node. Where the rows fit, the cache holds them, as PostgreSQL's does.
 load_region() {
+  local cache=128MiB
+  [[ $size != 0* ]] || cache=500MiB
   up --regions eu-west --zones "${ZONES:-3}" --partitions 4
+  "$isochrone" local down --dir cluster >>log
+  sed -i -e '/^store:/,/^  row-cache:/d' -e "s/^  cache: .*/  cache: $cache/" cluster/eu-west-?/server.yaml
+  up
   load isochrone
 }
 
-# The nodes have their default memory. PostgreSQL has 1 GB of buffers, parallel workers, and two more indexes.
+# PostgreSQL has 1 GB of buffers, parallel workers, and two more indexes.
 # It runs before the nodes start, because their compilers and merges would take its processors.
 measure_times() {
   local pass passes=2 number

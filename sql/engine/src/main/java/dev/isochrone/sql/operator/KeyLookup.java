@@ -72,7 +72,10 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
             .allMatch(Scalars::isFixed);
   }
 
-  @Override
+  /** The cost of each row that a path finds. An entry of an index may lead to a further key. */
+public static double rowCost(IndexPath path) { return path.index().isKey() || path.isCovered() ? Costs.ROW : Costs.KEY; }
+
+@Override
   public Cursor open(Execution run) {
     Progress progress = run.once(this, Progress::new);
     if (!progress.isHashed) {
@@ -155,7 +158,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
       fetched
           .getOrDefault(Scalars.hashKey(columns, run.evaluate(columns)), new ArrayList<>())
           .add(memory.hold(run.evaluate(outputs())));
-      progress.cost += Costs.ROW;
+      progress.cost += rowCost(path());
     }
     progress.fetched = fetched;
     return true;

@@ -28,15 +28,16 @@ final class JoinGraph {
    * keys to the tables that filter it, such as the suppliers of one country. It is hashed as a
    * whole.
    *
-   * @param met the positions of the conditions that it has tested, or made redundant
+   * @param root the bit of its first input
+* @param met the positions of the conditions that it has tested, or made redundant
    * @param share the part of its first input's rows that remains
    * @param read how many rows it reads
    * @param cost of reading it once
    */
   record Part(
-      Node node, int inputs, BitSet met, double rows, double share, double read, double cost) {
+      Node node, int root, int inputs, BitSet met, double rows, double share, double read, double cost) {
     boolean isBranch() {
-      return Integer.bitCount(inputs) > 1;
+      return inputs != root;
     }
   }
 
@@ -91,12 +92,12 @@ final class JoinGraph {
     double all = estimates.rows(node);
     double share = estimates.selectivity(local);
     if (!(node instanceof TableScan scan)) {
-      return new Part(node, bit, within(bit), all * share, share, all, all * Costs.HASHED_ROW);
+      return new Part(node, bit, bit, within(bit), all * share, share, all, all * Costs.HASHED_ROW);
     }
     boolean hasIndex = indexes.choose(scan, local).isPresent();
     double read = hasIndex ? all * share : all;
     double cost = estimates.requestCost(scan) + Math.min(all * Costs.BATCH_ROW, read * Costs.KEY);
-    return new Part(node, bit, within(bit), all * share, share, read, cost);
+    return new Part(node, bit, bit, within(bit), all * share, share, read, cost);
   }
 
   /** The largest branch that begins at each table. Branches have only tables that pass the test. */
@@ -141,7 +142,7 @@ final class JoinGraph {
             branch.node(),
             Filter.of(twig.node(), List.copyOf(implied.values())),
             /* isOuter= */ false),
-        both,
+        branch.root(), both,
         met,
         branch.rows() * twig.share(),
         branch.share() * twig.share(),

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.optimize;
 
+import dev.isochrone.sql.operator.IndexPath;
 import com.google.common.collect.Sets;
 import dev.isochrone.sql.fragment.Colocation;
 import dev.isochrone.sql.operator.Cursors;
@@ -166,12 +167,17 @@ final class JoinSearch {
             + (order.parts().isEmpty() ? 0 : pairs * step.equalShare * Costs.PAIR),
         order.penalty()
             + step.homePenalty
-            + (order.isOneRow() ? 0 : step.link.penalty() + width.penalty(inputs)),
+            + (order.isOneRow() ? 0 : step.link.penalty() + widthPenalty(parts, inputs)),
         order.isOneRow() && step.isOneRow,
         method.isAtGateway());
   }
 
-  /** A way to find the partners of the rows so far. */
+  /** A root determines its branch, even where no written condition says so. */
+private int widthPenalty(List<Part> parts, int inputs) {
+return width.penalty(inputs) == 0 ? 0 : width.penalty(parts.stream().mapToInt(Part::root).sum());
+}
+
+/** A way to find the partners of the rows so far. */
   private record Method(double cost, boolean isAtGateway) {}
 
   /** A part with the conditions that join it. Many orders share one. */
@@ -247,8 +253,8 @@ final class JoinSearch {
 
     private double indexCost(double outer, double found) {
       if (canLookUp) {
-        return outer * Costs.KEY
-            + found * Costs.HASHED_ROW
+        IndexPath path = indexed.flatMap(TableScan::path).orElseThrow();
+return outer * Costs.KEY + found * (Costs.ROW + KeyLookup.rowCost(path))
             + Math.ceil(outer / 1_000) * requestCost;
       }
       // Each search asks for entries, and then for rows.

@@ -11,7 +11,7 @@ public final class Costs {
   public static final double REQUEST = 100;
 
   /** A row that a partition scans and filters in a batch. */
-  public static final double BATCH_ROW = 0.25;
+  public static final double BATCH_ROW = 0.5;
 
   /** A row that is decoded by itself. */
   public static final double ROW = 1;
