@@ -73,9 +73,11 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
   }
 
   /** The cost of each row that a path finds. An entry of an index may lead to a further key. */
-public static double rowCost(IndexPath path) { return path.index().isKey() || path.isCovered() ? Costs.ROW : Costs.KEY; }
+  public static double rowCost(IndexPath path) {
+    return path.index().isKey() || path.isCovered() ? Costs.ROW : Costs.KEY;
+  }
 
-@Override
+  @Override
   public Cursor open(Execution run) {
     Progress progress = run.once(this, Progress::new);
     if (!progress.isHashed) {
@@ -212,7 +214,7 @@ public static double rowCost(IndexPath path) { return path.index().isKey() || pa
     return scan.path().orElseThrow();
   }
 
-  private List<Scalar> keyColumns() {
+  public List<Scalar> keyColumns() {
     return path().keys().subList(0, path().equalities().size());
   }
 

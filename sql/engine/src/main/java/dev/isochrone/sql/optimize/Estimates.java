@@ -237,7 +237,8 @@ final class Estimates {
     return Optional.of(found);
   }
 
-  private double combinations(List<Scalar> values) {
+  /** The number of different rows of these values. */
+  double combinations(List<Scalar> values) {
     return values.stream().mapToDouble(this::distinct).reduce(1, (first, next) -> first * next);
   }
 

@@ -29,13 +29,20 @@ final class JoinGraph {
    * whole.
    *
    * @param root the bit of its first input
-* @param met the positions of the conditions that it has tested, or made redundant
+   * @param met the positions of the conditions that it has tested, or made redundant
    * @param share the part of its first input's rows that remains
    * @param read how many rows it reads
    * @param cost of reading it once
    */
   record Part(
-      Node node, int root, int inputs, BitSet met, double rows, double share, double read, double cost) {
+      Node node,
+      int root,
+      int inputs,
+      BitSet met,
+      double rows,
+      double share,
+      double read,
+      double cost) {
     boolean isBranch() {
       return inputs != root;
     }
@@ -142,7 +149,8 @@ final class JoinGraph {
             branch.node(),
             Filter.of(twig.node(), List.copyOf(implied.values())),
             /* isOuter= */ false),
-        branch.root(), both,
+        branch.root(),
+        both,
         met,
         branch.rows() * twig.share(),
         branch.share() * twig.share(),

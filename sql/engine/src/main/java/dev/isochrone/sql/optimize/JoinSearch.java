@@ -1,9 +1,9 @@
 package dev.isochrone.sql.optimize;
 
-import dev.isochrone.sql.operator.IndexPath;
 import com.google.common.collect.Sets;
 import dev.isochrone.sql.fragment.Colocation;
 import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.IndexPath;
 import dev.isochrone.sql.operator.KeyLookup;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.optimize.JoinGraph.Part;
@@ -173,11 +173,13 @@ final class JoinSearch {
   }
 
   /** A root determines its branch, even where no written condition says so. */
-private int widthPenalty(List<Part> parts, int inputs) {
-return width.penalty(inputs) == 0 ? 0 : width.penalty(parts.stream().mapToInt(Part::root).sum());
-}
+  private int widthPenalty(List<Part> parts, int inputs) {
+    return width.penalty(inputs) == 0
+        ? 0
+        : width.penalty(parts.stream().mapToInt(Part::root).sum());
+  }
 
-/** A way to find the partners of the rows so far. */
+  /** A way to find the partners of the rows so far. */
   private record Method(double cost, boolean isAtGateway) {}
 
   /** A part with the conditions that join it. Many orders share one. */
@@ -254,7 +256,8 @@ return width.penalty(inputs) == 0 ? 0 : width.penalty(parts.stream().mapToInt(Pa
     private double indexCost(double outer, double found) {
       if (canLookUp) {
         IndexPath path = indexed.flatMap(TableScan::path).orElseThrow();
-return outer * Costs.KEY + found * (Costs.ROW + KeyLookup.rowCost(path))
+        return outer * Costs.KEY
+            + found * (Costs.ROW + KeyLookup.rowCost(path))
             + Math.ceil(outer / 1_000) * requestCost;
       }
       // Each search asks for entries, and then for rows.

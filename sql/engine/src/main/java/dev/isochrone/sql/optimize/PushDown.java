@@ -11,6 +11,7 @@ import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Distinct;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Join;
+import dev.isochrone.sql.operator.JoinConditions;
 import dev.isochrone.sql.operator.KeyLookup;
 import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Probe;
@@ -180,32 +181,49 @@ final class PushDown {
 
     /** Whether a node can run at the partition for each row of the chain. */
     boolean canRun(Node node) {
+      return canRun(node, /* canSendKeys= */ true);
+    }
+
+    /** The hash table that replaces a lookup gets no key filter. */
+    private boolean canRun(Node node, boolean canSendKeys) {
       if (node instanceof KeyLookup lookup) {
         if (!Colocation.of(top).holdsFor(lookup, context.store())) {
-          double tableRows = estimates.tableRows(lookup.scan().table());
-          return (tableRows <= FEW_ROWS
-                  || estimates.rows(top) * Costs.KEY > tableRows * Costs.HASHED_ROW)
+          return isHashCheaper(lookup)
               && !widensHomes(lookup)
-              && canRun(lookup.byHash());
+              && canRun(lookup.byHash(), /* canSendKeys= */ false);
         }
       } else if (node instanceof Probe probe) {
         double rows = estimates.rows(probe.input());
         if ((probe.keys().isEmpty() && rows > CROSS_ROWS_MAX)
             || rows > BROADCAST_ROWS_MAX
-            || (rows > FEW_ROWS && sendsKeys(probe))) {
+            || (rows > FEW_ROWS
+                && (estimates.rows(top) <= FEW_ROWS || (canSendKeys && sendsKeys(probe))))) {
           return false;
         }
-      } else if (!isSmallPerRow(node) || !node.inputs().stream().allMatch(this::canRun)) {
+      } else if (!isSmallPerRow(node)
+          || !node.inputs().stream().allMatch(input -> canRun(input, canSendKeys))) {
         return false;
       }
       filled.addAll(node.outputs());
       return canEvaluate(node);
     }
 
+    private boolean isHashCheaper(KeyLookup lookup) {
+      TableScan scan = lookup.scan();
+      double rows = estimates.rows(scan);
+      if (rows <= FEW_ROWS) {
+        return true;
+      }
+      double share =
+          estimates.selectivity(JoinConditions.of(lookup.conditions(), scan.outputs()).local());
+      double partners = rows / Math.min(rows, estimates.combinations(lookup.keyColumns()));
+      return estimates.rows(top) * (Costs.KEY + partners * KeyLookup.rowCost(lookup.path()))
+          > rows * (Costs.BATCH_ROW + share * Costs.HASHED_ROW);
+    }
+
     /** It allows for twice the estimated rows. */
     private boolean sendsKeys(Probe probe) {
-      return estimates.rows(top)
-          <= Math.max(FEW_ROWS, new KeyFilters(indexes, estimates).outerRowsMax(probe) / 2.0);
+      return estimates.rows(top) <= new KeyFilters(indexes, estimates).outerRowsMax(probe) / 2.0;
     }
 
     /** Whether a broadcast would read all homes for a chain that reads only some. */

@@ -12,10 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * The tables, rows and queries of TPC-H. The rows and queries come from {@code io.trino.tpch}. The
- * schema has primary keys only.
- */
+/** The tables, rows and queries of TPC-H. The rows and queries come from {@code io.trino.tpch}. */
 final class Tpch {
   static final int QUERIES = 22;
 
@@ -32,7 +29,7 @@ final class Tpch {
       """;
 
   /** Without them, PostgreSQL scans a table for each row in queries 17 and 20. */
-  static final String POSTGRES_INDEXES =
+  static final String INDEXES =
       "CREATE INDEX ON lineitem (l_partkey, l_suppkey); CREATE INDEX ON orders (o_custkey); ANALYZE";
 
   private Tpch() {}
@@ -71,7 +68,7 @@ final class Tpch {
     Path directory = Files.createDirectories(Path.of(arguments[0]));
     List<String> unused = writeRows(directory, Double.parseDouble(arguments[1]));
     Files.writeString(directory.resolve("schema.sql"), SCHEMA);
-    Files.writeString(directory.resolve("indexes.sql"), POSTGRES_INDEXES);
+    Files.writeString(directory.resolve("indexes.sql"), INDEXES);
     StringBuilder views = new StringBuilder();
     for (int number = 1; number <= QUERIES; number++) {
       List<String> statements = query(number);

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,13 +39,18 @@ class TpchTest {
           }
         }
       }
-      Answer unused = pair.postgres(Tpch.POSTGRES_INDEXES);
-      for (String memory : List.of("32MB", "64kB")) {
-        pair.require("SET work_mem = '" + memory + "'");
-        for (int number = 1; number <= Tpch.QUERIES; number++) {
-          Tpch.query(number).forEach(pair::require);
-        }
-      }
+      Answer unused = pair.postgres(Tpch.INDEXES);
+      compare(pair, "32MB");
+      compare(pair, "64kB");
+      Splitter.on(';').split(Tpch.INDEXES).forEach(pair::require);
+      compare(pair, "32MB");
+    }
+  }
+
+  private static void compare(Pair pair, String memory) throws IOException {
+    pair.require("SET work_mem = '" + memory + "'");
+    for (int number = 1; number <= Tpch.QUERIES; number++) {
+      Tpch.query(number).forEach(pair::require);
     }
   }
 }
