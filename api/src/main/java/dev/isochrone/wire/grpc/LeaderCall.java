@@ -87,7 +87,7 @@ public final class LeaderCall<S, T> {
 
   private void ask(S server) {
     attemptsLeft--;
-    triedServers.add(server);
+
     attempt.send(server, outcome -> onOutcome(server, outcome));
   }
 
@@ -104,6 +104,7 @@ public final class LeaderCall<S, T> {
   }
 
   private Optional<S> next(S server, Refusal refusal) {
+    triedServers.add(server);
     if (refusal.code() == RefusalCode.HOME_UNREACHABLE
         || refusal.code() == RefusalCode.NOT_TRUSTED) {
       unreachable.add(server);

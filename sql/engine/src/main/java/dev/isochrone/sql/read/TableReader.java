@@ -230,7 +230,14 @@ public final class TableReader {
   }
 
   private Iterator<@Nullable Object[]> findByEntries(Table table, Lookup lookup, Guard guard) {
-    if (guard != Guard.PRESENCE) {
+    if (guard == Guard.NONE
+        && lookup.prefixes().size() == 1
+        && lookup.homes().size() < 2
+        && lookup.isUnique()
+        && !lookup.isCovered()
+        && !lookup.index().isClaims()) {
+      return inBatches(lookup.keys().iterator(), keys -> findUnique(table, lookup, keys.get(0)));
+    } else if (guard != Guard.PRESENCE) {
       return rowsOf(table, lookup, entries(lookup, guard), guard);
     }
     // The holder for which a row's lock has waited may have changed the entry.
@@ -243,6 +250,17 @@ public final class TableReader {
       }
       entries = now;
     }
+  }
+
+  /**
+   * A row that has a unique value is the only one, so a right guess saves the read of its entry.
+   */
+  private Iterator<@Nullable Object[]> findUnique(Table table, Lookup lookup, Key entry) {
+    return transaction
+        .guessEntry(table.spec(), spec(lookup.index()), entry)
+        .map(guess -> fetchByEntries(table, lookup, List.of(guess), Guard.NONE))
+        .filter(Iterator::hasNext)
+        .orElseGet(() -> rowsOf(table, lookup, entries(lookup, Guard.NONE), Guard.NONE));
   }
 
   private Iterator<@Nullable Object[]> rowsOf(

@@ -109,6 +109,11 @@ public interface StoreTransaction {
     return true;
   }
 
+  /** An entry of a unique index that may be outdated, if finding it takes no request. */
+  default Optional<Row> guessEntry(TableSpec table, TableSpec entries, Key key) {
+    return Optional.empty();
+  }
+
   /** A leased read differs from a strong one only in how its leader confirms that it leads. */
   static boolean isStrong(ReadLevel level) {
     return level.consistency() == Consistency.STRONG || level.consistency() == Consistency.LEASED;

@@ -453,6 +453,13 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
+  public Optional<Row> guessEntry(TableSpec table, TableSpec entries, Key key) {
+    return (isOrdinary(table) && isOrdinary(entries))
+        ? inner.guessEntry(table, entries, key)
+        : Optional.empty();
+  }
+
+  @Override
   public Set<Key> largeRows() {
     return inner.largeRows();
   }

@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Semaphore;
@@ -29,6 +30,7 @@ final class MessageReader {
   private static final int KEPT_MESSAGES_MAX = 4_096;
 
   private final DataInputStream in;
+  private final ByteBuffer header = ByteBuffer.allocate(1 + Integer.BYTES);
   private final Semaphore budget;
   private final Deque<Message> ahead = new ArrayDeque<>();
   private final Deque<Message> kept = new ArrayDeque<>();
@@ -101,8 +103,9 @@ final class MessageReader {
 
   private Message read() {
     try {
-      char type = (char) in.readUnsignedByte();
-      int length = in.readInt() - Integer.BYTES;
+      in.readFully(header.array());
+      char type = (char) Byte.toUnsignedInt(header.get(0));
+      int length = header.getInt(1) - Integer.BYTES;
       if ("QPBEDCHSXFdcf".indexOf(type) < 0) {
         throw new FatalException(
             SqlState.PROTOCOL_VIOLATION.error("invalid frontend message type %s", (int) type));

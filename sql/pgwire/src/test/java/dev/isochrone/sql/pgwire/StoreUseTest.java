@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.store.Store;
@@ -17,7 +19,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +40,7 @@ class StoreUseTest {
   private final TestServer server =
       TestServer.start(Reflection.newProxy(Store.class, this::onStoreCall));
   private final List<String> steps = new CopyOnWriteArrayList<>();
+  private final Map<Key, Optional<StoreTransaction.Row>> guesses = new ConcurrentHashMap<>();
   private RawClient client;
 
   private Object onStoreCall(Object proxy, Method method, Object[] arguments) throws Throwable {
@@ -47,11 +53,27 @@ class StoreUseTest {
         StoreTransaction.class,
         (self, step, values) -> {
           steps.add(step.getName());
+          if (step.getName().equals("guessEntry")) {
+            return staleEntry(
+                (StoreTransaction) transaction, (TableSpec) values[1], (Key) values[2]);
+          }
           if (step.getName().equals("commit") && !failures.isEmpty()) {
             throw failures.remove().error("as planned");
           }
           return call(transaction, step, values);
         });
+  }
+
+  /** An entry as it was at its first use. */
+  private Optional<StoreTransaction.Row> staleEntry(
+      StoreTransaction transaction, TableSpec entries, Key key) {
+    return guesses.computeIfAbsent(
+        key,
+        any ->
+            transaction
+                .get(entries, List.of(key), StoreTransaction.Guard.NONE)
+                .get(0)
+                .map(found -> new StoreTransaction.Row(key, found)));
   }
 
   private static Object call(Object target, Method method, Object[] arguments) throws Throwable {
@@ -88,6 +110,21 @@ class StoreUseTest {
     assertThat(steps).doesNotContain("pinSnapshot");
     client.query("DECLARE many CURSOR FOR TABLE t");
     assertThat(steps).contains("pinSnapshot");
+  }
+
+  @Test
+  void uniqueLookup_takesOneGet_unlessItsGuessIsOutdated() throws IOException {
+    String lookup = "SELECT n FROM u WHERE name = 'a'";
+    client.query(
+        "CREATE TABLE u (k int PRIMARY KEY, name text UNIQUE, n int); INSERT INTO u VALUES (1, 'a', 1)");
+    steps.clear();
+    assertThat(client.query(lookup)).contains("D(1)");
+    assertThat(steps).containsOnlyOnce("get");
+
+    client.query("UPDATE u SET name = 'b'");
+    assertThat(client.query(lookup)).contains("SELECT 0");
+    client.query("DELETE FROM u; INSERT INTO u VALUES (2, 'a', 2)");
+    assertThat(client.query(lookup)).contains("D(2)");
   }
 
   @Test

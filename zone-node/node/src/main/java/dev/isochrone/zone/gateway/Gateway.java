@@ -195,6 +195,10 @@ public final class Gateway {
     return router.localRegion();
   }
 
+  public RowReads reads() {
+    return reads;
+  }
+
   public RowWrites writes() {
     return writes;
   }

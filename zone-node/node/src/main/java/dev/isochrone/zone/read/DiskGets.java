@@ -51,6 +51,9 @@ final class DiskGets {
 
   /** Divides the gets among the threads. The answers of each part leave in one message. */
   void start() {
+    if (gets.isEmpty()) {
+      return;
+    }
     for (List<Get> part : Lists.partition(gets, 1 + gets.size() / Threads.DISK_READERS)) {
       Runnable task = () -> responses.run(() -> part.forEach(this::serve));
       try {

@@ -12,7 +12,9 @@ import dev.isochrone.model.request.ReadRequest;
 import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.VersionsRequest;
 import dev.isochrone.model.request.Visibility;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.RowPlace;
 import dev.isochrone.server.WaitingThread;
 import dev.isochrone.zone.health.traffic.TrafficMeter;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -98,6 +100,29 @@ public final class RowReads {
   }
 
   /**
+   * The same for a row that the caller has just placed by this directory. It may read the local
+   * copy from the disk.
+   */
+  public CompletableFuture<Outcome<ReadAnswer>> read(
+      Directory directory, RowPlace place, PendingRead pending) {
+    ReadRequest request = pending.request();
+    CompletableFuture<Outcome<ReadAnswer>> answer = new CompletableFuture<>();
+    ReadCallback callback = (index, outcome) -> answer.complete(outcome);
+    try {
+      TableSpec table =
+          TableLookup.find(
+                  directory, router.localRegion(), request.table(), request.header().routedBy())
+              .orThrow();
+      LocatedRow row = router.locate(directory, table, place);
+      new DiskGets(disk, responseBatch, callback)
+          .serveNow(0, () -> readAlone(0, row, pending, callback));
+      return answer;
+    } catch (RefusedException e) {
+      return refused(e.refusal());
+    }
+  }
+
+  /**
    * Lists the versions of a row, if this node leads its home partition. A strong read comes first,
    * so the list has every acknowledged write.
    */
@@ -160,11 +185,7 @@ public final class RowReads {
         int index = i;
         LocatedRow row = ((Outcome.Done<LocatedRow>) located).value();
         if (startsOnDisk(row, request)) {
-          fromDisk.add(
-              index,
-              () ->
-                  startRead(index, row, pending, callback)
-                      .ifPresent(read -> confirm(read, List.of(read), callback)));
+          fromDisk.add(index, () -> readAlone(index, row, pending, callback));
         } else {
           startRead(index, row, pending, callback).ifPresent(waiting::add);
         }
@@ -178,6 +199,11 @@ public final class RowReads {
       waiting.removeIf(read -> read.canShareRoundWith(first) && round.add(read));
       confirm(first, round, callback);
     }
+  }
+
+  private void readAlone(int index, LocatedRow row, PendingRead pending, ReadCallback callback) {
+    startRead(index, row, pending, callback)
+        .ifPresent(read -> confirm(read, List.of(read), callback));
   }
 
   /** Whether a read tries the local copy without a confirmation, and that needs the disk. */

@@ -97,17 +97,16 @@ public final class RowRouter {
     return form.in(table)
         .fold(
             key -> Placement.place(current, table, key, servingRegion), Outcome::<RowPlace>refused)
-        .map(
-            place ->
-                new LocatedRow(
-                    current,
-                    table,
-                    place,
-                    current
-                        .region(localRegion.region())
-                        .orElse(localRegion)
-                        .layout()
-                        .owner(place.slot())));
+        .map(place -> locate(current, table, place));
+  }
+
+  /** The same for a row that is placed already. */
+  public LocatedRow locate(Directory current, TableSpec table, RowPlace place) {
+    return new LocatedRow(
+        current,
+        table,
+        place,
+        current.region(localRegion.region()).orElse(localRegion).layout().owner(place.slot()));
   }
 
   public boolean isLocal(Region region) {

@@ -32,6 +32,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.fragment.Fragment;
 import dev.isochrone.sql.fragment.Outputs;
+import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.store.Computation;
 import dev.isochrone.sql.store.IndexFilter;
 import dev.isochrone.sql.store.LockedRow;
@@ -318,6 +319,29 @@ final class NodeTransaction implements StoreTransaction {
     return ifPossible(table, keys, Optional.empty(), placed -> read(table, placed, guard));
   }
 
+  /** A wrong guess must not lead to another region, or to a row that the caller may not read. */
+  @Override
+  public Optional<Row> guessEntry(TableSpec table, TableSpec entries, Key key) {
+    if (!isStrong()
+        || isValidated()
+        || traffic.isPresent()
+        || (begun != null && begun.transaction().hasWritten(table))
+        || !grants.canGet(entries, key)) {
+      return Optional.empty();
+    }
+    return placeHere(entries, key)
+        .flatMap(plain::peek)
+        .map(document -> new Row(key, document))
+        .filter(entry -> placeHere(table, EntryCodec.rowOf(entry)).isPresent());
+  }
+
+  private Optional<PlacedKey> placeHere(TableSpec table, Key key) {
+    return context
+        .place(table, key)
+        .toOptional()
+        .filter(placed -> placed.place().home().region().equals(context.gateway().localRegion()));
+  }
+
   /** Reads the keys that a row can have, and answers with {@code absent} for the others. */
   private <T> List<T> ifPossible(
       TableSpec table, List<Key> keys, T absent, Function<List<PlacedKey>, List<T>> read) {
@@ -443,7 +467,7 @@ final class NodeTransaction implements StoreTransaction {
     hasGot = true;
     return isOnly
         ? closed.read(
-            table, waiter, () -> List.of(plain.getStrongly(table, keys.get(0), options.level())))
+            table, waiter, () -> List.of(plain.getStrongly(table, placed.get(0), options.level())))
         : getInTransaction(table, placed, guard);
   }
 

@@ -42,8 +42,10 @@ import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.store.Traffic;
+import dev.isochrone.zone.read.RowReads;
 import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.routing.Moments;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -151,16 +153,35 @@ final class PlainRows {
   }
 
   /** Reads one row of a table with homes at its leader. */
-  Optional<Document> getStrongly(TableSpec table, Key key, ReadLevel level) {
+  Optional<Document> getStrongly(TableSpec table, PlacedKey key, ReadLevel level) {
     long start = waiter.ticker().nanos();
-    Optional<ReadLevel> wanted = Optional.of(level);
-    ReadAnswer answer = repeat(table, deadline -> attempt(table, key, wanted, deadline));
+    ReadAnswer answer =
+        repeat(
+            table,
+            deadline ->
+                context.isPresent(key)
+                    ? attempt(key, level, deadline)
+                    : attempt(table, key.key(), Optional.of(level), deadline));
     Region home = answer.header().served().region();
     roundTrips += home.equals(context.gateway().localRegion()) ? 0 : 1;
     if (traffic.isPresent()) {
       note(home, answer.document().stream(), start);
     }
     return answer.document();
+  }
+
+  /**
+   * A row as a replica of this node has it. Empty also if there is no such replica, or it refuses.
+   */
+  Optional<Document> peek(PlacedKey key) {
+    return key.directory()
+        .region(context.gateway().localRegion())
+        .flatMap(
+            region ->
+                context.replicas().findReadable(region.layout().owner(key.place().slot()).id()))
+        .flatMap(
+            any -> waiter.await(attempt(key, ReadLevel.EVENTUAL, waiter.deadline())).toOptional())
+        .flatMap(ReadAnswer::document);
   }
 
   /** Reads the newest versions of rows, or the statement's own. */
@@ -224,6 +245,20 @@ final class PlainRows {
     return context
         .gateway()
         .read(new ReadRequest(header, table.name(), new KeyForm.Typed(key), level), deadline);
+  }
+
+  private CompletableFuture<Outcome<ReadAnswer>> attempt(
+      PlacedKey key, ReadLevel level, TimeLimit deadline) {
+    var request =
+        new ReadRequest(
+            context.newHeader().expecting(key.table()),
+            key.table().name(),
+            new KeyForm.Typed(key.key()),
+            Optional.of(level));
+    return context
+        .gateway()
+        .reads()
+        .read(key.directory(), key.place(), new RowReads.PendingRead(request, deadline));
   }
 
   private <T> T repeat(TableSpec table, Waiter.Attempt<T> attempt) {

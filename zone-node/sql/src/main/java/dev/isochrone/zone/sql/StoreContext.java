@@ -90,6 +90,12 @@ public record StoreContext(
             .map(place -> new PlacedKey(directory, table, key, place));
   }
 
+  /** Whether a key was placed by the present directory. */
+  @SuppressWarnings("ReferenceEquality") // A node has one object for each version.
+  boolean isPresent(PlacedKey key) {
+    return key.directory() == directory();
+  }
+
   /** The homes of a range; none if no row can be in it. */
   public SortedSet<Region> homes(TableSpec table, ScanRange range) {
     Directory directory = directory();

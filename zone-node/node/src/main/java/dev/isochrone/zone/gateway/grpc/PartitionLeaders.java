@@ -1,5 +1,6 @@
 package dev.isochrone.zone.gateway.grpc;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
@@ -31,6 +32,10 @@ public final class PartitionLeaders {
   private final NodeId self;
   private final RegionWatch regions;
   private final Map<RequestForwarder.Target, NodeId> leaders = new ConcurrentHashMap<>();
+  private volatile @Nullable Hosts hosts;
+
+  private record Hosts(
+      Directory directory, Map<RequestForwarder.Target, List<NodeEntry>> byTarget) {}
 
   public PartitionLeaders(Supplier<Directory> directory, NodeId self, RegionWatch regions) {
     this.directory = directory;
@@ -50,14 +55,12 @@ public final class PartitionLeaders {
     if (regions.isAway(target.region())) {
       return CompletableFuture.completedFuture(Outcome.refused(AwayRefusals.of(target.region())));
     }
-    List<NodeEntry> nodes =
-        directory.get().region(target.region()).stream()
-            .flatMap(region -> otherReplicas(region, target.partition()))
-            .toList();
+    List<NodeEntry> nodes = otherReplicas(target);
     if (nodes.isEmpty()) {
       return CompletableFuture.completedFuture(unreachable(target));
     }
-    int first = find(leaders.get(target), nodes).map(nodes::indexOf).orElse(0);
+    NodeId last = leaders.get(target);
+    int first = Math.max(0, Iterables.indexOf(nodes, node -> node.id().equals(last)));
     return LeaderCall.<NodeEntry, T>send(
         nodes,
         first,
@@ -82,11 +85,29 @@ public final class PartitionLeaders {
         });
   }
 
+  @SuppressWarnings("ReferenceEquality") // A node has one object for each version.
+  private List<NodeEntry> otherReplicas(RequestForwarder.Target target) {
+    Directory now = directory.get();
+    Hosts known = hosts;
+    if (known == null || known.directory() != now) {
+      known = new Hosts(now, new ConcurrentHashMap<>());
+      hosts = known;
+    }
+    return known
+        .byTarget()
+        .computeIfAbsent(
+            target,
+            any ->
+                now.region(target.region()).stream()
+                    .flatMap(region -> otherReplicas(region, target.partition()))
+                    .toList());
+  }
+
   private Stream<NodeEntry> otherReplicas(RegionEntry region, int partition) {
     // While a log moves, a node that is about to store it can already be the leader.
-    List<NodeId> hosts = region.hosts(region.layout().partition(partition).log());
+    List<NodeId> ids = region.hosts(region.layout().partition(partition).log());
     return region.nodes().values().stream()
-        .filter(node -> !node.id().equals(self) && hosts.contains(node.id()));
+        .filter(node -> !node.id().equals(self) && ids.contains(node.id()));
   }
 
   private static Optional<NodeEntry> find(@Nullable NodeId id, List<NodeEntry> nodes) {

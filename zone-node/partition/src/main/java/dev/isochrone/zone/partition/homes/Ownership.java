@@ -126,6 +126,7 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
 
   private boolean awaitsCut(TableSpec table, Home home) {
     return table.attributes().isTransactional()
+        && !versions().cuts().isEmpty()
         && versions().cutsOf(home.former()).stream().anyMatch(Cut::isOpen);
   }
 
