@@ -123,8 +123,10 @@ class ForwardedStatementsTest {
 
   @Test
   void home_checksGrantsAndResidency_andAuditsTheUser() throws Exception {
+    // Planning would refuse a table without any home that Ann may use.
+    eu.run("CREATE TABLE visits (region text PRIMARY KEY, n int) WITH (home_column = 'region')");
     try (Sql ann = cluster.connectSql(US, "ann", PASSWORD)) {
-      assertThat(ann.state("SELECT * FROM counters WHERE name = 'a'")).isEqualTo("42501");
+      assertThat(ann.state("UPDATE visits SET n = 1 WHERE region = 'eu-west'")).isEqualTo("42501");
     }
     await()
         .atMost(DEADLINE)
