@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -95,6 +96,46 @@ class QueryClusterTest {
     eu.run("SET isochrone.push_down = off");
     assertThat(eu.rows(query)).isEqualTo(expected);
     assertThat(analyze(eu, query)).contains("us-east: read 1500 rows, returned 1500 in");
+  }
+
+  @Test
+  void pages_thatEndAmidBatches_giveTheRowsOfTheSnapshot() throws Exception {
+    eu.run(
+        "CREATE TABLE carts (id int PRIMARY KEY, n int)",
+        "CREATE TABLE items (cart int, line int, n int, PRIMARY KEY (cart, line))",
+        "INSERT INTO carts SELECT g, g FROM generate_series(1, 400) g",
+        "INSERT INTO items SELECT id, g, id + g FROM carts, generate_series(1, id % 24) g",
+        "DELETE FROM items WHERE n % 5 = 0 OR cart % 7 = 0");
+    List<String> queries =
+        List.of(
+            "SELECT count(*), sum(s) FROM (SELECT sum(n) AS s FROM items GROUP BY lpad(n::text, 5000)) q",
+            "SELECT id, line FROM carts LEFT JOIN items ON cart = id",
+            "SELECT id, line FROM carts c LEFT JOIN items ON cart = id WHERE c.n % 9 = 0",
+            "SELECT count(*), sum(s) FROM (SELECT sum(line) AS s FROM carts LEFT JOIN items i ON cart = id GROUP BY lpad(i.n::text, 5000)) q",
+            "SELECT sum(a.n * b.n) FROM items a LEFT JOIN items b USING (cart) WHERE EXISTS (SELECT FROM items c WHERE c.cart = a.cart AND c.n > b.n)");
+    us.run("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", "SET isochrone.push_down = off");
+    List<List<String>> expected = new ArrayList<>();
+    for (String query : queries) {
+      expected.add(us.rows(query));
+    }
+    us.run("SET isochrone.push_down = on");
+    for (Sql sql : List.of(eu, us)) {
+      for (int i = 0; i < queries.size(); i++) {
+        assertThat(sql.rows(queries.get(i)))
+            .as(queries.get(i))
+            .containsExactlyInAnyOrderElementsOf(expected.get(i));
+      }
+      eu.run("UPDATE items SET n = n + 1 WHERE line = 2", "DELETE FROM items WHERE line = 3");
+    }
+    us.run("COMMIT");
+
+    // The commit compares the digests of the pages with the rows.
+    eu.run(
+        "BEGIN ISOLATION LEVEL SERIALIZABLE",
+        queries.get(0),
+        "SELECT FROM items WHERE n > 9 LIMIT 3",
+        "INSERT INTO carts VALUES (0)");
+    assertThat(eu.state("COMMIT")).isEqualTo(DONE);
   }
 
   @Test

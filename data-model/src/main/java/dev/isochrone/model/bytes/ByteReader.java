@@ -241,7 +241,8 @@ public final class ByteReader {
     }
   }
 
-  private static VarHandle bigEndian(Class<?> array) {
+  /** Reads the elements of such an array at any offset of a byte array. */
+  public static VarHandle bigEndian(Class<?> array) {
     return MethodHandles.byteArrayViewVarHandle(array, ByteOrder.BIG_ENDIAN);
   }
 

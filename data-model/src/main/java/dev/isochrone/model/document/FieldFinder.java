@@ -3,9 +3,7 @@ package dev.isochrone.model.document;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
-import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 
@@ -14,8 +12,7 @@ public final class FieldFinder {
   /** The offset of a field that a document lacks. No value begins there. */
   public static final int ABSENT = 0;
 
-  private static final VarHandle U64 =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle U64 = ByteReader.bigEndian(long[].class);
 
   private final byte[][] names;
 
@@ -64,9 +61,20 @@ public final class FieldFinder {
 
   private int compare(byte[] array, int from, int to, int wanted) {
     long head = head(array, from, to - from);
-    return head != heads[wanted]
-        ? Long.compareUnsigned(head, heads[wanted])
-        : Arrays.compareUnsigned(array, from, to, names[wanted], 0, names[wanted].length);
+    if (head != heads[wanted]) {
+      return Long.compareUnsigned(head, heads[wanted]);
+    }
+    return compareRest(array, from, to, names[wanted]);
+  }
+
+  private static int compareRest(byte[] array, int from, int to, byte[] name) {
+    int tail = name.length - Long.BYTES;
+    boolean isEqual =
+        to - from == name.length
+            && (tail <= 0
+                || (tail <= Long.BYTES
+                    && (long) U64.get(array, from + tail) == (long) U64.get(name, tail)));
+    return isEqual ? 0 : Arrays.compareUnsigned(array, from, to, name, 0, name.length);
   }
 
   private static long head(byte[] array, int from, int length) {

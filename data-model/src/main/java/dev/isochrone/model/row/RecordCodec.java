@@ -10,7 +10,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.FormatException.Problem;
 import dev.isochrone.model.key.StoredKey;
-import java.nio.ByteBuffer;
+import java.lang.invoke.VarHandle;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -38,6 +38,10 @@ public final class RecordCodec {
    * policy version, key id, cause.
    */
   private static final int FIXED_BYTES = CRC_END + 12 + 4 + 4 + 4 + 4 + 1;
+
+  private static final int KEY_ID_OFFSET = FIXED_BYTES - 1 - 4;
+  private static final VarHandle U32 = ByteReader.bigEndian(int[].class);
+  private static final VarHandle U64 = ByteReader.bigEndian(long[].class);
 
   private RecordCodec() {}
 
@@ -94,7 +98,7 @@ public final class RecordCodec {
     in.checkFormat(
         FORMAT, "record"); // first, because another format may have its checksum elsewhere
     int flags = in.u8();
-    if (in.u32() != checksum(key, record.shared())) {
+    if (in.u32() != checksum(key, record.shared(), 0, record.length())) {
       throw new FormatException(Problem.CHECKSUM, "record");
     }
     if ((flags & ~knownFlags) != 0) {
@@ -121,7 +125,31 @@ public final class RecordCodec {
 
   /** Whether a verified record is a tombstone, or a set of siblings that are all tombstones. */
   public static boolean isTombstone(Bytes record) {
-    return (record.at(FLAGS_OFFSET) & TOMBSTONE) != 0;
+    return isTombstone(record.shared(), 0);
+  }
+
+  /** The same for a record that begins at an offset. */
+  public static boolean isTombstone(byte[] array, int from) {
+    return (array[from + FLAGS_OFFSET] & TOMBSTONE) != 0;
+  }
+
+  /**
+   * Verifies a record in its place, and returns where its payload begins. Returns -1 unless it is
+   * an intact single version with a payload and no causal context; {@link #decode} reads the
+   * others.
+   */
+  public static int findPayload(StoredKey key, byte[] array, int from, int to) {
+    int causeId = from + FIXED_BYTES;
+    if (causeId >= to
+        || array[from] != FORMAT
+        || array[from + FLAGS_OFFSET] != 0
+        || (int) U32.get(array, from + CRC_OFFSET) != checksum(key, array, from, to)
+        || (int) U32.get(array, from + KEY_ID_OFFSET) != 0
+        || Cause.numbered(Byte.toUnsignedInt(array[causeId - 1])).isEmpty()) {
+      return -1;
+    }
+    int context = causeId + 1 + array[causeId];
+    return context > causeId && context + 1 < to && array[context] == 0 ? context + 1 : -1;
   }
 
   /** Whether a verified record has the cause {@link Cause#ERASURE}. */
@@ -144,15 +172,20 @@ public final class RecordCodec {
 
   /** The {@link RowVersion#time} of a verified record, without decoding the record. */
   public static HlcTimestamp time(Bytes record) {
-    boolean hasCommitTime = record.at(FIXED_BYTES - 1) == Cause.TRANSACTION.number();
-    int offset = CRC_END;
+    return time(record.shared(), 0);
+  }
+
+  /** The same for a record that begins at an offset. */
+  public static HlcTimestamp time(byte[] array, int from) {
+    boolean hasCommitTime = array[from + FIXED_BYTES - 1] == Cause.TRANSACTION.number();
+    int offset = from + CRC_END;
     if (hasCommitTime) { // It follows the length of the cause id.
-      offset = FIXED_BYTES + 1;
-      while (record.at(offset - 1) >= 0x80) {
+      offset = from + FIXED_BYTES + 1;
+      while (array[offset - 1] < 0) {
         offset++;
       }
     }
-    return new HlcTimestamp(ByteBuffer.wrap(record.shared()).getLong(offset));
+    return new HlcTimestamp((long) U64.get(array, offset));
   }
 
   /** Encodes a causal context: docs/formats.md, section 5. */
@@ -194,11 +227,12 @@ public final class RecordCodec {
   }
 
   /** The checksum covers the stored key and the record, except for the checksum field itself. */
-  private static int checksum(StoredKey key, byte[] record) {
+  private static int checksum(StoredKey key, byte[] array, int from, int to) {
     CRC32C crc = new CRC32C();
     crc.update(key.bytes().shared());
-    crc.update(record, 0, CRC_OFFSET);
-    crc.update(record, CRC_END, record.length - CRC_END);
+    crc.update(array[from]);
+    crc.update(array[from + FLAGS_OFFSET]);
+    crc.update(array, from + CRC_END, to - from - CRC_END);
     return (int) crc.getValue();
   }
 }

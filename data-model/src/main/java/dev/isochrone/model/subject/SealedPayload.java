@@ -28,7 +28,12 @@ public record SealedPayload(long subject, Bytes ciphertext) {
   public record OfRow(StoredKey key, Bytes payload) {}
 
   public static boolean isSealed(Bytes payload) {
-    return !payload.isEmpty() && payload.at(0) == FORMAT;
+    return !payload.isEmpty() && isSealed(payload.shared(), 0);
+  }
+
+  /** The same for a payload that begins at an offset. */
+  public static boolean isSealed(byte[] array, int from) {
+    return array[from] == (byte) FORMAT;
   }
 
   public static SealedPayload decode(Bytes payload) throws FormatException {

@@ -1,23 +1,20 @@
 package dev.isochrone.sql.batch;
 
+import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.FieldFinder;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.ColumnReader;
 import dev.isochrone.sql.schema.RowBytes;
-import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the columns of a batch. It reads small values in place: docs/formats.md, section 7. */
 final class StoredColumns {
-  private static final VarHandle U32 =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-  private static final VarHandle U64 =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle U32 = ByteReader.bigEndian(int[].class);
+  private static final VarHandle U64 = ByteReader.bigEndian(long[].class);
 
   private final List<RowBytes> rows;
   private final List<ValueSlot> slots;

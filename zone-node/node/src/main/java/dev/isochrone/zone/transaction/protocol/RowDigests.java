@@ -1,8 +1,6 @@
 package dev.isochrone.zone.transaction.protocol;
 
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -26,6 +24,6 @@ public final class RowDigests {
   }
 
   public static Digest of(StoredKey key, StoredRow row) {
-    return Digest.of(new RowKey(key, row.version()).encode(), Bytes.EMPTY);
+    return row.versionDigest(key);
   }
 }

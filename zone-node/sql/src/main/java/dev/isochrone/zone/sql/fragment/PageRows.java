@@ -13,6 +13,7 @@ import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.subject.SealedPayload;
 import dev.isochrone.sql.fragment.Fragment;
 import dev.isochrone.sql.fragment.Partition;
 import dev.isochrone.sql.schema.RowBytes;
@@ -125,7 +126,7 @@ final class PageRows implements Partition {
       KeyedRow version = take(from);
       if (version != null) {
         unsettled.add(version);
-        bytes += version.row().record().length();
+        bytes += version.row().to() - version.row().from();
         RowBytes row = open(version);
         if (row != null) {
           batch.add(row);
@@ -204,6 +205,12 @@ final class PageRows implements Partition {
     StoredKey key = version.key();
     StoredRow row = version.row();
     try {
+      int payload = RecordCodec.findPayload(key, row.array(), row.from(), row.to());
+      if (payload >= 0
+          && !SealedPayload.isSealed(row.array(), payload)
+          && !source.sealer().isErased(key)) {
+        return new RowBytes(key.bytes(), key.tupleOffset(), row.array(), payload, row.to());
+      }
       return source
           .sealer()
           .open(key, RecordCodec.decode(key, row.record()))

@@ -35,6 +35,16 @@ public interface KvSnapshot extends AutoCloseable {
     return direction == ScanDirection.ASCENDING ? rowsBySlot(range) : descendingBySlot(range);
   }
 
+  /**
+   * The same without copies, and with deletions; empty unless runs have the range in its order.
+   *
+   * @param fillsCache whether a long scan keeps its blocks while the cache has room
+   */
+  default <T> Optional<Iterator<T>> rowsInPlace(
+      StoredKeyRange range, ScanDirection direction, boolean fillsCache, RowReader<T> reader) {
+    return Optional.empty();
+  }
+
   /** The entries of the rows in a range by slot, ascending. Lazy. */
   default Iterator<KvEntry> rowsBySlot(StoredKeyRange range) {
     // The version follows the row's key, so the first entry can belong to a row below the range.

@@ -98,7 +98,10 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
       this.end =
           snapshot.canSeek(range) ? dead.first(rest, direction, snapshot.entryNumber(), at) : null;
       this.keys = end == null ? rest : before(rest, end.keys());
-      this.rows = keys.isEmpty() ? Collections.emptyIterator() : snapshot.rows(keys, direction);
+      this.rows =
+          keys.isEmpty()
+              ? Collections.emptyIterator()
+              : snapshot.rows(keys, direction, /* fillsCache= */ true);
       this.followsDeadRange = followsDeadRange;
     }
 

@@ -17,9 +17,12 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a store at one log position, while new entries are applied.
@@ -137,6 +140,10 @@ public final class StoreSnapshot implements AutoCloseable {
    * costs as much as a get.
    */
   public Iterator<KeyedRow> rows(StoredKeyRange range, ScanDirection direction) {
+    return rows(range, direction, /* fillsCache= */ false);
+  }
+
+  Iterator<KeyedRow> rows(StoredKeyRange range, ScanDirection direction, boolean fillsCache) {
     requireOpen();
     // The rows of a cleared table stay until the next flush.
     if (range.isInOneTable() && metadata.isCleared(range.tableId())) {
@@ -146,22 +153,39 @@ public final class StoreSnapshot implements AutoCloseable {
     for (Memtable memtable : Lists.reverse(view.oldestFirst())) {
       newestFirst.addAll(memtable.rows().range(range, direction, entryNumber));
     }
-    newestFirst.add(Iterators.transform(engine.rows(range, direction), KeyedRow::of));
+    newestFirst.add(
+        engine
+            .rowsInPlace(range, direction, fillsCache, KeyedRow.IN_PLACE)
+            .orElseGet(() -> Iterators.transform(engine.rows(range, direction), KeyedRow::of)));
     Iterator<KeyedRow> merged =
-        Iterators.filter(
-            MergingIterator.of(newestFirst, row -> range.positionOf(row.key()), direction),
-            row -> !row.row().isRemoved() && !metadata.isCleared(row.key().tableId()));
+        MergingIterator.of(
+            newestFirst,
+            range.isByTuple() ? row -> row.key().withoutSlot() : KeyedRow.IN_PLACE::keyOf,
+            direction);
+    boolean isInOneTable = range.isInOneTable();
     return new Iterator<>() {
+      private @Nullable KeyedRow head;
+
       @Override
       public boolean hasNext() {
         requireOpen();
-        return merged.hasNext();
+        while (head == null && merged.hasNext()) {
+          KeyedRow row = merged.next();
+          boolean isGone =
+              row.row().isRemoved() || (!isInOneTable && metadata.isCleared(row.key().tableId()));
+          head = isGone ? null : row;
+        }
+        return head != null;
       }
 
       @Override
       public KeyedRow next() {
-        requireOpen();
-        return merged.next();
+        if (!hasNext()) {
+          throw new NoSuchElementException();
+        }
+        KeyedRow row = Objects.requireNonNull(head);
+        head = null;
+        return row;
       }
     };
   }

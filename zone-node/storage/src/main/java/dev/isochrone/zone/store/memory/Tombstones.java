@@ -3,7 +3,6 @@ package dev.isochrone.zone.store.memory;
 import com.google.common.collect.Comparators;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.SiblingCodec;
@@ -28,9 +27,10 @@ public record Tombstones(HlcTimestamp latest, List<Version> versions) {
 
   /** False for a damaged record, so that it reaches a reader, which reports it. */
   public static boolean isIntactTombstone(KeyedRow row) {
-    Bytes record = row.row().record();
+    StoredRow stored = row.row();
     try {
-      return RecordCodec.isTombstone(record) && SiblingCodec.verify(row.key(), record).tombstone();
+      return RecordCodec.isTombstone(stored.array(), stored.from())
+          && SiblingCodec.verify(row.key(), stored.record()).tombstone();
     } catch (FormatException e) {
       return false;
     }

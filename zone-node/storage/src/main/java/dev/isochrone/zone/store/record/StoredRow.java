@@ -4,21 +4,38 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowKey;
+import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.StoreException;
+import java.lang.invoke.VarHandle;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest version of a row, as stored. It keeps the version as plain numbers, because memory
  * holds hundreds of thousands of these and every extra object costs garbage collection time.
  */
 public final class StoredRow {
+  private static final VarHandle U32 = ByteReader.bigEndian(int[].class);
+  private static final VarHandle U64 = ByteReader.bigEndian(long[].class);
+
   private final long at;
   private final int origin;
   private final int homeEpoch;
-  private final Bytes record;
+
+  // The place of the record, which may be a block of a run.
+  private final byte[] array;
+  private final int from;
+  private final int to;
+
+  /** Null until it is copied from its block. Threads may each copy it. */
+  private @Nullable Bytes record;
 
   /**
    * Creates a row.
@@ -29,7 +46,23 @@ public final class StoredRow {
     this.at = version.stamp().at().packed();
     this.origin = version.stamp().origin().number();
     this.homeEpoch = version.homeEpoch();
+    this.array = record.shared();
+    this.from = 0;
+    this.to = record.length();
     this.record = record;
+  }
+
+  /** Points into a block, and keeps it in memory. The version is encoded as in a {@link RowKey}. */
+  StoredRow(byte[] block, int version, int to) {
+    this.array = block;
+    this.homeEpoch = ~(int) U32.get(array, version);
+    this.at = ~(long) U64.get(array, version + Integer.BYTES);
+    this.origin = ~(int) U32.get(array, version + Integer.BYTES + Long.BYTES);
+    this.from = version + RowKey.VERSION_BYTES;
+    this.to = to;
+    if (homeEpoch < 0 || at < 0 || origin < 1 || from > to) {
+      throw StoreException.damaged(ColumnFamily.ROWS, "the version of a row is invalid");
+    }
   }
 
   /**
@@ -42,7 +75,7 @@ public final class StoredRow {
 
   /** Whether the row was removed, so that no reader may see it. */
   public boolean isRemoved() {
-    return record.isEmpty();
+    return from == to;
   }
 
   public Version version() {
@@ -60,17 +93,47 @@ public final class StoredRow {
 
   /** The time from which reads of the past see the version: {@link RowVersion#time}. */
   public HlcTimestamp time() {
-    return RecordCodec.time(record);
+    return RecordCodec.time(array, from);
   }
 
   public Bytes record() {
-    return record;
+    Bytes copy = record;
+    if (copy == null) {
+      copy = Bytes.wrap(Arrays.copyOfRange(array, from, to));
+      record = copy;
+    }
+    return copy;
+  }
+
+  /** Has the record between {@link #from} and {@link #to}. Callers must not change it. */
+  public byte[] array() {
+    return array;
+  }
+
+  public int from() {
+    return from;
+  }
+
+  public int to() {
+    return to;
   }
 
   /** The row's contribution to its partition's digest. */
   public Digest digest(StoredKey key) {
     RowKey rowKey = new RowKey(key, version());
-    return Digest.of(rowKey.encode(new ByteWriter(rowKey.length() + record.length())).raw(record));
+    return Digest.of(
+        rowKey.encode(new ByteWriter(rowKey.length() + record().length())).raw(record()));
+  }
+
+  /** The digest of its encoded {@link RowKey} alone. */
+  public Digest versionDigest(StoredKey key) {
+    int version = key.bytes().length();
+    byte[] encoded = Arrays.copyOf(key.bytes().shared(), version + RowKey.VERSION_BYTES);
+    U32.set(encoded, version, ~homeEpoch);
+    U64.set(encoded, version + Integer.BYTES, ~at);
+    U32.set(encoded, version + Integer.BYTES + Long.BYTES, ~origin);
+    Murmur3 hash = Murmur3.of(encoded, 0, encoded.length);
+    return new Digest(hash.high(), hash.low());
   }
 
   /** Whether both versions were created in the same incarnation of the same region. */
@@ -84,16 +147,16 @@ public final class StoredRow {
         && at == storedRow.at
         && origin == storedRow.origin
         && homeEpoch == storedRow.homeEpoch
-        && record.equals(storedRow.record);
+        && record().equals(storedRow.record());
   }
 
   @Override
   public int hashCode() {
-    return Long.hashCode(at) ^ record.hashCode();
+    return Long.hashCode(at) ^ record().hashCode();
   }
 
   @Override
   public String toString() {
-    return version() + ", " + record;
+    return version() + ", " + record();
   }
 }

@@ -4,7 +4,9 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.RowReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,6 +43,12 @@ final class Block {
       in.skip(keyBytes + valueBytes);
     }
     in.checkEnd("block");
+  }
+
+  /** Reads the entry at a position. */
+  @FunctionalInterface
+  interface Reader<T> {
+    T read(Block block, int position);
   }
 
   /** Collects the entries of one block after another. */
@@ -100,6 +108,21 @@ final class Block {
     byte[] key = Arrays.copyOf(prefix, prefix.length + rest);
     System.arraycopy(content, from, key, prefix.length, rest);
     return Bytes.wrap(key);
+  }
+
+  KvEntry entry(int position) {
+    return new KvEntry(key(position), value(position));
+  }
+
+  /** The entry of a row, whose key loses the byte of its {@linkplain RunKeys kind}. */
+  <T> T row(int position, RowReader<T> reader) {
+    int at = STRIDE * position;
+    int shared = Math.max(0, prefix.length - 1);
+    byte[] key = new byte[prefix.length + bounds[at + 1] - bounds[at] - 1];
+    int rest = key.length - shared;
+    System.arraycopy(prefix, prefix.length - shared, key, 0, shared);
+    System.arraycopy(content, bounds[at + 1] - rest, key, shared, rest);
+    return reader.read(new StoredKey(Bytes.wrap(key)), content, bounds[at + 1], bounds[at + 2]);
   }
 
   Bytes value(int position) {

@@ -48,6 +48,16 @@ final class BlockCache {
     return blocks.asMap().containsKey(new Place(run, handle.offset()));
   }
 
+  /** Unlike {@link #find}, it counts neither as a hit nor as a use, so gets can evict the block. */
+  @Nullable Block findQuietly(long run, BlockHandle handle) {
+    return blocks.policy().getIfPresentQuietly(new Place(run, handle.offset()));
+  }
+
+  /** Long scans leave a quarter free. */
+  boolean hasRoomForScans() {
+    return bytesOf(blocks) < limitOf(blocks).getMaximum() / 4 * 3;
+  }
+
   void add(long run, BlockHandle handle, Block block) {
     blocks.put(new Place(run, handle.offset()), block);
   }

@@ -1,6 +1,5 @@
 package dev.isochrone.zone.store.runs;
 
-import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.FluentIterable;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -12,9 +11,12 @@ import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Run {
-  /** A longer scan reads past the cache, so that it does not evict what gets need. */
+  /** A longer scan takes only spare room in the cache, so that it does not evict what gets need. */
   private static final int CACHED_BLOCKS_PER_SCAN = 8;
 
   /** Gets count as ascending if each block begins at most so far after the previous one. */
@@ -188,12 +190,32 @@ final class Run {
 
   /** The entries at or above the bound if ascending, and those below it if descending. Lazy. */
   Iterator<KvEntry> scan(Bytes bound, ScanDirection direction) {
-    return isFiltered() ? SharedRuns.scan(this, bound, direction) : scanFile(bound, direction);
+    return scan(
+        direction == ScanDirection.ASCENDING
+            ? Walk.ofEntries(bound, RunKeys.END, direction)
+            : Walk.ofEntries(Bytes.EMPTY, bound, direction));
+  }
+
+  /** Lazy. */
+  <T> Iterator<T> scan(Walk<T> walk) {
+    return isFiltered() ? SharedRuns.scan(this, walk) : scanFile(walk);
   }
 
   /** The same, with the hidden entries. */
-  Iterator<KvEntry> scanFile(Bytes bound, ScanDirection direction) {
-    return new Scan(bound, direction);
+  <T> Iterator<T> scanFile(Walk<T> walk) {
+    return new Scan<>(walk);
+  }
+
+  /**
+   * How to read the entries at or above {@code from} and below {@code to}.
+   *
+   * @param fillsCache whether a long scan keeps its blocks while the cache has room
+   */
+  record Walk<T>(
+      Bytes from, Bytes to, ScanDirection direction, boolean fillsCache, Block.Reader<T> reader) {
+    static Walk<KvEntry> ofEntries(Bytes from, Bytes to, ScanDirection direction) {
+      return new Walk<>(from, to, direction, /* fillsCache= */ false, Block::entry);
+    }
   }
 
   /** The entries of all intact blocks, ascending. Lazy. */
@@ -208,9 +230,7 @@ final class Run {
   private List<KvEntry> entriesIfIntact(BlockHandle handle) {
     try {
       Block block = read(handle);
-      return IntStream.range(0, block.size())
-          .mapToObj(i -> new KvEntry(block.key(i), block.value(i)))
-          .toList();
+      return IntStream.range(0, block.size()).mapToObj(block::entry).toList();
     } catch (StoreException e) {
       e.throwUnlessDamage();
       return List.of();
@@ -353,49 +373,123 @@ final class Run {
   }
 
   /** Walks the tree depth first. */
-  private final class Scan extends AbstractIterator<KvEntry> {
+  private final class Scan<T> implements Iterator<T> {
     private static final int DATA = 2;
 
-    private final Bytes bound;
+    /** The most blocks that an ascending scan takes from the file at once. */
+    private static final int BLOCKS_AHEAD_MAX = 16;
+
+    private static final int BYTES_AHEAD_MAX = 64 << 10;
+
+    private final Walk<T> walk;
     private final int stride;
 
-    // For each level down to the current one: its block, and the next position in it.
+    // For each level down to the current one: its block, the next position, and how many are left.
     private final Block[] blocks = new Block[DATA + 1];
     private final int[] positions = new int[DATA + 1];
+    private final int[] left = new int[DATA + 1];
     private int level = -1;
     private int blocksRead;
 
-    Scan(Bytes bound, ScanDirection direction) {
-      this.bound = bound;
-      this.stride = direction == ScanDirection.ASCENDING ? 1 : -1;
+    // The part of the file that it has read ahead.
+    private BlockHandle ahead = new BlockHandle(0, 0);
+    private byte[] aheadBytes = {};
+
+    private boolean hasRoomInCache;
+
+    Scan(Walk<T> walk) {
+      this.walk = walk;
+      this.stride = walk.direction() == ScanDirection.ASCENDING ? 1 : -1;
       enter(root().index());
     }
 
     private void enter(Block block) {
+      // Only the first and the last block of a level can have keys outside the range.
+      boolean isInside = blocksRead > DATA && left[level] > 0;
       blocks[++level] = block;
-      int position = block.seek(bound);
-      // An inner entry at or above the bound can still have lower keys beneath it.
-      boolean isPastStart = stride < 0 && (level == DATA || position == block.size());
-      positions[level] = isPastStart ? position - 1 : position;
+      int first = isInside ? 0 : block.seek(walk.from());
+      // An inner entry at or above the end can still have lower keys beneath it.
+      int end =
+          isInside
+              ? block.size()
+              : Math.min(block.size(), block.seek(walk.to()) + (level == DATA ? 0 : 1));
+      positions[level] = stride > 0 ? first : end - 1;
+      left[level] = end - first;
+    }
+
+    private int advance() {
+      left[level]--;
+      positions[level] += stride;
+      return positions[level] - stride;
     }
 
     @Override
-    protected @Nullable KvEntry computeNext() {
-      while (level >= 0) {
-        Block block = blocks[level];
-        int position = positions[level];
-        positions[level] += stride;
-        if (position < 0 || position == block.size()) {
+    public boolean hasNext() {
+      return left[DATA] > 0 || enterNextData();
+    }
+
+    @Override
+    public T next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      return walk.reader().read(blocks[DATA], advance());
+    }
+
+    private boolean enterNextData() {
+      while (level >= 0 && left[DATA] <= 0) {
+        if (left[level] <= 0) {
           level--;
-        } else if (level == DATA) {
-          return new KvEntry(block.key(position), block.value(position));
-        } else if (blocksRead++ >= CACHED_BLOCKS_PER_SCAN) {
-          enter(read(childOf(block, position)));
         } else {
-          enter(level == 0 ? section(position).index() : data(childOf(block, position)));
+          Block child = child(blocks[level], positions[level]);
+          int unused = advance();
+          blocksRead++;
+          enter(child);
         }
       }
-      return endOfData();
+      return level >= 0;
+    }
+
+    private Block child(Block parent, int position) {
+      BlockHandle handle = childOf(parent, position);
+      if (blocksRead < CACHED_BLOCKS_PER_SCAN) {
+        return level == 0 ? section(position).index() : data(handle);
+      } else if (level == 0 || stride < 0 || handle.length() > BYTES_AHEAD_MAX) {
+        return read(handle);
+      }
+      Block block = walk.fillsCache() ? files.cache().findQuietly(number(), handle) : null;
+      if (block == null) {
+        block = dataAhead(parent, position);
+        if (hasRoomInCache) {
+          files.cache().add(number(), handle, block);
+        }
+      }
+      return block;
+    }
+
+    private Block dataAhead(Block parent, int position) {
+      BlockHandle handle = childOf(parent, position);
+      if (handle.end() > ahead.end()) {
+        long end = childOf(parent, position + Math.min(left[level], BLOCKS_AHEAD_MAX) - 1).end();
+        readAhead(
+            new BlockHandle(
+                handle.offset(), (int) Math.min(end - handle.offset(), BYTES_AHEAD_MAX)));
+      }
+      int at = (int) (handle.offset() - ahead.offset());
+      try {
+        return new Block(
+            envelope.open(
+                handle.offset(),
+                ByteBuffer.wrap(Arrays.copyOfRange(aheadBytes, at, at + handle.length()))));
+      } catch (FormatException e) {
+        return read(handle); // It reports the damage.
+      }
+    }
+
+    private void readAhead(BlockHandle part) {
+      aheadBytes = aheadBytes.length < part.length() ? new byte[part.length()] : aheadBytes;
+      ahead = files.read(file, part, aheadBytes, any -> part);
+      hasRoomInCache = walk.fillsCache() && files.cache().hasRoomForScans();
     }
   }
 }

@@ -1,6 +1,5 @@
 package dev.isochrone.zone.store.runs;
 
-import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
@@ -11,6 +10,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.MergingIterator;
 import dev.isochrone.zone.store.kv.StoreException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,8 +18,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All runs of a store at one commit, read as one sorted map.
@@ -96,30 +96,24 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> 
 
   /** The entries at or above {@code from} and below {@code to}. Lazy. */
   Iterator<KvEntry> scan(Bytes from, Bytes to, ScanDirection direction) {
-    if (stacks.isEmpty() || from.compareTo(to) >= 0) {
+    return Iterators.filter(
+        scan(Run.Walk.ofEntries(from, to, direction), KvEntry::key), this::isVisible);
+  }
+
+  /** The same in any form, and with the entries that are not {@linkplain #isVisible visible}. */
+  <T> Iterator<T> scan(Run.Walk<T> walk, Function<T, Bytes> keyOf) {
+    if (stacks.isEmpty() || walk.from().compareTo(walk.to()) >= 0) {
       return Collections.emptyIterator();
     }
-    boolean ascends = direction == ScanDirection.ASCENDING;
-    List<RunStack> touched = stacks.subList(positionOf(from), positionOf(to) + 1);
-    Iterator<KvEntry> entries =
-        Iterators.concat(
-            Iterators.transform(
-                (ascends ? touched : Lists.reverse(touched)).iterator(),
-                stack -> stack.scan(ascends ? from : to, direction)));
-    return new AbstractIterator<>() {
-      @Override
-      protected @Nullable KvEntry computeNext() {
-        while (entries.hasNext()) {
-          KvEntry entry = entries.next();
-          if (ascends ? entry.key().compareTo(to) >= 0 : entry.key().compareTo(from) < 0) {
-            return endOfData();
-          } else if (isVisible(entry)) {
-            return entry;
-          }
-        }
-        return endOfData();
-      }
-    };
+    List<RunStack> touched = stacks.subList(positionOf(walk.from()), positionOf(walk.to()) + 1);
+    Iterator<Iterator<T>> parts =
+        Iterators.transform(
+            (walk.direction() == ScanDirection.ASCENDING ? touched : Lists.reverse(touched))
+                .iterator(),
+            stack ->
+                MergingIterator.of(
+                    Lists.transform(stack.runs(), run -> run.scan(walk)), keyOf, walk.direction()));
+    return Iterators.concat(parts);
   }
 
   /** Whether an entry is neither a deletion, nor of a cleared table. */

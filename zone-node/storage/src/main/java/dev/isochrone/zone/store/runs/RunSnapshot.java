@@ -10,6 +10,7 @@ import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.RowReader;
 import dev.isochrone.zone.store.kv.StoreException;
 import java.util.Iterator;
 import java.util.Optional;
@@ -110,6 +111,22 @@ final class RunSnapshot implements KvSnapshot {
     return list.isComplete()
         ? scanRows(range, ScanDirection.DESCENDING)
         : records.descendingBySlot(range);
+  }
+
+  @Override
+  public <T> Optional<Iterator<T>> rowsInPlace(
+      StoredKeyRange range, ScanDirection direction, boolean fillsCache, RowReader<T> reader) {
+    if (!list.isComplete()
+        || range.isByTuple()
+        || !range.isInOneTable()
+        || list.cleared().contains(range.tableId())) {
+      return Optional.empty();
+    }
+    Bytes from = RunKeys.of(ColumnFamily.ROWS, range.from());
+    Bytes to = RunKeys.of(ColumnFamily.ROWS, range.to());
+    Block.Reader<T> rows = (block, position) -> block.row(position, reader);
+    return Optional.of(
+        list.scan(new Run.Walk<>(from, to, direction, fillsCache, rows), reader::keyOf));
   }
 
   private Iterator<KvEntry> scanRows(StoredKeyRange range, ScanDirection direction) {

@@ -64,7 +64,8 @@ final class SharedRuns {
   /** The stack without its filters; empty if they hide anything. */
   static Optional<RunStack> unfiltered(RunStack stack, Runnable step) {
     for (Run run : Iterables.filter(stack.runs(), Run::isFiltered)) {
-      for (Iterator<KvEntry> all = run.scanFile(Bytes.EMPTY, ScanDirection.ASCENDING);
+      for (Iterator<KvEntry> all =
+              run.scanFile(Run.Walk.ofEntries(Bytes.EMPTY, RunKeys.END, ScanDirection.ASCENDING));
           all.hasNext();
           step.run()) {
         KvEntry entry = all.next();
@@ -82,23 +83,29 @@ final class SharedRuns {
   }
 
   /** Scans a filtered run. Only among tuple entries does it have to read the hidden ones. */
-  static Iterator<KvEntry> scan(Run run, Bytes bound, ScanDirection direction) {
+  static <T> Iterator<T> scan(Run run, Run.Walk<T> walk) {
+    record Place(Block block, int position) {}
     SlotSet hidden = run.description().hidden();
     return new AbstractIterator<>() {
-      private Iterator<KvEntry> entries = run.scanFile(bound, direction);
+      private Iterator<Place> places = between(walk.from(), walk.to());
+
+      private Iterator<Place> between(Bytes from, Bytes to) {
+        return run.scanFile(
+            new Run.Walk<>(from, to, walk.direction(), walk.fillsCache(), Place::new));
+      }
 
       @Override
-      protected @Nullable KvEntry computeNext() {
-        while (entries.hasNext()) {
-          KvEntry entry = entries.next();
+      protected @Nullable T computeNext() {
+        while (places.hasNext()) {
+          Place place = places.next();
+          KvEntry entry = place.block().entry(place.position());
           if (!run.hides(entry.key(), entry.value())) {
-            return entry;
+            return walk.reader().read(place.block(), place.position());
           } else if (!RunKeys.isTuple(entry.key())) {
-            Bytes edge =
-                direction == ScanDirection.ASCENDING
-                    ? hidden.nextEdge(entry.key(), RunKeys.TABLE_END)
-                    : hidden.previousEdge(entry.key(), RunKeys.TABLE_END);
-            entries = run.scanFile(edge, direction);
+            places =
+                walk.direction() == ScanDirection.ASCENDING
+                    ? between(hidden.nextEdge(entry.key(), RunKeys.TABLE_END), walk.to())
+                    : between(walk.from(), hidden.previousEdge(entry.key(), RunKeys.TABLE_END));
           }
         }
         return endOfData();

@@ -27,6 +27,7 @@ import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.KeyedRow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -356,6 +357,19 @@ class RunEngineTest {
                   snapshot.rows(
                       StoredKeyRange.ofTable(key.tableId()).after(key, direction), direction)));
       same.accept(snapshot -> first(ROWS, snapshot.rowsByTuple(tuples, direction)));
+      StoredKeyRange slots =
+          StoredKeyRange.ofTable(key.tableId())
+              .after(key)
+              .below(key(n + 3 * random.nextInt(ROWS)).bytes());
+      actual
+          .rowsInPlace(slots, direction, /* fillsCache= */ true, KeyedRow.IN_PLACE)
+          .ifPresent(
+              rows ->
+                  assertThat(Streams.stream(rows).filter(row -> !row.row().isRemoved()).toList())
+                      .isEqualTo(
+                          Streams.stream(expected.rows(slots, direction))
+                              .map(KeyedRow::of)
+                              .toList()));
     }
   }
 
