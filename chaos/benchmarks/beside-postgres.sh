@@ -7,7 +7,7 @@ isochrone=${ISOCHRONE:-$chaos/../isochrone}
 PATH=$(dirname "$(readlink -f "$("$chaos/tools/install-postgres.sh")")"):$PATH
 mkdir -p "$(dirname "${dir:?}")"
 mkdir "$dir" "$dir/postgres"
-cd "$dir"
+cd "$dir" || exit
 
 owner=()
 if [ "$(id -u)" = 0 ]; then # PostgreSQL refuses to run as root.

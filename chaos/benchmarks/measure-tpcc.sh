@@ -10,7 +10,8 @@
 #
 #   ISOCHRONE   the command to measure; by default that of this checkout
 #   ZONES       the nodes in each of three regions; by default 1
-#   TRIAL=1     few orders and short times, which only show that the script works
+#   ORDERS      the orders with which each district begins; by default the standard's 3000. Their lines are half of the load
+#   TRIAL=1     100 orders and short times, which only show that the script works
 set -euo pipefail
 [[ ${2:-} =~ ^(local|regions)$ ]] || { echo 'usage: measure-tpcc.sh DIR local|regions' >&2 && exit 2; }
 # shellcheck disable=SC2034 # the sourced file reads dir
@@ -19,11 +20,12 @@ regions=(eu-west eu-west) terminals=4 pause=0 warm=60 seconds=20
 # shellcheck disable=SC2034,SC2054 # and layout
 [ "$mode" = local ] || regions=(eu-west us-east ap-south) terminals=1 pause=100 warm=30 seconds=30 \
   layout=(--regions eu-west,us-east,ap-south --zones "${ZONES:-1}" --wan eu-west:us-east=80ms,eu-west:ap-south=80ms,us-east:ap-south=80ms)
-[ -z "${TRIAL:-}" ] || warm=8 seconds=10
+[ -z "${TRIAL:-}" ] || warm=8 seconds=10 ORDERS=100
 warehouses=${#regions[@]}
 tpcc=$("$(dirname "$0")/../tools/install-tpcc.sh")
 # shellcheck source=/dev/null
 . "$(dirname "$0")/beside-postgres.sh"
+declare -A servers
 export PGSSLMODE=${PGSSLMODE:-disable}
 
 # The tables whose rows belong to a warehouse, and the columns that name it.
@@ -50,9 +52,13 @@ delay_postgres() {
 }
 
 prepare() {
+  local file
   "$tpcc" prepare "$warehouses" "${servers[postgres]}" rows
   "$tpcc" prepare 1 "${servers[isochrone]}" unused warehouse
-  [ -z "${TRIAL:-}" ] || sed -i -E '/^(29[0-9][0-9]|3000),/!d' rows/tpcc.{orders,new_order,order_line}.0.csv
+  for file in rows/tpcc.{orders,new_order,order_line}.0.csv; do
+    awk -F , -v last="${ORDERS:-3000}" '$1 > 3000 - last' "$file" >kept
+    mv kept "$file"
+  done
 }
 
 # The statements of docs/locality.md. PostgreSQL needs no foreign keys, and gets none.

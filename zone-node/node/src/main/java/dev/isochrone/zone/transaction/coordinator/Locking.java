@@ -107,7 +107,7 @@ public final class Locking {
       distinct.keySet().removeIf(key -> locks.modeOf(key).isWrite() && reads.wasNeverWritten(key));
     }
     Map<StoredKey, StoredRow> held = findHeld(distinct.keySet(), request.mode());
-    held.keySet().forEach(distinct::remove);
+    distinct.keySet().removeAll(held.keySet());
     int more = 0;
     for (StoredKey key : distinct.keySet()) {
       more += locks.modeOf(key) == RowLockMode.NONE ? 1 : 0;
