@@ -125,10 +125,7 @@ public enum MutatedClass {
       "FailoverSurvey", "!hasFreeze(home.getKey(), former, home.getValue())", "false"),
 
   /** A new partition begins without the rows of its slots. */
-  ROWS_NOT_ADOPTED(
-      "SplitApplier",
-      "syncRow(change);",
-      "if (before.identity().isPresent()) { syncRow(change); }"),
+  ROWS_NOT_ADOPTED("PartitionStore", "parent.source.view().active().dropped()", "SlotSet.EMPTY"),
 
   /** A parent takes the slots of its child without their rows. */
   ROWS_NOT_TAKEN_BACK(

@@ -22,12 +22,14 @@ import dev.isochrone.wire.traffic.NodeLoad;
 import dev.isochrone.wire.traffic.NodeUsage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -148,6 +150,26 @@ class SizePolicyTest {
     assertThat(steps).isEmpty();
   }
 
+  @Test
+  void log_leaderIsStrained_isDividedInsteadOfSplitAgain() {
+    take(new BalancePolicy.Split(0, 1));
+    Set<NodeId> nodes = region().nodes().keySet();
+    Map<NodeId, NodeLoad> loads = new HashMap<>(Maps.toMap(nodes, this::load));
+    loads.put(
+        layout().partition(0).replicas().get(0),
+        new NodeLoad(
+            List.of(
+                new NodeLoad.PartitionLoad(0, 5_000, 1, new Slot(2_000), new Slot(6_000)),
+                new NodeLoad.PartitionLoad(1, 5_000, 1, new Slot(10_000), new Slot(14_000))),
+            Set.of(0)));
+    Map<NodeId, NodeUsage> usages =
+        Maps.toMap(nodes, node -> new NodeUsage(0.9, 0, 1L << 40, stored(node), awaitsPeers));
+
+    assertThat(policy.decide(region(), loads, usages, 0).step()).isEmpty();
+    assertThat(policy.decide(region(), loads, usages, Duration.ofHours(1).toNanos()).step())
+        .contains(new BalancePolicy.Divide(0, new TreeSet<>(Set.of(1))));
+  }
+
   private static BalanceConfig config(boolean maySplit) {
     return new BalanceConfig(Duration.ofMinutes(10), 1_000, maySplit, 2 * GIB);
   }
@@ -173,7 +195,8 @@ class SizePolicyTest {
     steps.add(step);
     apply(
         step instanceof BalancePolicy.Split split
-            ? new LayoutCommand.SplitPartition(split.partition(), split.number())
+            ? new LayoutCommand.Fork(
+                new LayoutCommand.SplitPartition(split.partition(), split.number()))
             : new LayoutCommand.MergePartition(((BalancePolicy.Merge) step).partition()));
   }
 

@@ -6,6 +6,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.placement.Move;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.Places;
 import dev.isochrone.region.directory.RegionDirectoryState;
@@ -19,6 +20,7 @@ import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.wire.cluster.PartitionMerge;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Splits and merges that copy first. Partition 1 shares log 0, and gets the child 2. */
@@ -50,6 +52,28 @@ class SlotTransfersTest {
     assertThat(apply(handingOver, new EndMove(0, copying.version())))
         .as("a repeated report")
         .isEqualTo(handingOver);
+  }
+
+  @Test
+  void merge_firstOfTwoForksInALog_leavesTheOtherALog() throws FormatException {
+    RegionDirectoryState state = placed;
+    for (int number = 1; number <= 2; number++) {
+      state =
+          end(
+              end(state.apply(new LayoutCommand.Fork(new SplitPartition(1, number))).state(), 0),
+              0);
+    }
+    assertThat(state.layout().orElseThrow().sharing(0)).hasSize(4);
+    assertThat(new RegionStateCodec().decode(new RegionStateCodec().encode(state)))
+        .isEqualTo(state);
+    state = state.apply(new LayoutCommand.DivideLog(0, new TreeSet<>(List.of(2, 3)))).state();
+
+    state = end(end(end(apply(state, MERGE), 2), 0), 0);
+
+    assertThat(state.moves()).isEmpty();
+    assertThat(state.layout().orElseThrow().partitions())
+        .map(PartitionEntry::log)
+        .containsExactly(0, 0, 3);
   }
 
   /** Nothing would remove the rows of a copy that was given up. */

@@ -423,6 +423,10 @@ class DirectoryGoldenTest {
         "region-state-copy",
         new RegionStateCodec(),
         moving(region(logs()), Optional.of(new Move.Transfer(1, 2))));
+    require(
+        "region-state-fork",
+        new RegionStateCodec(),
+        moving(region(logs()), Optional.of(new Move.Transfer(1, 2, /* isFork= */ true))));
     require("region-state-moves", new RegionStateCodec(), moving);
     require(
         "region-state-nodes",

@@ -73,7 +73,7 @@ public enum Protocol {
    */
   SPLIT(
       "a split",
-      step("child copies served rows", "copies rows while partition", NONE),
+      step("parent sums rows", "sums the rows of partition", NONE),
       step("parent gives slots", "gives slots to partition", NONE),
       step("child copies rows", "copies rows of partition", NONE),
       step("child has all rows", "has all rows of partition", NONE),

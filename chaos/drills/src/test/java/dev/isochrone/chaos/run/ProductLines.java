@@ -48,8 +48,8 @@ final class ProductLines {
               "FailoverEnder",
               "region {} has handed in its late writes; its failover ends",
               region);
-      case "child copies served rows", "parent copies served rows" ->
-          split("copies rows while partition ");
+      case "parent sums rows" -> split("sums the rows of partition ");
+      case "parent copies served rows" -> split("copies rows while partition ");
       case "parent gives slots" -> split("gives slots to partition ");
       case "child copies rows" -> split("copies rows of partition ");
       case "child has all rows" -> split("has all rows of partition ");

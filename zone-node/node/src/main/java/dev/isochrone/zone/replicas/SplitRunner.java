@@ -235,6 +235,9 @@ public final class SplitRunner {
   /** Followers sum, too, or they would have to while they apply the fork. */
   private Optional<Step> fork(RegionEntry region, PartitionReplica parent) {
     log(transfer.giver(), "sums the rows of partition " + transfer.taker());
+    if (parent.isLeader() && given(parent).isPresent()) {
+      log(transfer.giver(), "gives slots to partition " + transfer.taker());
+    }
     sum = Optional.of(parent.store().slotSum());
     mayFork =
         sum.get().advance(SlotSet.of(givenSlots(region, parent).orElseThrow()))

@@ -26,10 +26,12 @@ import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitStep;
+import dev.isochrone.zone.partition.state.PartitionState;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -89,7 +91,7 @@ class SplitStateTest {
     adopt();
     release();
 
-    parent.apply(clear, clear);
+    parent.apply(parent.detachTable(), clear);
     child.apply(clear); // The child has not detached the table.
     child.apply(child.detachTable());
 
@@ -97,6 +99,27 @@ class SplitStateTest {
       replica.restart();
       assertThat(replica.metadata().digest()).isEqualTo(Digest.ZERO);
     }
+  }
+
+  @Test
+  void fork_repeatedAndBetweenDetachingAndClearing_voidsTheEarlierSum() {
+    parent.apply(write(put(1, 1)), write(put(100, 1)));
+    Command outdated = parent.detachTable();
+    parent.apply(new SlotCommand.Split(GIVE));
+    parent.restart();
+    List<PartitionMetadata> created = new ArrayList<>();
+    parent.state = new PartitionState(parent.store, (id, first) -> created.add(first));
+    Digest whole = parent.metadata().digest();
+    Command fork = new SlotCommand.Split(new SplitStep.Fork(1));
+
+    parent.apply(fork, fork, outdated);
+    parent.restart();
+
+    assertThat(created)
+        .map(PartitionMetadata::digest)
+        .containsExactly(whole.minus(parent.metadata().digest()));
+    assertThat(parent.store.newest(key(1))).isPresent();
+    assertThat(parent.store.newest(key(100))).isEmpty();
   }
 
   @Test

@@ -164,7 +164,9 @@ public record SnapshotReads(
               .findLeader(partition.id())
               .filter(
                   other ->
-                      other.groupId().equals(leader.groupId()) && other.checkServing().isEmpty());
+                      other.groupId().equals(leader.groupId())
+                          && other.checkServing().isEmpty()
+                          && !other.isAdopting());
       if (member.isPresent()) {
         // The slots come first, so that the time covers their arrival.
         member.get().metadata().identity().ifPresent(own -> slots.addAll(own.slots()));
