@@ -75,7 +75,8 @@ public record LocalPartitionDelivery(
   /** Delivers locally if this node leads the partition, otherwise through the given delivery. */
   public RegionInbox.Route route(PartitionDelivery remote, int formatLevel) {
     PartitionDelivery inBulk = new Routed(this, remote, /* isForCalls= */ false);
-    PartitionDelivery partByPart = inBulk::deliver;
+    // Without the override, an advance is an empty part for each partition.
+    PartitionDelivery partByPart = (id, origin, part) -> inBulk.deliver(id, origin, part);
     return new RegionInbox.Route(
         layout, FormatFeature.BUNDLED_LINKS.isOn(formatLevel) ? inBulk : partByPart);
   }
