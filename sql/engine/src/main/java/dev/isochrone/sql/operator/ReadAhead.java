@@ -104,6 +104,7 @@ public record ReadAhead(Node input, Node inner) implements Stage {
         isLast = !source.next();
         if (!isLast) {
           batch.add(memory.hold(run.evaluate(slots)));
+          memory.add(SeenRows.ENTRY_BYTES); // The prefetcher keeps a set of the keys.
         }
       }
       boolean wantsMore =

@@ -27,6 +27,8 @@ record KeyFilters(IndexChoice indexes, Estimates estimates) {
   int outerRowsMax(Probe probe) {
     if (!(probe.input() instanceof Remote remote) || !canFilter(remote.input(), probe.keys())) {
       return 0;
+    } else if (!Remote.source(remote).isWhole()) {
+      return FEW_ROWS;
     }
     Node rows = Reduction.of(remote.input()).map(top -> top.node().input()).orElse(remote.input());
     return Ints.constrainToRange((int) (estimates.rows(rows) / GAIN_MIN), FEW_ROWS, ROWS_MAX);

@@ -104,7 +104,7 @@ public final class Planner {
       return node;
     }
     homes.add(node);
-    return new Pruning(new KeyFilters(indexes, estimates))
+    return new Pruning(new KeyFilters(indexes, estimates)::outerRowsMax)
         .of(new PushDown(context, indexes, estimates).of(adapt.apply(arrange(node))));
   }
 

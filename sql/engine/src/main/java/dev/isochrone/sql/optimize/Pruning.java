@@ -19,13 +19,19 @@ import dev.isochrone.sql.plan.ValueSlot;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
  * The last pass over a plan. It drops the values that no node reads from what is hashed, sorted and
  * shipped. On its way back, it lets outer rows be read ahead for joins and subqueries.
  */
-record Pruning(KeyFilters keyFilters) {
+record Pruning(ToIntFunction<Probe> outerRowsMax) {
+  /**
+   * The hash table that replaces a lookup gets no key filter, so a join by keys needs no sample.
+   */
+  private static final Pruning BELOW_LOOKUP = new Pruning(probe -> 0);
+
   Node of(Node plan) {
     return prune(plan, Set.copyOf(plan.outputs()));
   }
@@ -34,7 +40,8 @@ record Pruning(KeyFilters keyFilters) {
     Node own = node instanceof Project project ? withoutUnread(project, needed) : node;
     Set<ValueSlot> read = new HashSet<>(needed);
     read.addAll(own.readSlots());
-    List<Node> inputs = own.inputs().stream().map(input -> prune(input, read)).toList();
+    Pruning below = own instanceof KeyLookup ? BELOW_LOOKUP : this;
+    List<Node> inputs = own.inputs().stream().map(input -> below.prune(input, read)).toList();
     if (own instanceof TableScan scan) {
       return scan.reading(read);
     } else if (own instanceof OrderedRead scan) {
@@ -51,7 +58,7 @@ record Pruning(KeyFilters keyFilters) {
           probe.keys(),
           probe.values(),
           among(probe.outputs(), read),
-          keyFilters.outerRowsMax(probe));
+          outerRowsMax.applyAsInt(probe));
     } else if (own instanceof Join join) {
       return new Join(ReadAhead.of(inputs.get(0), inputs.get(1)), inputs.get(1), join.isOuter());
     } else if (own instanceof Filter || own instanceof Project) {
