@@ -4,6 +4,7 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.ratis.OfflineLog;
 import dev.isochrone.consensus.shared.SharedEntryCodec;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.directory.DirectoryCache;
 import dev.isochrone.server.encryption.EncryptionConfig;
 import dev.isochrone.server.encryption.Keyring;
@@ -31,11 +32,16 @@ public final class OfflineReplica {
   private final Path directory;
   private final Keyring keys;
 
-  private OfflineReplica(OriginPartition self, OfflineLog log, Path directory, Keyring keys) {
+  /** If so, entries without sections are those of an ancestor. */
+  private final boolean isForked;
+
+  private OfflineReplica(
+      OriginPartition self, OfflineLog log, Path directory, Keyring keys, boolean isForked) {
     this.self = self;
     this.log = log;
     this.directory = directory;
     this.keys = keys;
+    this.isForked = isForked;
   }
 
   /**
@@ -53,7 +59,10 @@ public final class OfflineReplica {
       throws IOException {
     Keyring keys = NodeKeys.readOffline(node, encryption);
     List<OfflineReplica> replicas = new ArrayList<>();
-    List<OriginPartition> noted = notedPartitions(node);
+    Optional<RegionEntry> region =
+        DirectoryCache.readSaved(node.fetchedDirectoryFile())
+            .flatMap(saved -> saved.directory().region(node.region()));
+    List<OriginPartition> noted = notedPartitions(node, region);
     for (OfflineLog log : OfflineLog.list(node.raft())) {
       // A log lacks its first commands if it was purged, or began with a fetched state.
       Set<OriginPartition> candidates = partitions(log, keys);
@@ -62,7 +71,10 @@ public final class OfflineReplica {
         // A divided log still has the entries of partitions that have left it, or this node.
         Path files = node.partition(self.partition());
         if (isFollowing(node, self, log) && Files.exists(files)) {
-          replicas.add(new OfflineReplica(self, log, files, keys));
+          boolean isForked =
+              noted.contains(self)
+                  && region.orElseThrow().layout().partition(self.partition()).isForked();
+          replicas.add(new OfflineReplica(self, log, files, keys, isForked));
         }
       }
     }
@@ -71,10 +83,9 @@ public final class OfflineReplica {
   }
 
   /** The partitions of the node's region for which it has noted a log. */
-  private static List<OriginPartition> notedPartitions(DataDirectory node) throws IOException {
-    return DirectoryCache.readSaved(node.fetchedDirectoryFile())
-        .flatMap(saved -> saved.directory().region(node.region()))
-        .stream()
+  private static List<OriginPartition> notedPartitions(
+      DataDirectory node, Optional<RegionEntry> saved) {
+    return saved.stream()
         .flatMap(
             region ->
                 region.layout().partitions().stream()
@@ -129,7 +140,9 @@ public final class OfflineReplica {
    * @throws UncheckedIOException from the stream: the log is damaged
    */
   public Stream<LoggedEntry> log(long from) throws IOException {
-    return log.entries(from).flatMap(logged -> LoggedEntry.of(logged, self.partition(), keys));
+    return log.entries(from)
+        .filter(logged -> !isForked || SharedEntryCodec.isShared(logged.bytes()))
+        .flatMap(logged -> LoggedEntry.of(logged, self.partition(), keys));
   }
 
   /**

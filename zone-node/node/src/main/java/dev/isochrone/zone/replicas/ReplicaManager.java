@@ -679,8 +679,14 @@ public final class ReplicaManager implements LocalReplicas {
         sharing.stream()
             .anyMatch(
                 open ->
-                    open.replica().store().isFull()
-                        && open.safeguards().overdue().flush().isZero()));
+                    mayAwaitFlush(open.replica()) && open.safeguards().overdue().flush().isZero()));
+  }
+
+  /** Apply waits for a flush if the memtables are full, and in a fork. */
+  private static boolean mayAwaitFlush(PartitionReplica replica) {
+    return replica.store().isFull()
+        || (replica.store().isFlushPending()
+            && replica.metadata().parts().split().transfer().isPresent());
   }
 
   public void close() {

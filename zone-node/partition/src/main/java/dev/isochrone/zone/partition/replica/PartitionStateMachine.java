@@ -140,7 +140,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   @Override
   public void apply(LogPosition position, ByteBuffer entry, @Nullable ProposalBatch batch) {
-    HlcTimestamp lastSplit = state.metadata().parts().split().since();
+
     OutboxWatermark before = state.metadata().time().announced();
     store.addLoggedBytes(entry.remaining());
     bytesSinceApplied = 0;
@@ -168,9 +168,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
               peerWaits.onApplied(metadata().parts().peers());
               lockWaits.endDue();
             });
-    if (!state.metadata().parts().split().since().equals(lastSplit)) {
-      var unused = store.flush(); // The other partition copies its rows from the disk.
-    }
+
     if (!decoded.hasOnlyTimes()) {
       activity.wake();
     }

@@ -95,6 +95,9 @@ public final class PartitionState {
       throw new IllegalStateException(position + " applied after " + metadata.applied());
     }
     List<ApplyResult> results = dispatcher.apply(position, entry);
+    if (!dispatcher.before().parts().split().since().equals(metadata.parts().split().since())) {
+      var unused = store.flush(); // The other partition gets its rows from the disk.
+    }
     arrivals.onEntry(
         metadata.parts(), dispatcher.before().parts(), dispatcher.before().time().closed());
     // After the store: readers that see an announced change must find it there.
