@@ -78,11 +78,15 @@ found() {
     controllers: {controller-$region: {internal: '127.33.$region.99:7401', raft: '127.33.$region.99:7402'}}
 END
   done
+  if [ $# = 4 ]; then # Two regions need a third vote.
+    echo "  witness: {witness: true, controllers: {witness-$3: {internal: '127.33.$3.98:7401', raft: '127.33.$3.98:7402'}}}" >>"world-$3.yaml"
+    start controller "witness-$3" <<<"cluster: world-$3.yaml"
+  fi
   for region in "${@:3}"; do
     start controller "controller-$region" <<<"cluster: world-$3.yaml"
     start_nodes "$region" 1 "$2"
   done
-  await "$isochrone" init -f "world-$3.yaml"
+  "$isochrone" init -f "world-$3.yaml" --timeout 120 >>log
   for region in "${@:3}"; do
     await curl -fsS --noproxy '*' "http://127.33.$region.1:7403/readyz"
   done
