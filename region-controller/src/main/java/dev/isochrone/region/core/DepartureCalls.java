@@ -20,12 +20,12 @@ import java.util.function.Predicate;
  */
 public interface DepartureCalls {
   /** The status of those nodes of the cluster that answer. */
-  default CompletableFuture<List<NodeStatus>> survey(Directory directory) {
-    return survey(directory, any -> true);
-  }
+  CompletableFuture<List<NodeStatus>> survey(Directory directory);
 
-  /** The same for some nodes. */
-  CompletableFuture<List<NodeStatus>> survey(Directory directory, Predicate<NodeId> isAsked);
+  /**
+   * The same of some nodes, which may leave out row counts, and all but one partition of each log.
+   */
+  CompletableFuture<List<NodeStatus>> sample(Directory directory, Predicate<NodeId> isAsked);
 
   /**
    * Flushes a partition for the directory's pending departures. Returns why that failed, or else

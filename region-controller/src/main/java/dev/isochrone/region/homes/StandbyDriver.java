@@ -78,7 +78,7 @@ public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
     directory.regions().values().stream()
         .filter(region -> !speakers.containsKey(region.region()))
         .forEach(region -> asked.addAll(region.nodes().keySet()));
-    return calls.survey(directory, asked::contains);
+    return calls.sample(directory, asked::contains);
   }
 
   private Outcome<ChooseStandbys> decide(List<NodeStatus> nodes) {

@@ -284,7 +284,12 @@ final class Controller extends Server implements DepartureCalls {
   }
 
   @Override
-  public CompletableFuture<List<NodeStatus>> survey(
+  public CompletableFuture<List<NodeStatus>> survey(Directory directory) {
+    return sample(directory, any -> true);
+  }
+
+  @Override
+  public CompletableFuture<List<NodeStatus>> sample(
       Directory directory, Predicate<NodeId> isAsked) {
     List<NodeStatus> answers =
         world.survey(this, directory).stream().filter(node -> isAsked.test(node.node())).toList();

@@ -45,10 +45,23 @@ public final class GrpcDepartureCalls implements DepartureCalls {
   }
 
   @Override
-  public CompletableFuture<List<NodeStatus>> survey(
+  public CompletableFuture<List<NodeStatus>> survey(Directory directory) {
+    return ask(directory, any -> true, /* isSample= */ false);
+  }
+
+  @Override
+  public CompletableFuture<List<NodeStatus>> sample(
       Directory directory, Predicate<NodeId> isAsked) {
+    return ask(directory, isAsked, /* isSample= */ true);
+  }
+
+  private CompletableFuture<List<NodeStatus>> ask(
+      Directory directory, Predicate<NodeId> isAsked, boolean isSample) {
     SurveyRequest request =
-        SurveyRequest.newBuilder().setClusterId(directory.cluster().id().hex()).build();
+        SurveyRequest.newBuilder()
+            .setIsSample(isSample)
+            .setClusterId(directory.cluster().id().hex())
+            .build();
     List<CompletableFuture<Optional<NodeStatus>>> answers =
         directory.regions().values().stream()
             .flatMap(region -> region.nodes().values().stream())

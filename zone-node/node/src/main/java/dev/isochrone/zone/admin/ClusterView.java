@@ -1,5 +1,6 @@
 package dev.isochrone.zone.admin;
 
+import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
@@ -39,6 +40,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -116,22 +118,29 @@ public record ClusterView(
 
   /** The current status of this node and its replicas. */
   public NodeStatus status() {
-    return status(cursor -> true, table -> true);
+    return status(replica -> true, cursor -> true, table -> true);
   }
 
   /**
    * The same with only the origins that withhold a freeze, and only the row counts of some tables.
    */
   public NodeStatus briefStatus(Set<Integer> countedTables) {
-    return status(Cursor::isFreezeWithheld, countedTables::contains);
+    return status(replica -> true, Cursor::isFreezeWithheld, countedTables::contains);
   }
 
-  private NodeStatus status(Predicate<Cursor> isListed, IntPredicate isCounted) {
+  /** The status with only the first partition of each log, and without row counts. */
+  public NodeStatus sampleStatus() {
+    Set<GroupId> logs = new HashSet<>();
+    return status(replica -> logs.add(replica.groupId()), cursor -> true, table -> false);
+  }
+
+  private NodeStatus status(
+      Predicate<PartitionReplica> isShown, Predicate<Cursor> isListed, IntPredicate isCounted) {
     List<ReplicaStatus> statuses =
         monitoring.stats().get().entrySet().stream()
             .flatMap(
                 stats ->
-                    replicas.find(stats.getKey()).stream()
+                    replicas.find(stats.getKey()).filter(isShown).stream()
                         .map(
                             replica ->
                                 status(

@@ -71,6 +71,9 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
    * The rows that a copy still has to put into the outbox; about, because it counts deleted ones.
    */
   private static long missingRows(PeerProgress progress, PartitionMetadata metadata) {
+    if (progress.state() != PeerProgress.State.NEEDS_BOOTSTRAP && !progress.isCopying()) {
+      return 0;
+    }
     Origin self = metadata.identity().orElseThrow().self().origin();
     long rows =
         metadata.parts().rowCounts().entrySet().stream()
@@ -83,7 +86,7 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
     if (progress.state() == PeerProgress.State.NEEDS_BOOTSTRAP) {
       return rows;
     }
-    return progress.isCopying() ? Math.max(0, rows - progress.copy().orElseThrow().rows()) : 0;
+    return Math.max(0, rows - progress.copy().orElseThrow().rows());
   }
 
   private static boolean isMultiMaster(int tableId, PartitionMetadata metadata) {
@@ -93,6 +96,9 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
 
   /** About: rows of all regions count alike. */
   private long bytes(long rows, PartitionMetadata metadata) {
+    if (rows == 0) {
+      return 0;
+    }
     long all = metadata.parts().rowCounts().values().stream().mapToLong(Long::longValue).sum();
     return all == 0 ? 0 : Math.round((double) replica.store().storedBytes() * rows / all);
   }

@@ -70,7 +70,7 @@ record DeparturesService(
   private CompletableFuture<Outcome<NodeStatus>> survey(SurveyRequest request) {
     return CompletableFuture.completedFuture(
         isOwnCluster(request.getClusterId())
-            ? Outcome.done(view.status())
+            ? Outcome.done(request.getIsSample() ? view.sampleStatus() : view.status())
             : Outcome.refused(wrongNode()));
   }
 

@@ -100,7 +100,7 @@ public final class LockRecovery {
           .ifPresent(
               replica -> {
                 replica.transactions().events().watchOnly(locks::isLocked);
-                if (replica.isReadyForWrites() && !replica.isAdopting()) {
+                if (!replica.isIdle() && replica.isReadyForWrites() && !replica.isAdopting()) {
                   Step<?> unused = await(replica);
                 }
               });

@@ -165,6 +165,7 @@ public final class Recovery {
     for (PartitionEntry partition : self.region().layout().partitions()) {
       replicas
           .findLeader(partition.id())
+          .filter(leader -> !leader.transactions().isEmpty())
           .ifPresent(leader -> addRecords(partition.id(), leader.transactions(), present));
     }
     watches.keySet().retainAll(present.keySet());
