@@ -14,9 +14,9 @@ import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.scan.RowCursor;
 import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.transaction.protocol.Routes;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** Tells the rows that are at home in some regions from the other rows of a replica. */
@@ -35,16 +35,25 @@ final class HomeFilter {
       return exact;
     }
     // Locating a row takes several keyed hashes, so the first row with each name stands for all.
-    Map<Bytes, Boolean> byName = new HashMap<>();
+    record Name(Bytes encoded, boolean isAtHome) {}
+    List<Name> names = new ArrayList<>();
     return key -> {
-      Bytes tuple = key.tuple();
-      for (Map.Entry<Bytes, Boolean> known : byName.entrySet()) {
-        if (tuple.startsWith(known.getKey())) {
-          return known.getValue();
+      byte[] bytes = key.bytes().shared();
+      int from = key.tupleOffset();
+      for (Name name : names) {
+        int length = name.encoded().length();
+        if (Arrays.equals(
+            bytes,
+            from,
+            Math.min(bytes.length, from + length),
+            name.encoded().shared(),
+            0,
+            length)) {
+          return name.isAtHome();
         }
       }
       boolean isAtHome = exact.test(key);
-      byName.put(firstComponent(tuple), isAtHome);
+      names.add(new Name(firstComponent(key.tuple()), isAtHome));
       return isAtHome;
     };
   }
