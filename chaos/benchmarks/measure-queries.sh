@@ -72,7 +72,7 @@ load() {
   local begun=$SECONDS file
   run "$1" -f tpch/schema.sql -f tpch/views.sql
   for file in tpch/*.tbl; do
-    run "$1" -c "\\copy $(basename "$file" .tbl) FROM $file (DELIMITER '|')"
+    run "$1" -c 'SET client_min_messages = warning' -c "\\copy $(basename "$file" .tbl) FROM $file (DELIMITER '|')"
   done
   echo "load, $1: $((SECONDS - begun)) s"
 }
@@ -104,9 +104,10 @@ load_region() {
   sed -i -e '/^store:/,/^  row-cache:/d' -e "s/^  cache: .*/  cache: $cache/" cluster/eu-west-?/server.yaml
   up
   load isochrone
+  run isochrone -f tpch/indexes.sql
 }
 
-# PostgreSQL has 1 GB of buffers, parallel workers, and two more indexes.
+# Both have the same indexes. PostgreSQL has 1 GB of buffers, and parallel workers.
 # It runs before the nodes start, because their compilers and merges would take its processors.
 measure_times() {
   local pass passes=2 number

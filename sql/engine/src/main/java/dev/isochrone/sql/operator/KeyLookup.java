@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param conditions all that the rows must meet
  * @param byHash gives the same rows from a hash table
+ * @param prefersHash whether the planner expects the lookups to cost more than that
  */
-public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
+public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, boolean prefersHash)
     implements Node, Prefetcher {
   private static final int FIRST_BATCH_ROWS = 125;
 
@@ -56,6 +57,10 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
     double cost;
     OptionalDouble scanCost = OptionalDouble.empty();
     boolean isHashed;
+  }
+
+  public KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash) {
+    this(scan, conditions, byHash, /* prefersHash= */ false);
   }
 
   /** Whether a scan depends on outer rows, and only by plain equalities. */
@@ -192,7 +197,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
     }
     progress.isHashed =
         !TableReader.canUse(lookup.index(), context.transaction())
-            || (progress.cost > progress.scanCost.orElse(Double.MAX_VALUE)
+            || ((prefersHash || progress.cost > progress.scanCost.orElse(Double.MAX_VALUE))
                 && !context.transaction().isValidated()
                 && !Costs.avoidsScans(context)
                 && !hashLeavesHomes()
@@ -244,7 +249,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash)
 
   @Override
   public Node withInputs(List<Node> inputs) {
-    return new KeyLookup(scan, conditions, inputs.get(0));
+    return new KeyLookup(scan, conditions, inputs.get(0), prefersHash);
   }
 
   @Override

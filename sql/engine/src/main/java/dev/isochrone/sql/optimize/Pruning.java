@@ -47,7 +47,8 @@ record Pruning(ToIntFunction<Probe> outerRowsMax) {
     } else if (own instanceof OrderedRead scan) {
       return scan.reading(read);
     } else if (own instanceof KeyLookup lookup) {
-      return new KeyLookup(lookup.scan().reading(read), lookup.conditions(), inputs.get(0));
+      return new KeyLookup(
+          lookup.scan().reading(read), lookup.conditions(), inputs.get(0), lookup.prefersHash());
     } else if (own instanceof Remote) {
       return new Remote(inputs.get(0), needed);
     } else if (own instanceof Sort sort) {

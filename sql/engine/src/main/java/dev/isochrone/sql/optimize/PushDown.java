@@ -76,10 +76,29 @@ final class PushDown {
     Node below = grow(node.inputs().get(0));
     if (node instanceof Filter filter) {
       return filter(filter.scalars(), below);
+    } else if (node instanceof Aggregate && below instanceof Join join) {
+      below = readToItsEnd(join);
     }
     return add(
         node.withInputs(
             Cursors.concat(List.of(below), node.inputs().stream().skip(1).map(this::of).toList())));
+  }
+
+  /** A join at the gateway that no limit can stop need not try lookups before it hashes. */
+  private Node readToItsEnd(Join join) {
+    if (join.left() instanceof Remote outer
+        && join.right() instanceof KeyLookup lookup
+        && Remote.source(outer).isWhole()
+        && context.sample(lookup.scan().table()).isPresent()
+        && estimates.rows(outer) > FEW_ROWS
+        && new Chain(outer.input()).isHashCheaper(lookup)) {
+      return new Join(
+          outer,
+          new KeyLookup(
+              lookup.scan(), lookup.conditions(), lookup.byHash(), /* prefersHash= */ true),
+          join.isOuter());
+    }
+    return join;
   }
 
   /** Conditions that can travel come first, and each subquery gets a filter of its own. */

@@ -96,6 +96,18 @@ class JoinPlansTest {
     assertThat(session.stateOf(query.formatted("resident"))).isEqualTo("22012");
   }
 
+  @Test
+  void aggregateOverAllPartners_readsNoEntriesOfAnIndex() {
+    session.run("CREATE TABLE returns AS TABLE sales; CREATE INDEX ON returns (item)");
+    inflate(1_000);
+    String query =
+        "SELECT i.id, sum(r.price) FROM items i LEFT JOIN returns r ON r.item = i.id GROUP BY 1";
+    assertThat(plan(query)).contains("Look up returns by index");
+    long before = store.rowsRead();
+    assertThat(session.run(query)).hasSize(20);
+    assertThat(store.rowsRead() - before).isEqualTo(20 + 400);
+  }
+
   private void inflate(double factor) {
     store.inflate(factor);
     session.run("ANALYZE");
