@@ -1,6 +1,5 @@
 package dev.isochrone.replication.driver;
 
-import dev.isochrone.consensus.ProposeOutcome.Applied;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;

@@ -9,7 +9,6 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.ValueSlot;
-import dev.isochrone.zone.store.record.Cursor;
 import java.util.List;
 
 /**
