@@ -152,12 +152,14 @@ class SqlSnapshotsTest {
   @Test
   @Tag("full")
   void rewrite_ofATableWithAMovedHome_leavesItsRowsThere() throws Exception {
-    one.run("CREATE TABLE moved (id int PRIMARY KEY, n int)", "INSERT INTO moved VALUES (1, 5)");
-    run("home move moved --from eu-west --to us-east").requireDone();
+    one.run(
+        "CREATE TABLE retyped_away (id int PRIMARY KEY, n int)",
+        "INSERT INTO retyped_away VALUES (1, 5)");
+    run("home move retyped_away --from eu-west --to us-east").requireDone();
 
-    one.run("ALTER TABLE moved ALTER n TYPE text USING n + 1");
+    one.run("ALTER TABLE retyped_away ALTER n TYPE text USING n + 1");
 
-    ReadAnswer row = client.table("moved").get("1");
+    ReadAnswer row = client.table("retyped_away").get("1");
     assertThat(row.header().served().region()).isEqualTo(US);
     assertThat(row.document().orElseThrow().getString("n")).isEqualTo("6");
   }
