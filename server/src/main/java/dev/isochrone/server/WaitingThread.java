@@ -47,14 +47,23 @@ public final class WaitingThread {
     }
   }
 
-  /**
-   * Lets the steps after a future run on the calling thread, if that is lent and still waits then.
-   */
+  /** Brings the steps after a future back to the calling thread, as long as it is lent. */
   public static <T> CompletableFuture<T> resume(CompletableFuture<T> future) {
     WaitingThread own = CURRENT.get();
     return (own == null || future.isDone())
         ? future
         : future.thenApplyAsync(same -> same, own::add);
+  }
+
+  /** Runs work for other requests, which must not block or wait for the calling thread. */
+  public static void withhold(Runnable work) {
+    WaitingThread own = CURRENT.get();
+    CURRENT.set(null);
+    try {
+      work.run();
+    } finally {
+      CURRENT.set(own);
+    }
   }
 
   /** Counts a short read, and returns whether it may block the calling thread. */
@@ -65,7 +74,6 @@ public final class WaitingThread {
 
   private void serve(CompletableFuture<?> result, TimeLimit limit) {
     var unused = result.whenComplete((value, failure) -> wake());
-
     for (runSteps(); !result.isDone() && !limit.isExpired(); runSteps()) {
       LockSupport.parkNanos(this, limit.remainingNanos());
     }

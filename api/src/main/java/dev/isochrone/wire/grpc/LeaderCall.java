@@ -87,7 +87,6 @@ public final class LeaderCall<S, T> {
 
   private void ask(S server) {
     attemptsLeft--;
-
     attempt.send(server, outcome -> onOutcome(server, outcome));
   }
 

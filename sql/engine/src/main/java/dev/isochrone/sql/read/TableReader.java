@@ -366,7 +366,7 @@ public final class TableReader {
           if (decoder == null || next % BATCH_KEYS_MAX == 0) {
             context.checkCancelled();
             int end = Math.min(keys.size(), next + BATCH_KEYS_MAX);
-            batch = transaction.get(table, end == 1 ? keys : keys.subList(next, end), guard);
+            batch = transaction.get(table, keys.subList(next, end), guard);
             decoder = decoders.get();
           }
           Optional<Document> found = batch.get(next % BATCH_KEYS_MAX);

@@ -100,8 +100,8 @@ public final class RowReads {
   }
 
   /**
-   * The same for a row that the caller has just placed by this directory. It may read the local
-   * copy from the disk.
+   * The same for a row that the caller has just placed by this directory. The calling thread must
+   * be free to read the disk.
    */
   public CompletableFuture<Outcome<ReadAnswer>> read(
       Directory directory, RowPlace place, PendingRead pending) {

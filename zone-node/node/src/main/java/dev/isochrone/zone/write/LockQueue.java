@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.server.WaitingThread;
 import dev.isochrone.zone.partition.rows.Mutation;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -106,18 +107,24 @@ public final class LockQueue {
     }
   }
 
-  @GuardedBy("this") private final Map<StoredKey, List<Place>> queues = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<StoredKey, List<Place>> queues = new HashMap<>();
 
-  @GuardedBy("this") private final Map<TransactionId, Places> byOwner = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<TransactionId, Places> byOwner = new LinkedHashMap<>();
 
   /** The owners that have kept another one from a row, with the id of its table. */
-  @GuardedBy("this") private final Map<TransactionId, Integer> blockers = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<TransactionId, Integer> blockers = new HashMap<>();
 
-  @GuardedBy("this") private final Set<TransactionId> plainWrites = new HashSet<>();
+  @GuardedBy("this")
+  private final Set<TransactionId> plainWrites = new HashSet<>();
 
-  @GuardedBy("this") private final Queue<Runnable> wakeUps = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Queue<Runnable> wakeUps = new ArrayDeque<>();
 
-  @GuardedBy("this") private boolean isWaking;
+  @GuardedBy("this")
+  private boolean isWaking;
 
   private final SharedMemory memory;
   private final Supplier<TransactionId> newOwner;
@@ -309,7 +316,7 @@ public final class LockQueue {
       isWaking = true;
     }
     for (Runnable next = nextWakeUp(); next != null; next = nextWakeUp()) {
-      next.run();
+      WaitingThread.withhold(next);
     }
   }
 

@@ -3,6 +3,8 @@ package dev.isochrone.zone.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import dev.isochrone.api.internal.v1.ForwardHeader;
 import dev.isochrone.api.internal.v1.ForwardedOperations;
 import dev.isochrone.api.internal.v1.ForwardedScan;
@@ -259,7 +261,11 @@ class GatewayStreamsTest {
   void unknownOperation_isRefused_streamContinues() throws Exception {
     StreamObserver<Operations> stream = converse();
 
-    stream.onNext(operations(Operation.newBuilder().setId(1).build()));
+    // Between nodes, this field carries the call of a transaction.
+    var call =
+        UnknownFieldSet.newBuilder().mergeLengthDelimitedField(15, ByteString.copyFromUtf8("call"));
+    stream.onNext(
+        operations(Operation.newBuilder().setId(1).setUnknownFields(call.build()).build()));
     assertThat(received.message().getAnswer(0).getRefused().getCodeValue())
         .isEqualTo(RefusalCode.NOT_SUPPORTED.number());
 

@@ -2,6 +2,8 @@ package dev.isochrone.zone.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -12,6 +14,7 @@ import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Placement;
+import dev.isochrone.server.WaitingThread;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.transaction.coordinator.LockRequest;
 import dev.isochrone.zone.transaction.coordinator.LockedRows;
@@ -128,45 +131,31 @@ class RowLocksTest extends BankFixture {
   }
 
   @Test
-  void lock_ofAHeldRow_waitsOnlyBeforeARemoval() {
-    Transaction holder = begin(banks.asia);
-    done(lock(holder, ann, RowLockMode.UPDATE));
-    LockedRows again = done(lock(holder, ann, RowLockMode.WRITE));
-    put(holder, ann, 11);
+  void unlock_onAWaitingThread_doesNotLendItToTheNextHolder() {
+    Transaction holder = begin(banks.eu);
+    Transaction next = begin(banks.eu);
+    done(lock(holder, ann, RowLockMode.WRITE));
+    var mayBlock = lock(next, ann, RowLockMode.WRITE).thenApply(any -> WaitingThread.admitRead());
 
-    assertThat(amounts(again.rows())).containsExactly(10L);
-    Transaction inserter = begin(banks.eu);
-    var duplicate = lock(inserter, ann, RowLockMode.NONE);
-    assertThat(duplicate).isNotDone();
-    assertThat(amounts(done(lock(holder, ann, RowLockMode.WRITE)).rows())).containsExactly(11L);
-    assertThat(holder.roundTrips()).isEqualTo(1);
-    done(lock(holder, ann, RowLockMode.KEY_WRITE));
-    assertThat(holder.roundTrips()).isEqualTo(2);
-    done(commit(holder));
-    done(duplicate);
-    inserter.rollBack();
+    done(
+        WaitingThread.run(
+            TimeLimit.in(Duration.ZERO, Ticker.system()), () -> holder.locking().unlockSince(0)));
+
+    assertThat(mayBlock).isCompletedWithValue(false);
+    holder.rollBack();
+    next.rollBack();
   }
 
   @Test
-  void lock_ofARowThatWasGivenBack_readsItAgain() {
-    Transaction holder = begin(banks.asia);
-    done(lock(holder, ann, RowLockMode.UPDATE));
-    done(holder.locking().unlockSince(0));
-    done(commit(transfer(banks.eu, ann, amy)));
-
-    assertThat(amounts(done(lock(holder, ann, RowLockMode.WRITE)).rows())).containsExactly(9L);
-    done(commit(holder));
-  }
-
-  @Test
-  void commit_afterRereadingARowWhoseLockWasLost_fails() {
+  void lock_againAfterItWasLost_returnsNoOutdatedRow() {
     Transaction holder = begin(banks.asia);
     done(lock(holder, ann, RowLockMode.UPDATE));
     banks.eu.gateway.writes().locks().release(holder.id());
     done(commit(transfer(banks.eu, ann, amy)));
-    done(lock(holder, ann, RowLockMode.WRITE));
 
-    assertThat(codeOf(commit(holder))).isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
+    assertThat(codeOf(lock(holder, ann, RowLockMode.WRITE)))
+        .isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
+    holder.rollBack();
   }
 
   @Test

@@ -159,7 +159,7 @@ final class PlainRows {
         repeat(
             table,
             deadline ->
-                context.isPresent(key)
+                context.isCurrent(key)
                     ? attempt(key, level, deadline)
                     : attempt(table, key.key(), Optional.of(level), deadline));
     Region home = answer.header().served().region();

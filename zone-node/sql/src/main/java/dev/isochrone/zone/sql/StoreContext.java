@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql;
 
+import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedPage;
@@ -53,6 +54,7 @@ import java.util.stream.Collectors;
  * The parts of a node that its stores share.
  *
  * @param scans reads the next rows of a scan, on this node or on others
+ * @param lastHomes remembers {@link #findTransactionalHomes}, which walks all tables
  */
 public record StoreContext(
     NodeParts node,
@@ -65,7 +67,9 @@ public record StoreContext(
     BiFunction<Caller, Waiter, ConflictLog> conflicts,
     Function<ScanRequest, CompletableFuture<Outcome<ScanPage<ScannedRow>>>> scans,
     Function<FeedRequest, CompletableFuture<Outcome<FeedPage>>> feeds,
-    Supplier<String> requestIds) {
+    Supplier<String> requestIds,
+    LastResult<Directory, Set<Region>> lastHomes) {
+
   Directory directory() {
     return gateway.directory();
   }
@@ -92,7 +96,7 @@ public record StoreContext(
 
   /** Whether a key was placed by the present directory. */
   @SuppressWarnings("ReferenceEquality") // A node has one object for each version.
-  boolean isPresent(PlacedKey key) {
+  boolean isCurrent(PlacedKey key) {
     return key.directory() == directory();
   }
 
@@ -119,13 +123,16 @@ public record StoreContext(
 
   /** The regions that are the home of any transactional rows. */
   Set<Region> transactionalHomes() {
-    Directory directory = directory();
+    return lastHomes.apply(directory());
+  }
+
+  public static Set<Region> findTransactionalHomes(Directory directory) {
     return directory.tables().values().stream()
         .filter(table -> table.attributes().isTransactional() && table.dropped().isEmpty())
         .filter(table -> !NotificationRows.isQueue(table))
         .flatMap(table -> TableHomes.of(directory, table).stream())
         .map(Home::region)
-        .collect(Collectors.toSet());
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   Set<Origin> origins(Set<Region> regions) {

@@ -2,6 +2,7 @@ package dev.isochrone.zone.gateway.grpc;
 
 import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.LastResult;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +34,8 @@ public final class PartitionLeaders {
   private final NodeId self;
   private final RegionWatch regions;
   private final Map<RequestForwarder.Target, NodeId> leaders = new ConcurrentHashMap<>();
-  private volatile @Nullable Hosts hosts;
-
-  private record Hosts(
-      Directory directory, Map<RequestForwarder.Target, List<NodeEntry>> byTarget) {}
+  private final Function<Directory, Map<RequestForwarder.Target, List<NodeEntry>>> hosts =
+      new LastResult<>(any -> new ConcurrentHashMap<>());
 
   public PartitionLeaders(Supplier<Directory> directory, NodeId self, RegionWatch regions) {
     this.directory = directory;
@@ -85,16 +85,10 @@ public final class PartitionLeaders {
         });
   }
 
-  @SuppressWarnings("ReferenceEquality") // A node has one object for each version.
   private List<NodeEntry> otherReplicas(RequestForwarder.Target target) {
     Directory now = directory.get();
-    Hosts known = hosts;
-    if (known == null || known.directory() != now) {
-      known = new Hosts(now, new ConcurrentHashMap<>());
-      hosts = known;
-    }
-    return known
-        .byTarget()
+    return hosts
+        .apply(now)
         .computeIfAbsent(
             target,
             any ->

@@ -2,7 +2,6 @@ package dev.isochrone.zone.transaction.coordinator;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
@@ -10,7 +9,6 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.row.OriginPartition;
@@ -163,32 +161,7 @@ final class HeldLocks {
     if (collections != leaders.collections()) {
       return false;
     }
-    grant(batch, mode, new HashSet<>(reply.skipped()));
-    return true;
-  }
-
-  /**
-   * Adds the mode WRITE to locks that exclude other writers already. No holder can be in the way,
-   * so it waits for no answer.
-   */
-  void announceWrites(Set<StoredKey> keys) throws RefusedException {
-    SortedSet<StoredKey> unknown = new TreeSet<>(Sets.filter(keys, key -> !modeOf(key).isWrite()));
-    for (Routes.Batch batch : calls.routes().batches(unknown)) {
-      grant(batch, RowLockMode.WRITE, Set.of());
-      asked.add(batch.partition());
-      calls.tell(
-          batch.partition(),
-          new Call.Acquire(
-              id,
-              batch.keys(),
-              RowLockMode.WRITE,
-              Duration.ZERO,
-              /* skipsAbsent= */ false,
-              /* needsLeader= */ false));
-    }
-  }
-
-  private synchronized void grant(Routes.Batch batch, RowLockMode mode, Set<StoredKey> skipped) {
+    Set<StoredKey> skipped = new HashSet<>(reply.skipped());
     for (StoredKey key : batch.keys()) {
       RowLockMode before = modeOf(key);
       if (!before.covers(mode) && !skipped.contains(key)) {
@@ -198,6 +171,7 @@ final class HeldLocks {
         grants.add(key);
       }
     }
+    return true;
   }
 
   /** Names the present moment for {@link #dropSince}. */

@@ -15,10 +15,8 @@ import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * {@link Transaction} for threads apply.
  */
 public final class Locking {
-  private static final int RECENT_BYTES_MAX = 16 << 10;
-
   /** What a statement locks, without its keys. */
   public record Wanted(TableSpec table, RowLockMode mode) {}
 
@@ -47,11 +43,6 @@ public final class Locking {
   private final HeldLocks locks;
   private final Waits waits;
   private volatile @Nullable Acquisition running;
-
-  /** The last rows that it has locked against writers. An update often follows a locking query. */
-  private final Map<StoredKey, StoredRow> recent = new HashMap<>();
-
-  private int recentBytes;
 
   /** All former holders of the rows that it may remove have committed up to this time. */
   private HlcTimestamp lockedAt = HlcTimestamp.MIN;
@@ -106,45 +97,14 @@ public final class Locking {
     if (request.mode() == RowLockMode.WRITE) {
       distinct.keySet().removeIf(key -> locks.modeOf(key).isWrite() && reads.wasNeverWritten(key));
     }
-    Map<StoredKey, StoredRow> held = findHeld(distinct.keySet(), request.mode());
-    distinct.keySet().removeAll(held.keySet());
     int more = 0;
     for (StoredKey key : distinct.keySet()) {
       more += locks.modeOf(key) == RowLockMode.NONE ? 1 : 0;
     }
     transaction.requireRoom(more, 0, /* willWrite= */ true);
     int mark = locks.mark();
-    if (request.mode() == RowLockMode.WRITE && !held.isEmpty()) {
-      locks.announceWrites(held.keySet());
-    }
     return acquire(distinct, request)
-        .then(replies -> remember(keys, distinct.keySet(), held, request, replies, mark));
-  }
-
-  /** The rows for which it need not wait, because its lock has kept them as they were. */
-  private Map<StoredKey, StoredRow> findHeld(Set<StoredKey> keys, RowLockMode mode) {
-    Map<StoredKey, StoredRow> held = new HashMap<>();
-    for (StoredKey key : RowLockMode.WRITE.covers(mode) ? keys : Set.<StoredKey>of()) {
-      StoredRow row = recent.get(key);
-      if (row != null
-          && locks.modeOf(key).covers(RowLockMode.NO_KEY_UPDATE)
-          && Optional.of(row.version()).equals(reads.rows().get(key))) {
-        held.put(key, row);
-      }
-    }
-    return held;
-  }
-
-  private void keep(StoredKey key, StoredRow row) {
-    int bytes = Reads.ROW_BYTES + row.record().length();
-    recentBytes += bytes;
-    if (recentBytes > RECENT_BYTES_MAX) {
-      recent.clear();
-      recentBytes = bytes;
-    }
-    if (bytes <= RECENT_BYTES_MAX && !RecordCodec.isTombstone(row.record())) {
-      recent.put(key, row);
-    }
+        .then(replies -> remember(keys, distinct.keySet(), request, replies, mark));
   }
 
   Step<List<Reply.Locked>> acquire(SortedMap<StoredKey, PlacedKey> keys, LockRequest request) {
@@ -156,7 +116,6 @@ public final class Locking {
   private Step<LockedRows> remember(
       List<PlacedKey> keys,
       Set<StoredKey> asked,
-      Map<StoredKey, StoredRow> held,
       LockRequest request,
       List<Reply.Locked> replies,
       int mark)
@@ -188,10 +147,7 @@ public final class Locking {
             found -> {
               if (!keepsVersion) {
                 locked.forEach(key -> onWeakLock(key, found.get(key)));
-              } else {
-                found.forEach(this::keep);
               }
-              found.putAll(held);
               return statements
                   .rows(keys, found)
                   .map(

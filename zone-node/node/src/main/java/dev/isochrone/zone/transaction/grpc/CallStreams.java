@@ -76,7 +76,7 @@ final class CallStreams {
       return isClosed
           ? CompletableFuture.completedFuture(Outcome.refused(STOPPING))
           : handler.serve(
-              ParticipantCall.parseFrom(call.getInternal()),
+              ParticipantCall.parseFrom(CallField.in(call)),
               CallDeadlines.of(ticker, Duration.ofMillis(call.getTimeoutMillis())));
     } catch (RefusedException e) {
       return CompletableFuture.completedFuture(Outcome.refused(e.refusal()));
@@ -88,7 +88,7 @@ final class CallStreams {
   private static OperationAnswer.Builder toAnswer(Outcome<Reply> outcome) {
     OperationAnswer.Builder answer = OperationAnswer.newBuilder();
     return outcome.fold(
-        reply -> answer.setInternal(ProtoBytes.toProto(CallCodec.encode(reply))),
+        reply -> answer.setUnknownFields(CallField.of(ProtoBytes.toProto(CallCodec.encode(reply)))),
         refusal -> answer.setRefused(RefusalWire.toProto(refusal, /* requestId= */ "")));
   }
 

@@ -115,7 +115,10 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
         && !(call instanceof Call.Scan || call instanceof Call.Compute)) {
       streams
           .to(to.internal())
-          .send(Operation.newBuilder().setInternal(request.toByteString()), deadline, reply);
+          .send(
+              Operation.newBuilder().setUnknownFields(CallField.of(request.toByteString())),
+              deadline,
+              reply);
       return;
     }
     Channel channel;
@@ -144,12 +147,13 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
 
     @Override
     public void onAnswer(OperationAnswer answer, SharedHeader shared) {
+      ByteString reply = CallField.in(answer);
       if (answer.hasRefused()) {
         onOutcome.accept(Outcome.refused(RefusalWire.fromProto(answer.getRefused())));
-      } else if (answer.getInternal().isEmpty()) {
+      } else if (reply.isEmpty()) {
         onFailure(Status.INTERNAL.asRuntimeException(), GrpcRefusals.SendState.SENT);
       } else {
-        onOutcome.accept(decode(answer.getInternal(), isLogged));
+        onOutcome.accept(decode(reply, isLogged));
       }
     }
 

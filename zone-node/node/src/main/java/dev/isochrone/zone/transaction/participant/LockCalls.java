@@ -35,7 +35,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves the calls for row locks on the leaders of this node. Thread-safe; never blocks. */
+/**
+ * Serves the calls for row locks on the leaders of this node. Thread-safe; blocks only a {@code
+ * WaitingThread}.
+ */
 record LockCalls(
     Homes homes,
     LockQueue locks,

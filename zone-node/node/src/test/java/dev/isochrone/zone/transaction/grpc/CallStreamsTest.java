@@ -48,7 +48,7 @@ class CallStreamsTest {
 
     assertThat(peer.messages.get(0).getAnswerList())
         .containsExactly(OperationAnswer.newBuilder().setId(THROWING).build());
-    assertThat(peer.messages.get(1).getAnswer(0).getInternal()).isNotEmpty();
+    assertThat(CallField.in(peer.messages.get(1).getAnswer(0))).isNotEmpty();
   }
 
   @Test
@@ -93,7 +93,9 @@ class CallStreamsTest {
           Operation.newBuilder()
               .setId(id)
               .setTimeoutMillis(3_000)
-              .setInternal(ParticipantCall.newBuilder().setPartition(id).build().toByteString()));
+              .setUnknownFields(
+                  CallField.of(
+                      ParticipantCall.newBuilder().setPartition(id).build().toByteString())));
     }
     stream.onNext(message.build());
   }

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql.grpc;
 
+import dev.isochrone.model.LastResult;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.sql.session.Engine;
@@ -100,7 +101,8 @@ final class StoreFeature implements NodeFeature {
             (caller, waiter) -> new GrpcConflictLog(node, caller, waiter),
             request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
             parts.feeds()::read,
-            () -> "sql-" + requests.incrementAndGet());
+            () -> "sql-" + requests.incrementAndGet(),
+            new LastResult<>(StoreContext::findTransactionalHomes));
     this.room = new GrpcDiskRoom(node);
     this.recovery = new PatchRecovery(context, changes);
     this.stores = new NodeStores(context, changes, room, parts.access().audit());
