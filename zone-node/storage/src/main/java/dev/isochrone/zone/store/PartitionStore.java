@@ -471,10 +471,10 @@ public final class PartitionStore implements AutoCloseable {
    */
   private boolean holdsLogBack(LogPosition applied) {
     return applied.term() != lastFrozen.term()
-        || applied.index() - lastFrozen.index() >= IDLE_ENTRIES_MAX
+        || applied.index() - lastFrozen.index()
+            >= Math.min(IDLE_ENTRIES_MAX, recoveryPoints.idleEntriesMax())
         || loggedBytes.get() - lastFrozenLoggedBytes
-            >= config.checkpointEveryBytes() / IDLE_FLUSHES_PER_CHECKPOINT
-        || recoveryPoints.isUrgent();
+            >= config.checkpointEveryBytes() / IDLE_FLUSHES_PER_CHECKPOINT;
   }
 
   /**

@@ -65,9 +65,12 @@ public interface RecoveryPoints {
     return false;
   }
 
-  /** Whether the next checkpoint may be due early, so that idle stores must flush. Thread-safe. */
-  default boolean isUrgent() {
-    return false;
+  /**
+   * After how many log entries a store without changes must flush, because checkpoints only follow
+   * flushes. Thread-safe.
+   */
+  default long idleEntriesMax() {
+    return Long.MAX_VALUE;
   }
 
   /**

@@ -23,7 +23,6 @@ import dev.isochrone.zone.store.record.SplitProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,7 +32,6 @@ import java.util.function.Supplier;
  * two differ only after an operator accepted a loss. Thread-safe.
  */
 public final class LinkedOutbox implements PeerAckListener {
-  private static final long METADATA_WAIT_NANOS = 50_000;
 
   private final PartitionReplica replica;
   private final BooleanSupplier mayCopy;
@@ -135,7 +133,7 @@ public final class LinkedOutbox implements PeerAckListener {
 
   private OutboxSlice read(Lineage lineage, long from, int bytesMax, boolean withCopies) {
     if (lineage.offset() == 0) {
-      return replica.store().outbox().slice(from, bytesMax, withCopies);
+      return readPublished(from, bytesMax, withCopies);
     }
     if (!lineage.isBeforeRenumbering(from)) {
       return slice(lineage, lineage.sequence(from), bytesMax, withCopies);
@@ -148,13 +146,22 @@ public final class LinkedOutbox implements PeerAckListener {
   }
 
   private OutboxSlice slice(Lineage lineage, long fromSequence, int bytesMax, boolean withCopies) {
-    OutboxSlice slice = replica.store().outbox().slice(fromSequence, bytesMax, withCopies);
+    OutboxSlice slice = readPublished(fromSequence, bytesMax, withCopies);
     long offset = lineage.offset();
     List<Change> changes =
         slice.changes().stream()
             .map(change -> change.withSequence(change.sequence() + offset))
             .toList();
     return slice.at(slice.from() + offset, slice.to() + offset, changes);
+  }
+
+  /**
+   * Reads only changes that the replica's metadata covers. The store has an entry's changes
+   * earlier, and apply can wait for the disk in between.
+   */
+  private OutboxSlice readPublished(long from, int bytesMax, boolean withCopies) {
+    long last = replica.metadata().outbox().last();
+    return replica.store().outbox().slice(from, last, bytesMax, withCopies);
   }
 
   /** The same changes, but the positions before them count as empty. */
@@ -272,7 +279,7 @@ public final class LinkedOutbox implements PeerAckListener {
     public OutboxSlice read(long from, int bytesMax) {
       boolean isWithheld = replica.mayLackOwnWrites();
       OutboxSlice slice = readChanges(from, bytesMax);
-      return slice.with(freeze(metadataOf(slice), isWithheld));
+      return slice.with(freeze(replica.metadata(), isWithheld));
     }
 
     private OutboxSlice readChanges(long from, int bytesMax) {
@@ -316,21 +323,10 @@ public final class LinkedOutbox implements PeerAckListener {
      */
     private OutboxSlice withTime(OutboxSlice slice, Lineage lineage) {
       long to = slice.to() - lineage.offset();
-      return to > endOfCopy(metadataOf(slice))
+      return to > endOfCopy(replica.metadata())
           ? slice
           : new OutboxSlice(
               slice.from(), slice.to(), slice.endsInsideEntry(), HlcTimestamp.MIN, slice.changes());
-    }
-
-    /** Metadata that covers the slice's changes. Apply publishes it right after them. */
-    private PartitionMetadata metadataOf(OutboxSlice slice) {
-      PartitionMetadata metadata = replica.metadata();
-      while (!slice.closed().equals(HlcTimestamp.MIN)
-          && metadata.outbox().last() < slice.to() - metadata.lineage().offset()) {
-        LockSupport.parkNanos(METADATA_WAIT_NANOS);
-        metadata = replica.metadata();
-      }
-      return metadata;
     }
 
     /** The last sequence of the peer's copy; -1 if it gets none. */

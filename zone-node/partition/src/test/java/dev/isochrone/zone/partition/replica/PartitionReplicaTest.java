@@ -9,6 +9,7 @@ import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -64,6 +65,7 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.PeerProgress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -162,6 +166,39 @@ class PartitionReplicaTest {
     countAwakeTicks();
     var unused = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
     assertThat(countAwakeTicks()).as("a peer lacks a change").isEqualTo(Activity.CYCLE_TICKS);
+  }
+
+  /** Apply can wait for the disk there, and the links of all logs share the reading thread. */
+  @Test
+  void outbox_whileStoreEndsAnEntry_returnsEarlierChangesAtOnce() throws IOException {
+    AtomicReference<Runnable> inStore = new AtomicReference<>(() -> {});
+    Ticker ticker =
+        () -> {
+          inStore.get().run();
+          return 0;
+        };
+    replica.close();
+    group.isLeader = true;
+    replica =
+        openReplica(
+            PartitionStore.open(
+                new MemoryEngine(), UNCACHED, ticker, RecoveryPoints.NONE, "slow", failure -> {}));
+    replica.tick();
+    var unused = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
+    var outbox = new LinkedOutbox(replica, () -> true, Optional::empty).forPeer(REMOTE);
+    List<Long> ends = new ArrayList<>();
+    inStore.set(
+        () ->
+            ends.add(
+                CompletableFuture.supplyAsync(() -> outbox.read(0, 1 << 20).to())
+                    .completeOnTimeout(-1L, 10, TimeUnit.SECONDS)
+                    .join()));
+
+    unused = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
+    inStore.set(() -> {});
+
+    assertThat(ends).containsOnly(1L);
+    assertThat(outbox.read(0, 1 << 20).to()).isEqualTo(2);
   }
 
   private int countAwakeTicks() {

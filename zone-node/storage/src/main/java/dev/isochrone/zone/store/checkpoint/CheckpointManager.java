@@ -311,8 +311,8 @@ public final class CheckpointManager implements RecoveryPoints {
   }
 
   @Override
-  public boolean isUrgent() {
-    return isDiskFull || failing;
+  public long idleEntriesMax() {
+    return isDiskFull || failing ? 0 : entriesMax / 2;
   }
 
   private boolean isVerifying() {

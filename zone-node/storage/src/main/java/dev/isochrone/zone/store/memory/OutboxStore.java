@@ -89,6 +89,11 @@ public final class OutboxStore {
    *     data that this partition never sent
    */
   public OutboxSlice slice(long from, int bytesMax, boolean withCopies) {
+    return slice(from, Long.MAX_VALUE, bytesMax, withCopies);
+  }
+
+  /** The same without the changes after {@code upTo}, which must be the end of a log entry. */
+  public OutboxSlice slice(long from, long upTo, int bytesMax, boolean withCopies) {
     while (true) {
       MemtableView view = source.readableView();
       long trimmedBefore = trimmed;
@@ -96,7 +101,7 @@ public final class OutboxStore {
           from < trimmedBefore
               ? Optional.of(
                   new OutboxSlice(trimmedBefore, trimmedBefore, false, HlcTimestamp.MIN, List.of()))
-              : sliceAfter(from, bytesMax, withCopies, view, trimmedBefore);
+              : sliceAfter(from, upTo, bytesMax, withCopies, view, trimmedBefore);
       boolean sameContent = view.installCount() == source.view().installCount();
       boolean wasTrimmed = trimmedBefore != trimmed;
       if (sameContent && (slice.isPresent() || !wasTrimmed)) {
@@ -107,14 +112,21 @@ public final class OutboxStore {
   }
 
   private Optional<OutboxSlice> sliceAfter(
-      long from, int bytesMax, boolean withCopies, MemtableView view, long trimmedBefore) {
+      long from,
+      long upTo,
+      int bytesMax,
+      boolean withCopies,
+      MemtableView view,
+      long trimmedBefore) {
     long lastComplete = Math.max(trimmedBefore, view.outboxCompleteUpTo());
     if (from > lastComplete) {
       throw new IllegalArgumentException(
           "requested changes after " + from + ", but the outbox ends at " + lastComplete);
     }
     return OutboxReader.read(
-        view, source, new OutboxReader.Range(from, lastComplete, bytesMax, withCopies));
+        view,
+        source,
+        new OutboxReader.Range(from, Math.min(upTo, lastComplete), bytesMax, withCopies));
   }
 
   /**

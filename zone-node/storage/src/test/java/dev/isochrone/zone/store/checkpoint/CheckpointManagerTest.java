@@ -6,19 +6,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.row.RowKey;
+import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.Samples;
+import dev.isochrone.zone.store.StoreConfig;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SessionCodec;
+import dev.isochrone.zone.store.session.SessionChanges;
 import dev.isochrone.zone.store.xodus.XodusCleaner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +42,26 @@ class CheckpointManagerTest extends CheckpointedReplica {
 
     assertThat(reopenedAt()).isEqualTo(10);
     assertThat(root.resolve("store.aside")).doesNotExist();
+  }
+
+  @Test
+  void limitLog_fewEntries_alsoHoldsForIdleStore() throws IOException {
+    CheckpointManager manager = open();
+    manager.limitLog(1_024, /* isDiskFull= */ false);
+    AtomicLong nanos = new AtomicLong();
+    StoreConfig config = new StoreConfig(1L << 20, 2L << 20, Duration.ofSeconds(5), 0, 1L << 30);
+    try (PartitionStore store =
+        PartitionStore.open(manager.engine(), config, nanos::get, manager, "idle", failure -> {})) {
+      for (int index = 1; index <= 1_100; index++) {
+        PartitionMetadata applied = Samples.metadata(index, 0, 0);
+        nanos.addAndGet(config.flushInterval().toNanos());
+        store.endEntry(() -> applied, () -> SessionChanges.NONE);
+        if (store.isFlushPending()) {
+          store.flush().join();
+        }
+      }
+      assertThat(store.durable().index()).isGreaterThanOrEqualTo(1_024);
+    }
   }
 
   @Test
