@@ -73,8 +73,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -171,10 +171,10 @@ class PartitionReplicaTest {
   /** Apply can wait for the disk there, and the links of all logs share the reading thread. */
   @Test
   void outbox_whileStoreEndsAnEntry_returnsEarlierChangesAtOnce() throws IOException {
-    AtomicReference<Runnable> inStore = new AtomicReference<>(() -> {});
+    List<Runnable> inStore = new CopyOnWriteArrayList<>();
     Ticker ticker =
         () -> {
-          inStore.get().run();
+          inStore.forEach(Runnable::run);
           return 0;
         };
     replica.close();
@@ -187,7 +187,7 @@ class PartitionReplicaTest {
     var unused = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
     var outbox = new LinkedOutbox(replica, () -> true, Optional::empty).forPeer(REMOTE);
     List<Long> ends = new ArrayList<>();
-    inStore.set(
+    inStore.add(
         () ->
             ends.add(
                 CompletableFuture.supplyAsync(() -> outbox.read(0, 1 << 20).to())
@@ -195,7 +195,7 @@ class PartitionReplicaTest {
                     .join()));
 
     unused = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
-    inStore.set(() -> {});
+    inStore.clear();
 
     assertThat(ends).containsOnly(1L);
     assertThat(outbox.read(0, 1 << 20).to()).isEqualTo(2);
