@@ -166,7 +166,7 @@ final class PlanText {
       add(lookup.byHash(), place);
       return;
     }
-    print("Filter " + scalars.of(lookup.conditions(), " AND "), place);
+    print("Filter " + scalars.ofAll(lookup.conditions()), place);
     Place below = place.below();
     print(
         lookup.describe(scalars)

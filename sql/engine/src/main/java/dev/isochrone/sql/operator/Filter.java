@@ -34,6 +34,6 @@ public record Filter(Node input, List<Scalar> scalars) implements Stage {
 
   @Override
   public String describe(ScalarText text) {
-    return "Filter " + text.of(scalars, " AND ");
+    return "Filter " + text.ofAll(scalars);
   }
 }

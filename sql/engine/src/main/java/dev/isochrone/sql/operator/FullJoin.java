@@ -98,6 +98,6 @@ public record FullJoin(Node left, Probe right, List<Scalar> scalars, ValueSlot p
 
   @Override
   public String describe(ScalarText text) {
-    return "Full join on " + text.of(scalars, " AND ");
+    return "Full join on " + text.ofAll(scalars);
   }
 }

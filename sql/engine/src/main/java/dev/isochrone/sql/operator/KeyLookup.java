@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param conditions all that the rows must meet
  * @param byHash gives the same rows from a hash table
- * @param prefersHash whether the planner expects the lookups to cost more than that
+ * @param prefersHash whether the planner expects the lookups to cost more than that. It counts once
+ *     the outer rows fill a whole batch
  */
 public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, boolean prefersHash)
     implements Node, Prefetcher {
@@ -56,6 +57,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
     Map<List<@Nullable Object>, List<@Nullable Object[]>> fetched = Map.of();
     double cost;
     OptionalDouble scanCost = OptionalDouble.empty();
+    boolean hasFullBatch;
     boolean isHashed;
   }
 
@@ -110,7 +112,8 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
   @Override
   public int firstBatchRows(Execution run) {
     boolean isOneKey = path().equalities().stream().noneMatch(IndexPath.Equality::isAny);
-    return isOneKey && !run.once(this, Progress::new).isHashed ? FIRST_BATCH_ROWS : 0;
+    int rows = prefersHash ? BATCH_ROWS_MAX : FIRST_BATCH_ROWS;
+    return isOneKey && !run.once(this, Progress::new).isHashed ? rows : 0;
   }
 
   @Override
@@ -125,6 +128,7 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
     }
     Lookup all = last.with(List.copyOf(prefixes.values()));
     Progress progress = run.once(this, Progress::new);
+    progress.hasFullBatch |= !isLast;
     return !progress.isHashed
         && ((isLast && (rows < 2 || prefixes.isEmpty()))
             || (!turnsToHash(all, progress, run) && fetch(all, progress, run)));
@@ -197,7 +201,8 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
     }
     progress.isHashed =
         !TableReader.canUse(lookup.index(), context.transaction())
-            || ((prefersHash || progress.cost > progress.scanCost.orElse(Double.MAX_VALUE))
+            || (((prefersHash && progress.hasFullBatch)
+                    || progress.cost > progress.scanCost.orElse(Double.MAX_VALUE))
                 && !context.transaction().isValidated()
                 && !Costs.avoidsScans(context)
                 && !hashLeavesHomes()

@@ -2,6 +2,7 @@ package dev.isochrone.sql.operator;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Memory;
@@ -12,6 +13,7 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.spill.ValueCodec;
 import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 public record Probe(
     Node input, List<Scalar> keys, List<Scalar> values, List<ValueSlot> outputs, int outerRowsMax)
     implements Stage, Prefetcher {
+  /** A filter that does not fit its fragment would send the whole table to the gateway. */
+  private static final int FILTER_BYTES_MAX = 2 << 20;
+
   /** The tables of one run. */
   private static final class Tables {
     @Nullable HashTable whole;
@@ -85,11 +90,17 @@ public record Probe(
     if (isLast) {
       Tables tables = run.once(this, Tables::new);
       List<@Nullable Object[]> wanted = new ArrayList<>();
+      long bytes = 0;
       while (outer.next()) {
         @Nullable Object[] row = run.evaluate(values);
         if (tables.narrowKeys.add(Scalars.hashKey(keys, row))) {
           wanted.add(row);
+          bytes += ValueCodec.writeRow(new ByteWriter(), row).toBytes().length();
         }
+      }
+      if (bytes > FILTER_BYTES_MAX) {
+        tables.narrowKeys.clear();
+        return false;
       }
       tables.narrow =
           build(

@@ -144,7 +144,9 @@ public final class Planner {
       planned =
           new Shortcuts(indexes, estimates, restrictions).of(limit, column -> replan(node, column));
     } else if (planned instanceof Aggregate aggregate) {
-      planned = new Shortcuts(indexes, estimates, restrictions).of(aggregate);
+      planned =
+          new Shortcuts(indexes, estimates, restrictions)
+              .of(aggregate, column -> replan(node, column));
     }
     return leaf(planned, rest, isRepeated);
   }

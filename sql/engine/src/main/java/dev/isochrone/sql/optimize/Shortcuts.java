@@ -53,6 +53,7 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
         .or(
             () ->
                 joinedColumn(sort)
+                    .or(() -> columnBeforeBranch(sort.input()))
                     .flatMap(replan)
                     .flatMap(Shortcuts::sortBelow)
                     .flatMap(other -> ordered(other.input(), sort.keys(), /* skipsNulls= */ false)))
@@ -60,7 +61,7 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
         .orElse(limit);
   }
 
-  Node of(Aggregate aggregate) {
+  Node of(Aggregate aggregate, Function<ValueSlot, Optional<Node>> replan) {
     if (!aggregate.keys().isEmpty()
         || aggregate.calls().isEmpty()
         || aggregate.readsStates()
@@ -69,13 +70,15 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
         || !mayGain(aggregate)) {
       return aggregate;
     }
+    Node input =
+        columnBeforeBranch(aggregate.input()).flatMap(replan).orElse(aggregate).inputs().get(0);
     List<Node> plans = new ArrayList<>();
     List<Scalar> values = new ArrayList<>();
     for (AggregateCall each : aggregate.calls()) {
       boolean isMax = each.call().routine().name().equals("max");
       Scalar value = each.call().operands().get(0);
       values.add(value);
-      ordered(aggregate.input(), List.of(new SortKey(value, isMax, isMax)), /* skipsNulls= */ true)
+      ordered(input, List.of(new SortKey(value, isMax, isMax)), /* skipsNulls= */ true)
           .ifPresent(plans::add);
     }
     return plans.size() == values.size() ? new Extremes(plans, values, aggregate) : aggregate;
@@ -138,6 +141,27 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
                                 || (scan.table().isGlobal()
                                     && scans.stream().noneMatch(Shortcuts::searchesHomes))
                                 || !scan.isConfined())));
+  }
+
+  /**
+   * A column of the first table, if its rows are joined with a branch. A branch is read in full
+   * before the first result, and a plan that must begin at a given table has none.
+   */
+  private static Optional<ValueSlot> columnBeforeBranch(Node node) {
+    if (node instanceof Join join
+        && !join.isOuter()
+        && belowFilters(join.right()) instanceof Probe probe
+        && belowFilters(probe.input()) instanceof Join branch
+        && !branch.isOuter()) {
+      return Scans.first(join).map(scan -> scan.outputs().get(0));
+    }
+    return node instanceof Join || node instanceof Filter || node instanceof Project
+        ? columnBeforeBranch(node.inputs().get(0))
+        : Optional.empty();
+  }
+
+  private static Node belowFilters(Node node) {
+    return node instanceof Filter filter ? belowFilters(filter.input()) : node;
   }
 
   private static boolean searchesHomes(TableScan scan) {

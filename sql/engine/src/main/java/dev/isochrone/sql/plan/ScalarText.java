@@ -60,6 +60,14 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
     return join(scalars, separator, Level.OR);
   }
 
+  /** Conditions that must all hold. */
+  public String ofAll(List<Scalar> conditions) {
+    return conditions.stream()
+        .map(
+            each -> print(each, conditions.size() > 1 && Form.OR.isOf(each) ? Level.AND : Level.OR))
+        .collect(joining(" AND "));
+  }
+
   private String join(List<? extends Scalar> scalars, String separator, Level around) {
     return scalars.stream().map(each -> print(each, around)).collect(joining(separator));
   }

@@ -74,6 +74,12 @@ class JoinPlansTest {
   }
 
   @Test
+  void alternatives_besideAnotherCondition_areShownInParentheses() {
+    assertThat(plan("SELECT * FROM sales WHERE shop > 1 AND (item < 2 OR item > 5)"))
+        .containsPattern("AND \\(.* OR .*\\)");
+  }
+
+  @Test
   void alternativesOverTwoTables_filterEachScan() {
     inflate(100);
     assertThat(plan("SELECT count(*) FROM sales f " + JOINS.get(2).replace("#", "1")))
@@ -96,16 +102,51 @@ class JoinPlansTest {
     assertThat(session.stateOf(query.formatted("resident"))).isEqualTo("22012");
   }
 
+  /**
+   * Such a filter would keep the scan's other work at the gateway too. See above for the division.
+   */
   @Test
-  void aggregateOverAllPartners_readsNoEntriesOfAnIndex() {
-    session.run("CREATE TABLE returns AS TABLE sales; CREATE INDEX ON returns (item)");
+  void outerKeys_tooLargeForAFragment_becomeNoFilter() {
+    session.run(
+        "CREATE TABLE pages AS SELECT g AS id, lpad(g::text, 1000) AS url FROM generate_series(0, 200) g");
     inflate(1_000);
     String query =
-        "SELECT i.id, sum(r.price) FROM items i LEFT JOIN returns r ON r.item = i.id GROUP BY 1";
+        "SELECT count(id) FROM (SELECT DISTINCT lpad(g::text, 1000) AS link FROM generate_series(1, %s) g) o LEFT JOIN pages ON url = link AND 1 / id < 2";
+
+    assertThat(session.run(query.formatted(1_500))).containsExactly("200");
+    assertThat(session.stateOf(query.formatted(2_700))).isEqualTo("22012");
+  }
+
+  @Test
+  void aggregateOverAJoin_hashesAtOnce_unlessTheOuterRowsProveFew() {
+    session.run("CREATE TABLE returns AS TABLE sales; CREATE INDEX ON returns (item)");
+    session.run("CREATE TABLE offers AS SELECT generate_series(22, 1221) AS id");
+    inflate(1_000);
+    String query =
+        "SELECT o.id, sum(r.price) FROM offers o LEFT JOIN returns r ON r.item = o.id GROUP BY 1";
     assertThat(plan(query)).contains("Look up returns by index");
+    assertThat(rowsRead(query)).isEqualTo(1_200 + 400);
+
+    session.run("DELETE FROM offers WHERE id > 24");
+    assertThat(rowsRead(query)).as("with the old estimate").isLessThan(400);
+  }
+
+  @Test
+  void firstRows_ofAJoinThatCouldHaveABranch_lookUpTheirPartners() {
+    inflate(1_000);
+    String from = " FROM sales f " + JOINS.get(0).replace("#", "3");
+
+    for (String query :
+        List.of("SELECT *" + from + " ORDER BY f.id DESC LIMIT 3", "SELECT max(f.id)" + from)) {
+      assertThat(plan(query)).containsSubsequence("Read backward sales", "Get shops by key");
+      assertThat(session.run(query)).isEqualTo(asWritten(query));
+    }
+  }
+
+  private long rowsRead(String query) {
     long before = store.rowsRead();
-    assertThat(session.run(query)).hasSize(20);
-    assertThat(store.rowsRead() - before).isEqualTo(20 + 400);
+    session.run(query);
+    return store.rowsRead() - before;
   }
 
   private void inflate(double factor) {

@@ -459,7 +459,7 @@ public record SnapshotReads(
       KeyedRow found = cursor.row();
       cursor.advance();
       if (found != null) {
-        rows.add(found);
+        rows.add(new KeyedRow(found.key(), found.row().detached()));
         live += RecordCodec.isTombstone(found.row().record()) ? 0 : 1;
         bytes += sizeOf(found.key(), found.row());
       }

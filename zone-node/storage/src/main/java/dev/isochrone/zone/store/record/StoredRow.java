@@ -105,6 +105,11 @@ public final class StoredRow {
     return copy;
   }
 
+  /** An equal row that keeps no block in memory. A block can be far larger than its row. */
+  public StoredRow detached() {
+    return from == 0 ? this : new StoredRow(version(), record());
+  }
+
   /** Has the record between {@link #from} and {@link #to}. Callers must not change it. */
   public byte[] array() {
     return array;

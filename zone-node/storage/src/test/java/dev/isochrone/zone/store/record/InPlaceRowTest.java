@@ -31,6 +31,12 @@ class InPlaceRowTest {
   }
 
   @Test
+  void detached_fromABlock_holdsOnlyItsRecord() {
+    assertThat(row.detached()).isEqualTo(copy);
+    assertThat(row.detached().array()).hasSize(copy.record().length());
+  }
+
+  @Test
   void findPayload_anyDamagedByte_findsNone() {
     assertThat(RecordCodec.findPayload(key, block, row.from(), row.to())).isEqualTo(row.to() - 2);
     for (int i = row.from(); i < row.to(); i++) {
