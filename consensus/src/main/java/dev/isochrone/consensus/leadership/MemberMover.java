@@ -1,5 +1,6 @@
 package dev.isochrone.consensus.leadership;
 
+import java.util.function.Predicate;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Gives the planned members to a Raft group that this process leads, one {@link MemberStep} at a
- * time. Whoever leads next continues. Used by one thread.
+ * time. The next leader continues. Used by one thread.
  */
 public final class MemberMover {
   /** A new member that is silent for this long no longer holds up other changes. */
@@ -52,7 +53,14 @@ public final class MemberMover {
    *
    * @return whether the group has these members and all of them answer
    */
-  public boolean advance(Group<?> group, List<Member> target) {
+  public boolean advance(Group<?> group, List<Member> target) { return advance(group, target, member -> false); }
+
+/**
+ * The same for a group whose log alone does not give a member its whole state.
+ *
+ * @param isIncomplete asked about the followers that stay and answer; may block
+ */
+public boolean advance(Group<?> group, List<Member> target, Predicate<MemberId> isIncomplete) {
     Set<MemberId> ids = target.stream().map(Member::id).collect(Collectors.toSet());
     if (!step.isDone()) {
       resignIfStuck(group, ids);
@@ -69,7 +77,9 @@ public final class MemberMover {
             new MemberStep.View(
                 group.self(), members.get(), answering, leader.unresponsive().keySet(), newest),
             ids);
-    stepTarget = ids;
+    Optional<MemberId> incomplete = leader.followers().keySet().stream().filter(ids::contains).filter(members.get()::contains).filter(isIncomplete).findFirst();
+if (incomplete.isPresent()) { next = new MemberStep.Wait(incomplete.get() + " still fetches a part of its state"); }
+stepTarget = ids;
     joining = next instanceof MemberStep.Add add ? Optional.of(add.member()) : Optional.empty();
     newest = joining.isPresent() ? joining : newest;
     step = perform(next, group, members.get(), target);

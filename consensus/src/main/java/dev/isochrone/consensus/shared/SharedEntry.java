@@ -39,7 +39,7 @@ public final class SharedEntry implements Proposal {
     }
   }
 
-  /** A plain entry is just that of its only part. */
+  /** A plain entry has the bytes of its only part, without a section around them. */
   SharedEntry(List<Part<?>> parts, boolean isPlain) {
     this.isPlain = isPlain;
     this.parts = List.copyOf(parts);

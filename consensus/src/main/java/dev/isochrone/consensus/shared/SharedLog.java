@@ -206,7 +206,7 @@ public final class SharedLog {
         .thenApply(
             outcome -> {
               if (!(outcome instanceof ProposeOutcome.Applied)) {
-                // Without effect as long as another member leads: whoever leads next knows it.
+                // Without effect as long as another member leads: the next leader knows it.
                 leaving.forEach(member -> member.setLeaving(false));
               }
               return outcome;

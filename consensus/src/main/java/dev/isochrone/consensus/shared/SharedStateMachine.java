@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes each section of a shared entry to its state machine. */
 final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
-  private static final int NOBODY = -1;
+  private static final int NO_MEMBER = -1;
 
   private final SortedMap<Integer, SharedMember<?>> members;
   private final int log;
@@ -80,7 +80,7 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
     SharedMember<?> first = members.get(log);
     return List.of(
         new SharedEntryCodec.Section(
-            (first != null && first.isFounderOf(log)) ? log : NOBODY, entry));
+            (first != null && first.isFounderOf(log)) ? log : NO_MEMBER, entry));
   }
 
   /** The next log contains this entry, too. There, the state machines have left another one. */

@@ -267,7 +267,7 @@ public final class BalancePolicy {
     for (PartitionEntry partition : partitions) {
       List<PartitionLoad> parts = load.ofPartition(partition.id());
       double requests = RegionLoad.sum(parts);
-      // A child can get a log of its own, and for it a leader that has none.
+      // After the split, a division lets an idle node lead the child.
       boolean lacksLeaders =
           lacksLeaders(sizes, partition.log()) && division(sizes, partition.log()).isEmpty();
       if (requests < config.requestsPerSecondMin()

@@ -64,8 +64,7 @@ final class OrphanRecovery {
     LOG.warn(
         "partition {} lacks the rows of its split; fetching its state from {}", orphan, leader);
     try (StateSource state = logs.fetch(orphan, leader)) {
-      // The log must continue the state. If the log is behind, the pieces wait for the next
-      // attempt.
+      // A state from before the purge is useless. One that is ahead keeps its pieces for a retry.
       if (state.position().equals(LogPosition.START)
           || logs.purgeableUpTo(log).isAfter(state.position())) {
         state.discard();
@@ -77,7 +76,7 @@ final class OrphanRecovery {
     }
   }
 
-  /** False while the log itself may get the states of all its partitions. */
+  /** False while Raft may still install a state, which would include the orphans. */
   private static boolean isFollowing(Group<?> group) {
     MemberStatus status = group.status();
     return status.appliedIndex() >= 0 && !(status.role() instanceof MemberStatus.Disconnected);

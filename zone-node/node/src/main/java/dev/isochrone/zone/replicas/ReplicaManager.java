@@ -257,7 +257,7 @@ public final class ReplicaManager implements LocalReplicas {
   }
 
   /**
-   * Stops serving the replicas with this log, and closes them if nobody reads them any more.
+   * Stops serving the replicas with this log, and closes them once they have no readers.
    * Returns whether they are closed; repeat the call until then.
    */
   boolean tryClose(int log) {
@@ -679,7 +679,7 @@ public final class ReplicaManager implements LocalReplicas {
         sharing.stream()
             .anyMatch(
                 open ->
-                    mayAwaitFlush(open.replica()) && open.safeguards().overdue().flush().isZero()));
+                    mayAwaitFlush(open.replica()) && open.safeguards().overdue().flush().isZero()), sharing.stream().mapToLong(open -> open.replica().store().slotSum().awaitedSteps()).sum());
   }
 
   /** Apply waits for a flush if the memtables are full, and in a fork. */

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store;
 
+import java.util.concurrent.atomic.AtomicLong;
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Ints;
 import dev.isochrone.model.bytes.Bytes;
@@ -35,7 +36,10 @@ public final class SlotSum {
   /** A flush may have to wait for a step. */
   private static final long STEP_BYTES_MAX = 8L << 20;
 
-  /** An entry takes as long as this many further bytes. */
+  /** Small enough that the watchdog sees progress on a slow disk. */
+private static final long AWAITED_STEP_BYTES_MAX = 256L << 10;
+
+/** The fixed cost of an entry, counted as bytes of a step. */
   private static final int ENTRY_BYTES = 100;
 
   private static final List<ColumnFamily> FAMILIES = ColumnFamily.BY_TABLE;
@@ -53,6 +57,8 @@ public final class SlotSum {
   private Bytes next = Bytes.EMPTY;
 
   private boolean isWriting;
+
+private final AtomicLong awaitedSteps = new AtomicLong();
 
   /** The content before the running flush; null if no sum had begun then. */
   private @Nullable KvSnapshot beforeFlush;
@@ -116,9 +122,8 @@ public final class SlotSum {
 
   /** Completes the sum, and ends it. No flush may be running. */
   synchronized Total take(SlotSet wanted, PartitionMetadata flushed) {
-    if (isWriting || !advance(wanted, Long.MAX_VALUE)) {
-      throw new IllegalStateException("the store is being written");
-    }
+    if (isWriting) { throw new IllegalStateException("the store is being written"); }
+while (!advance(wanted, AWAITED_STEP_BYTES_MAX)) { awaitedSteps.incrementAndGet(); }
     digestsByTable.keySet().removeIf(flushed::isCleared);
     counts
         .entrySet()
@@ -131,7 +136,10 @@ public final class SlotSum {
     return total;
   }
 
-  /** Forgets the sum, so that flushes have no work with it. */
+  /** Grows while apply completes a sum, which can take minutes in a replay. Never blocks. */
+public long awaitedSteps() { return awaitedSteps.get(); }
+
+/** Forgets the sum, so that flushes have no work with it. */
   public synchronized void cancel() {
     closeSnapshot();
     slots = SlotSet.EMPTY;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * time. Not thread-safe.
  *
  * <p>A leader is <b>stuck</b> if it led the same term for {@link WatchdogConfig#stuckMax}, had
- * pending work in every sample, and neither its commit index nor its applied index advanced.
+ * pending work in every sample, and neither its commit index nor apply advanced.
  * Pending work is a proposal without a result, a committed entry that is not applied, or a term in
  * which the leader does not serve yet. A leader without a majority is not stuck: it steps down by
  * itself much earlier.
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProgressMonitor {
   /** The values of which at least one changes while a leader makes progress. */
-  private record Progress(long term, long committed, long applied) {}
+  private record Progress(long term, long committed, long applied, long stepsInEntries) {}
 
   private final MemberId self;
   private final WatchdogConfig config;
@@ -102,7 +102,7 @@ final class ProgressMonitor {
             || !sample.isServing()
             || memberStatus.appliedIndex() < memberStatus.commitIndex();
     return hasWork && memberStatus.role() instanceof MemberStatus.Leader
-        ? new Progress(memberStatus.term(), memberStatus.commitIndex(), memberStatus.appliedIndex())
+        ? new Progress(memberStatus.term(), memberStatus.commitIndex(), memberStatus.appliedIndex(), sample.stepsInEntries())
         : null;
   }
 

@@ -79,7 +79,18 @@ class SharedRunsTest {
     }
   }
 
-  private static void assertHas(DiskReplica replica, IntPredicate rows) {
+  @Test void fork_withoutAPreparedSum_reportsItsProgress() throws IOException {
+try (DiskReplica parent = start("parent", true); DiskReplica child = start("child", true)) {
+parent.rowBytes = 5_000;
+parent.write(IntStream.range(0, ROWS));
+
+parent.fork(GIVEN, child);
+
+assertThat(parent.store().slotSum().awaitedSteps()).isPositive();
+assertHas(child, SharedRunsTest::isGiven);
+} }
+
+private static void assertHas(DiskReplica replica, IntPredicate rows) {
     assertThat(replica.verifiedIndex()).isPositive();
     List<StoredKey> keys =
         IntStream.range(0, ROWS).filter(rows).mapToObj(DiskReplica::key).sorted().toList();
