@@ -1,6 +1,5 @@
 package dev.isochrone.consensus.leadership;
 
-import java.util.function.Predicate;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -53,14 +53,16 @@ public final class MemberMover {
    *
    * @return whether the group has these members and all of them answer
    */
-  public boolean advance(Group<?> group, List<Member> target) { return advance(group, target, member -> false); }
+  public boolean advance(Group<?> group, List<Member> target) {
+    return advance(group, target, member -> false);
+  }
 
-/**
- * The same for a group whose log alone does not give a member its whole state.
- *
- * @param isIncomplete asked about the followers that stay and answer; may block
- */
-public boolean advance(Group<?> group, List<Member> target, Predicate<MemberId> isIncomplete) {
+  /**
+   * The same for a group whose log alone does not give a member its whole state.
+   *
+   * @param isIncomplete asked about the followers that stay and answer; may block
+   */
+  public boolean advance(Group<?> group, List<Member> target, Predicate<MemberId> isIncomplete) {
     Set<MemberId> ids = target.stream().map(Member::id).collect(Collectors.toSet());
     if (!step.isDone()) {
       resignIfStuck(group, ids);
@@ -77,9 +79,16 @@ public boolean advance(Group<?> group, List<Member> target, Predicate<MemberId> 
             new MemberStep.View(
                 group.self(), members.get(), answering, leader.unresponsive().keySet(), newest),
             ids);
-    Optional<MemberId> incomplete = leader.followers().keySet().stream().filter(ids::contains).filter(members.get()::contains).filter(isIncomplete).findFirst();
-if (incomplete.isPresent()) { next = new MemberStep.Wait(incomplete.get() + " still fetches a part of its state"); }
-stepTarget = ids;
+    Optional<MemberId> incomplete =
+        leader.followers().keySet().stream()
+            .filter(ids::contains)
+            .filter(members.get()::contains)
+            .filter(isIncomplete)
+            .findFirst();
+    if (incomplete.isPresent()) {
+      next = new MemberStep.Wait(incomplete.get() + " still fetches a part of its state");
+    }
+    stepTarget = ids;
     joining = next instanceof MemberStep.Add add ? Optional.of(add.member()) : Optional.empty();
     newest = joining.isPresent() ? joining : newest;
     step = perform(next, group, members.get(), target);

@@ -75,18 +75,23 @@ class MemberMoverTest {
     assertThat(leader.members()).hasSize(isReady ? 2 : 3);
   }
 
-  @ParameterizedTest @ValueSource(booleans = {true, false})
-void advance_stayingMemberLacksPartOfItsState_removesNoMember(boolean isIncomplete) {
-MemberMover next = new MemberMover(member -> completedFuture(Optional.empty()), event -> {});
-MemberId staying = harness.members().stream().filter(id -> !id.equals(leader.self())).findAny().orElseThrow();
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void advance_stayingMemberLacksPartOfItsState_removesNoMember(boolean isIncomplete) {
+    MemberMover next = new MemberMover(member -> completedFuture(Optional.empty()), event -> {});
+    MemberId staying =
+        harness.members().stream().filter(id -> !id.equals(leader.self())).findAny().orElseThrow();
 
-assertThat(next.advance(leader, members(leader.self().name(), staying.name()), member -> isIncomplete)).isFalse();
-harness.simulation().runFor(10_000);
+    assertThat(
+            next.advance(
+                leader, members(leader.self().name(), staying.name()), member -> isIncomplete))
+        .isFalse();
+    harness.simulation().runFor(10_000);
 
-assertThat(leader.members()).hasSize(isIncomplete ? 3 : 2);
-}
+    assertThat(leader.members()).hasSize(isIncomplete ? 3 : 2);
+  }
 
-private static List<Member> members(String... names) {
+  private static List<Member> members(String... names) {
     return Stream.of(names).map(name -> new Member(new MemberId(name), "127.0.0.1", 1)).toList();
   }
 }

@@ -280,22 +280,30 @@ public final class LogMover implements AutoCloseable {
     // The move of a split or merge changes no members, so it does not wait for one that is down.
     boolean hasMoved =
         region.hosts(log).equals(region.target(log))
-            || mover.advance(group, PartitionLogs.members(region, region.target(log)), member -> mayLackChildren(region, log, group, new NodeId(member.name())));
+            || mover.advance(
+                group,
+                PartitionLogs.members(region, region.target(log)),
+                member -> mayLackChildren(region, log, group, new NodeId(member.name())));
     if (hasMoved) {
       report(region, log, move -> end(move, log, group));
     }
   }
 
   /**
- * A new member that got the log instead of a state has yet to fetch its forked children. It gives no status while it installs one.
- */
-private boolean mayLackChildren(RegionEntry region, int log, Group<?> group, NodeId member) {
-List<NodeEntry> node = List.of(Objects.requireNonNull(region.nodes().get(member)));
-return !region.layout().partition(log).replicas().contains(member)
-&& replicas.logs().sharing(log).stream().filter(PartitionEntry::isForked)
-.map(child -> histories.ask(child.id(), group.id(), node))
-.anyMatch(answers -> answers.isEmpty() || answers.get(0).status().applied().equals(HlcTimestamp.MIN));
-}
+   * A new member that got the log instead of a state has yet to fetch its forked children. It gives
+   * no status while it installs one.
+   */
+  private boolean mayLackChildren(RegionEntry region, int log, Group<?> group, NodeId member) {
+    List<NodeEntry> node = List.of(Objects.requireNonNull(region.nodes().get(member)));
+    return !region.layout().partition(log).replicas().contains(member)
+        && replicas.logs().sharing(log).stream()
+            .filter(PartitionEntry::isForked)
+            .map(child -> histories.ask(child.id(), group.id(), node))
+            .anyMatch(
+                answers ->
+                    answers.isEmpty()
+                        || answers.get(0).status().applied().equals(HlcTimestamp.MIN));
+  }
 
   /** Reports the end of a log's move, unless the last report is still on its way. */
   private void report(RegionEntry region, int log, Function<Move, CompletableFuture<?>> report) {

@@ -257,8 +257,8 @@ public final class ReplicaManager implements LocalReplicas {
   }
 
   /**
-   * Stops serving the replicas with this log, and closes them once they have no readers.
-   * Returns whether they are closed; repeat the call until then.
+   * Stops serving the replicas with this log, and closes them once they have no readers. Returns
+   * whether they are closed; repeat the call until then.
    */
   boolean tryClose(int log) {
     List<Integer> partitions = logs.sharing(log).stream().map(PartitionEntry::id).toList();
@@ -679,7 +679,8 @@ public final class ReplicaManager implements LocalReplicas {
         sharing.stream()
             .anyMatch(
                 open ->
-                    mayAwaitFlush(open.replica()) && open.safeguards().overdue().flush().isZero()), sharing.stream().mapToLong(open -> open.replica().store().slotSum().awaitedSteps()).sum());
+                    mayAwaitFlush(open.replica()) && open.safeguards().overdue().flush().isZero()),
+        sharing.stream().mapToLong(open -> open.replica().store().slotSum().awaitedSteps()).sum());
   }
 
   /** Apply waits for a flush if the memtables are full, and in a fork. */

@@ -1,6 +1,5 @@
 package dev.isochrone.zone.store;
 
-import java.util.concurrent.atomic.AtomicLong;
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Ints;
 import dev.isochrone.model.bytes.Bytes;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +37,9 @@ public final class SlotSum {
   private static final long STEP_BYTES_MAX = 8L << 20;
 
   /** Small enough that the watchdog sees progress on a slow disk. */
-private static final long AWAITED_STEP_BYTES_MAX = 256L << 10;
+  private static final long AWAITED_STEP_BYTES_MAX = 256L << 10;
 
-/** The fixed cost of an entry, counted as bytes of a step. */
+  /** The fixed cost of an entry, counted as bytes of a step. */
   private static final int ENTRY_BYTES = 100;
 
   private static final List<ColumnFamily> FAMILIES = ColumnFamily.BY_TABLE;
@@ -58,7 +58,7 @@ private static final long AWAITED_STEP_BYTES_MAX = 256L << 10;
 
   private boolean isWriting;
 
-private final AtomicLong awaitedSteps = new AtomicLong();
+  private final AtomicLong awaitedSteps = new AtomicLong();
 
   /** The content before the running flush; null if no sum had begun then. */
   private @Nullable KvSnapshot beforeFlush;
@@ -122,8 +122,12 @@ private final AtomicLong awaitedSteps = new AtomicLong();
 
   /** Completes the sum, and ends it. No flush may be running. */
   synchronized Total take(SlotSet wanted, PartitionMetadata flushed) {
-    if (isWriting) { throw new IllegalStateException("the store is being written"); }
-while (!advance(wanted, AWAITED_STEP_BYTES_MAX)) { awaitedSteps.incrementAndGet(); }
+    if (isWriting) {
+      throw new IllegalStateException("the store is being written");
+    }
+    while (!advance(wanted, AWAITED_STEP_BYTES_MAX)) {
+      awaitedSteps.incrementAndGet();
+    }
     digestsByTable.keySet().removeIf(flushed::isCleared);
     counts
         .entrySet()
@@ -137,9 +141,11 @@ while (!advance(wanted, AWAITED_STEP_BYTES_MAX)) { awaitedSteps.incrementAndGet(
   }
 
   /** Grows while apply completes a sum, which can take minutes in a replay. Never blocks. */
-public long awaitedSteps() { return awaitedSteps.get(); }
+  public long awaitedSteps() {
+    return awaitedSteps.get();
+  }
 
-/** Forgets the sum, so that flushes have no work with it. */
+  /** Forgets the sum, so that flushes have no work with it. */
   public synchronized void cancel() {
     closeSnapshot();
     slots = SlotSet.EMPTY;

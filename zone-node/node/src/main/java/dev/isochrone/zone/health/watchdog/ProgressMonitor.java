@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * time. Not thread-safe.
  *
  * <p>A leader is <b>stuck</b> if it led the same term for {@link WatchdogConfig#stuckMax}, had
- * pending work in every sample, and neither its commit index nor apply advanced.
- * Pending work is a proposal without a result, a committed entry that is not applied, or a term in
- * which the leader does not serve yet. A leader without a majority is not stuck: it steps down by
- * itself much earlier.
+ * pending work in every sample, and neither its commit index nor apply advanced. Pending work is a
+ * proposal without a result, a committed entry that is not applied, or a term in which the leader
+ * does not serve yet. A leader without a majority is not stuck: it steps down by itself much
+ * earlier.
  *
  * <p>Such a leader is only <b>waiting</b> if it has done its part: it has stored entries that its
  * followers have not acknowledged, perhaps because they fetch a state, or it waits for a flush. It
@@ -102,7 +102,11 @@ final class ProgressMonitor {
             || !sample.isServing()
             || memberStatus.appliedIndex() < memberStatus.commitIndex();
     return hasWork && memberStatus.role() instanceof MemberStatus.Leader
-        ? new Progress(memberStatus.term(), memberStatus.commitIndex(), memberStatus.appliedIndex(), sample.stepsInEntries())
+        ? new Progress(
+            memberStatus.term(),
+            memberStatus.commitIndex(),
+            memberStatus.appliedIndex(),
+            sample.stepsInEntries())
         : null;
   }
 

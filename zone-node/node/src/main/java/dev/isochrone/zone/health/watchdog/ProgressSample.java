@@ -12,6 +12,13 @@ import dev.isochrone.consensus.MemberStatus;
  * @param stepsInEntries grows while apply advances within a long entry
  */
 public record ProgressSample(
-    MemberStatus memberStatus, boolean isServing, boolean isProposing, boolean isFlushing, long stepsInEntries) {
-public ProgressSample(MemberStatus memberStatus, boolean isServing, boolean isProposing, boolean isFlushing) {
-this(memberStatus, isServing, isProposing, isFlushing, /* stepsInEntries= */ 0); } }
+    MemberStatus memberStatus,
+    boolean isServing,
+    boolean isProposing,
+    boolean isFlushing,
+    long stepsInEntries) {
+  public ProgressSample(
+      MemberStatus memberStatus, boolean isServing, boolean isProposing, boolean isFlushing) {
+    this(memberStatus, isServing, isProposing, isFlushing, /* stepsInEntries= */ 0);
+  }
+}

@@ -94,15 +94,19 @@ class ProgressMonitorTest {
     assertThat(last).isEqualTo(stuck(ReplicaHealth.Cause.NO_PROGRESS, 10));
   }
 
-  @Test void check_leaderReplaysALongEntry_isStuckOnlyWhenItsStepsEnd() {
-MemberStatus replaying = status(3, 71, 70, ALONE);
-for (int steps = 0; steps < 10; steps++) {
-assertThat(checkFor(5, new ProgressSample(replaying, false, false, false, steps))).isEqualTo(HEALTHY); }
+  @Test
+  void check_leaderReplaysALongEntry_isStuckOnlyWhenItsStepsEnd() {
+    MemberStatus replaying = status(3, 71, 70, ALONE);
+    for (int steps = 0; steps < 10; steps++) {
+      assertThat(checkFor(5, new ProgressSample(replaying, false, false, false, steps)))
+          .isEqualTo(HEALTHY);
+    }
 
-assertThat(checkFor(11, new ProgressSample(replaying, false, false, false, 10))).isEqualTo(stuck(ReplicaHealth.Cause.NO_PROGRESS, 10));
-}
+    assertThat(checkFor(11, new ProgressSample(replaying, false, false, false, 10)))
+        .isEqualTo(stuck(ReplicaHealth.Cause.NO_PROGRESS, 10));
+  }
 
-@Test
+  @Test
   void check_leaderNeverServes_isStuck() {
     ReplicaHealth last =
         checkFor(

@@ -59,6 +59,7 @@ final class DiskReplica implements EngineOpener, AutoCloseable {
   boolean hasOtherReplicas = true;
   long checkpointEveryBytes = 64 << 10;
   int rowBytes = 500;
+  Keyring keys = Keyring.of();
   Optional<Path> runsElsewhere = Optional.empty();
   long millis;
   long freeBytes = Long.MAX_VALUE;
@@ -85,7 +86,7 @@ final class DiskReplica implements EngineOpener, AutoCloseable {
 
   private FileEngine withRuns(KvEngine records, Path directory) {
     RunFiles files =
-        new RunFiles(runsElsewhere.orElse(directory), disk, OpenFiles.OF_PROCESS, Keyring.of());
+        new RunFiles(runsElsewhere.orElse(directory), disk, OpenFiles.OF_PROCESS, keys);
     try {
       return new RunEngine(
           records,

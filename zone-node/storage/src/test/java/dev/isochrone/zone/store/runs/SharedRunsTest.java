@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.row.RowKey;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.encryption.DataKey;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.kv.ColumnFamily;
@@ -39,6 +42,7 @@ class SharedRunsTest {
       SlotSet.of(List.of(new SlotRange(2, 3), new SlotRange(6, 6)));
 
   @TempDir Path directory;
+  private Keyring keys = Keyring.of();
 
   private static boolean isGiven(int row) {
     return Set.of(2, 3, 6).contains(row % 7);
@@ -47,6 +51,7 @@ class SharedRunsTest {
   private DiskReplica start(String name, boolean mayConvert) throws IOException {
     DiskReplica replica = new DiskReplica(directory.resolve(name));
     replica.mayConvert = mayConvert;
+    replica.keys = keys;
     replica.start();
     return replica;
   }
@@ -79,18 +84,52 @@ class SharedRunsTest {
     }
   }
 
-  @Test void fork_withoutAPreparedSum_reportsItsProgress() throws IOException {
-try (DiskReplica parent = start("parent", true); DiskReplica child = start("child", true)) {
-parent.rowBytes = 5_000;
-parent.write(IntStream.range(0, ROWS));
+  @Test
+  void fork_withoutAPreparedSum_reportsItsProgress() throws IOException {
+    try (DiskReplica parent = start("parent", true);
+        DiskReplica child = start("child", true)) {
+      parent.rowBytes = 5_000;
+      parent.write(IntStream.range(0, ROWS));
 
-parent.fork(GIVEN, child);
+      parent.fork(GIVEN, child);
 
-assertThat(parent.store().slotSum().awaitedSteps()).isPositive();
-assertHas(child, SharedRunsTest::isGiven);
-} }
+      assertThat(parent.store().slotSum().awaitedSteps()).isPositive();
+      assertHas(child, SharedRunsTest::isGiven);
+    }
+  }
 
-private static void assertHas(DiskReplica replica, IntPredicate rows) {
+  @Test
+  void fork_encryptedRuns_stayEncryptedAndReadable() throws IOException {
+    keys = Keyring.of(DataKey.generate(1));
+    try (DiskReplica parent = start("parent", true);
+        DiskReplica child = start("child", true)) {
+      parent.write(IntStream.range(0, ROWS));
+
+      parent.fork(GIVEN, child);
+      child.start();
+      assertHas(child, SharedRunsTest::isGiven);
+      child.maintain();
+
+      assertHas(child, SharedRunsTest::isGiven);
+      assertHas(parent, row -> !isGiven(row));
+      assertThat(rowsInFiles(child)).isEmpty();
+    }
+  }
+
+  @Test
+  void description_withHiddenSlots_keepsItsBytes() {
+    ByteWriter out = new ByteWriter();
+
+    new Run.Description(1, 2, 3, new BlockHandle(4, 5), GIVEN).write(out);
+
+    assertThat(out.toArray())
+        .asHexString()
+        .isEqualTo(
+            "0000000000000001 00000002 4000000000000003 0000000000000004 00000005 02 00020002 00060001"
+                .replace(" ", ""));
+  }
+
+  private static void assertHas(DiskReplica replica, IntPredicate rows) {
     assertThat(replica.verifiedIndex()).isPositive();
     List<StoredKey> keys =
         IntStream.range(0, ROWS).filter(rows).mapToObj(DiskReplica::key).sorted().toList();
