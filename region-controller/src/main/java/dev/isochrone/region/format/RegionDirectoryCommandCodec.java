@@ -195,6 +195,9 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
 
   private static Map.Entry<Integer, Move> move(ByteReader in) throws FormatException {
     int log = in.nonNegativeInt("log");
+    if ((log & (WITH_COPY | WITH_FORK)) == WITH_FORK) {
+      throw FormatException.malformed("a fork without a parent and a child");
+    }
     return Map.entry(
         log & ~(FOR_MERGE | WITH_COPY | WITH_FORK),
         new Move(

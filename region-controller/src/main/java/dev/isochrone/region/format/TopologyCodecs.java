@@ -162,7 +162,7 @@ final class TopologyCodecs {
           int id = number & 0xffff;
           int upper = number >>> 16;
           int markedParent = number == marked ? id : from.u16();
-          int parent = markedParent & ~FORKED;
+          int parent = number == marked ? id : markedParent & ~FORKED;
           if (number > 0xffff
               || (number < 0 && (upper & 0x7fff) >= id)
               || (number != marked && parent >= id)) {

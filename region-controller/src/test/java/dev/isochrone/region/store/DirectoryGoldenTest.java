@@ -393,6 +393,10 @@ class DirectoryGoldenTest {
     require(
         "region-divide-log", codec, new LayoutCommand.DivideLog(0, new TreeSet<>(List.of(2, 3))));
     require("region-split-partition", codec, new LayoutCommand.SplitPartition(2, 3));
+    assertThat(
+            codec.encode(new LayoutCommand.Fork(new LayoutCommand.SplitPartition(2, 3))).shared())
+        .asHexString()
+        .isEqualTo("010F" + "00000002" + "0000000000000003");
     require("region-merge-partition", codec, new LayoutCommand.MergePartition(3));
     require(
         "region-copy-first",

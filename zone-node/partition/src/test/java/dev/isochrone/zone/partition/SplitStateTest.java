@@ -111,6 +111,7 @@ class SplitStateTest {
     parent.state = new PartitionState(parent.store, (id, first) -> created.add(first));
     Digest whole = parent.metadata().digest();
     Command fork = new SlotCommand.Split(new SplitStep.Fork(1));
+    assertThat(fork.encode().shared()).asHexString().isEqualTo("2305" + "08" + "00000001");
 
     parent.apply(fork, fork, outdated);
     parent.restart();
