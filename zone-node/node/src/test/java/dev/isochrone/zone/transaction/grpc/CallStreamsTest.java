@@ -2,6 +2,7 @@ package dev.isochrone.zone.transaction.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.isochrone.api.internal.v1.ParticipantCall;
 import dev.isochrone.api.v1.Operation;
 import dev.isochrone.api.v1.OperationAnswer;
@@ -14,6 +15,7 @@ import dev.isochrone.zone.partition.replica.ResponseBatch;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +65,15 @@ class CallStreamsTest {
     served.get(0).complete(DONE);
     assertThat(peer.messages).hasSize(2);
     assertThat(peer.isEnded).isTrue();
+  }
+
+  @Test
+  void field_survivesTheWire() throws IOException {
+    ByteString call = ByteString.copyFromUtf8("call");
+    Operation sent = Operation.newBuilder().setUnknownFields(CallField.of(call)).setId(1).build();
+
+    assertThat(CallField.in(Operation.parseFrom(sent.toByteString()))).isEqualTo(call);
+    assertThat(CallField.in(OperationAnswer.getDefaultInstance())).isEmpty();
   }
 
   @Test
