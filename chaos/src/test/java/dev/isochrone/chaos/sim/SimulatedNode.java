@@ -13,7 +13,7 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +41,7 @@ final class SimulatedNode {
   private ClockBound bound;
   private ResponseBatch responseBatch = new ResponseBatch();
   private @Nullable SimulatedDirectory directory;
-  private final Map<Integer, RegionInbox> inboxes = new HashMap<>(); // by incarnation
+  private final Map<Integer, RegionInbox> inboxes = new LinkedHashMap<>(); // by incarnation
 
   private static final class SavedBound implements ClockBound.Store {
     private HlcTimestamp value = HlcTimestamp.MIN;

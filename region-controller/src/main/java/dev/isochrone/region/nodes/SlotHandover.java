@@ -3,10 +3,13 @@ package dev.isochrone.region.nodes;
 import static dev.isochrone.server.directory.SlotChanges.count;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.Layout;
+import dev.isochrone.placement.Move;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.directory.RegionDirectoryCommand;
@@ -15,6 +18,7 @@ import dev.isochrone.server.directory.SlotChanges;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -33,11 +37,7 @@ record SlotHandover(SplitCalls calls) {
             .flatMap(
                 before ->
                     findGiver(before, next.layout().orElseThrow())
-                        .or(
-                            () ->
-                                SlotChanges.findCopy(next.moves())
-                                    .filter(any -> SlotChanges.findCopy(state.moves()).isEmpty())
-                                    .map(copy -> before.partition(copy.giver()))));
+                        .or(() -> findLaterGiver(state, next).map(before::partition)));
     return giver.isEmpty()
         ? completedFuture(Optional.empty())
         : pause(cluster, state.entry().orElseThrow(), giver.get());
@@ -47,6 +47,17 @@ record SlotHandover(SplitCalls calls) {
     return before.partitions().stream()
         .filter(each -> count(after.partition(each.id()).slots()) < count(each.slots()))
         .findFirst();
+  }
+
+  /** The giver of a copy that begins, or of a merge that begins with a move of its log. */
+  private static Optional<Integer> findLaterGiver(
+      RegionDirectoryState before, RegionDirectoryState after) {
+    Optional<Integer> copied =
+        SlotChanges.findCopy(after.moves())
+            .filter(any -> SlotChanges.findCopy(before.moves()).isEmpty())
+            .map(Move.Transfer::giver);
+    Set<Integer> merging = Maps.filterValues(after.moves(), Move::isForMerge).keySet();
+    return copied.or(() -> Sets.difference(merging, before.moves().keySet()).stream().findFirst());
   }
 
   /** All replicas pause, because any of them may lead next. Only the leader's answer counts. */

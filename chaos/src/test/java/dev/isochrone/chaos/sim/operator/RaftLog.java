@@ -19,7 +19,7 @@ import dev.isochrone.model.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +40,7 @@ final class RaftLog implements SimulatedGroup.MemberFactory<GenericProposal<?>> 
           /* keptEntriesMax= */ Long.MAX_VALUE);
 
   private final SimulationScheduler scheduler;
-  private final Map<MemberId, StateTransfer> transfers = new HashMap<>();
+  private final Map<MemberId, StateTransfer> transfers = new LinkedHashMap<>();
   private final SimulatedGroup<GenericProposal<?>> group;
   private @Nullable ReplicatedStateMachine<GenericProposal<?>> joining;
 

@@ -73,8 +73,10 @@ class RandomOperatorTest {
             Action.ISOLATE,
             Action.EMPTY_DISK);
     long from = Long.getLong("operator.from", 1);
+    long seeds = Math.max(12, Long.getLong("operator.seeds", 0)); // Few runs miss a fork.
+
     assertAll(
-        LongStream.range(from, from + Long.getLong("operator.seeds", 10))
+        LongStream.range(from, from + seeds)
             .mapToObj(
                 seed ->
                     () ->
