@@ -1,7 +1,5 @@
 package dev.isochrone.region.nodes;
 
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Zone;
 import dev.isochrone.placement.Layout;
@@ -154,15 +152,16 @@ public final class LogSpreading {
       List<NodeEntry> receivers = receivers(log, from);
       double fuller = load(node(from), 0);
       double mean = meanLoad(Stream.concat(Stream.of(node(from)), receivers.stream()).toList());
-      for (NodeEntry to : Iterables.filter(receivers, each -> fuller > UNEVEN * load(each, 0))) {
+      List<NodeEntry> emptier =
+          receivers.stream().filter(each -> fuller > UNEVEN * load(each, 0)).toList();
+      for (NodeEntry to : emptier) {
         double wanted =
             Math.min((fuller - mean) * node(from).weight(), (mean - load(to, 0)) * to.weight());
         parts(sharing)
             .filter(part -> gain(from, to, part) > 0)
             .min(Comparator.comparingDouble(part -> Math.abs(count(part) - wanted)))
-            .map(
-                part ->
-                    new DivideLog(log, new TreeSet<>(Lists.transform(part, PartitionEntry::id))))
+            .map(part -> part.stream().map(PartitionEntry::id).toList())
+            .map(ids -> new DivideLog(log, new TreeSet<>(ids)))
             .ifPresent(divide -> divisions.add(new Candidate(divide, fuller - load(to, 0))));
       }
     }

@@ -3,8 +3,6 @@ package dev.isochrone.region.nodes;
 import static dev.isochrone.server.directory.SlotChanges.count;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -17,8 +15,8 @@ import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.server.directory.SlotChanges;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -56,8 +54,13 @@ record SlotHandover(SplitCalls calls) {
         SlotChanges.findCopy(after.moves())
             .filter(any -> SlotChanges.findCopy(before.moves()).isEmpty())
             .map(Move.Transfer::giver);
-    Set<Integer> merging = Maps.filterValues(after.moves(), Move::isForMerge).keySet();
-    return copied.or(() -> Sets.difference(merging, before.moves().keySet()).stream().findFirst());
+    return copied.or(
+        () ->
+            after.moves().entrySet().stream()
+                .filter(move -> move.getValue().isForMerge())
+                .map(Map.Entry::getKey)
+                .filter(log -> !before.moves().containsKey(log))
+                .findFirst());
   }
 
   /** All replicas pause, because any of them may lead next. Only the leader's answer counts. */
