@@ -1,5 +1,7 @@
 package dev.isochrone.zone.replicas;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -155,7 +157,9 @@ public final class ReplicaManager implements LocalReplicas {
   }
 
   public List<PartitionReplica> all() {
-    return published().values().stream().map(OpenReplica::replica).toList();
+    // A stream of the filtered view would fail if a replica opens or closes meanwhile.
+    return ImmutableList.copyOf(
+        Iterators.transform(published().values().iterator(), OpenReplica::replica));
   }
 
   public SortedMap<Integer, PartitionReplica> byPartition() {
