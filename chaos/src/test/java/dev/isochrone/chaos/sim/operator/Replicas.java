@@ -544,7 +544,7 @@ final class Replicas implements LocalReplicas {
     node.scheduler.trace(node + " deletes log " + first.log());
     node.scheduler.count(first.isMerged() ? "merged replicas" : "moved replicas");
     close(first.log());
-    sharing(first.log()).forEach(stores::remove);
+    stores.keySet().removeAll(sharing(first.log()));
     node.site().log(first).group().erase(node.member());
   }
 

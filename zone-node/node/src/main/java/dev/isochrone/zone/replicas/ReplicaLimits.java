@@ -35,11 +35,9 @@ final class ReplicaLimits {
   private final DiskUsageMonitor disk;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-  @GuardedBy("this")
-  private @Nullable Demand lastDemand;
+  @GuardedBy("this") private @Nullable Demand lastDemand;
 
-  @GuardedBy("this")
-  private int skippedDivisions;
+  @GuardedBy("this") private int skippedDivisions;
 
   private record Demand(int stores, long memtableBytes, long scanBytes, boolean isDiskFull) {}
 

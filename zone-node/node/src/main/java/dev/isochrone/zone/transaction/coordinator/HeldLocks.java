@@ -59,11 +59,9 @@ final class HeldLocks {
   private final NewLeaders leaders;
   private final NavigableSet<OriginPartition> asked = new ConcurrentSkipListSet<>();
 
-  @GuardedBy("this")
-  private final NavigableMap<StoredKey, Held> held = new TreeMap<>();
+  @GuardedBy("this") private final NavigableMap<StoredKey, Held> held = new TreeMap<>();
 
-  @GuardedBy("this")
-  private final List<StoredKey> grants = new ArrayList<>();
+  @GuardedBy("this") private final List<StoredKey> grants = new ArrayList<>();
 
   private volatile boolean isReleased;
   private volatile Optional<Supplier<Optional<Refusal>>> lease = Optional.empty();

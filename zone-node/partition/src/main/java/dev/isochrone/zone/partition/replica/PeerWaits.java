@@ -23,18 +23,14 @@ final class PeerWaits {
   private record Wait(
       PeerQuorum quorum, TimeLimit deadline, CompletableFuture<List<Origin>> reached) {}
 
-  @GuardedBy("this")
-  private final List<Wait> waits = new ArrayList<>();
+  @GuardedBy("this") private final List<Wait> waits = new ArrayList<>();
 
-  @GuardedBy("this")
-  private SortedMap<Origin, PeerProgress> progress = Collections.emptySortedMap();
+  @GuardedBy("this") private SortedMap<Origin, PeerProgress> progress = Collections.emptySortedMap();
 
   /** What the links have heard of each peer. A promise holds for good, so it needs no log. */
-  @GuardedBy("this")
-  private final Map<Origin, HlcTimestamp> resolved = new HashMap<>();
+  @GuardedBy("this") private final Map<Origin, HlcTimestamp> resolved = new HashMap<>();
 
-  @GuardedBy("this")
-  private boolean isClosed;
+  @GuardedBy("this") private boolean isClosed;
 
   /**
    * Returns the peers that have applied the changes: at least as many as required, or fewer if the

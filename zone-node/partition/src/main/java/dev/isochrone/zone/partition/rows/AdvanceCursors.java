@@ -45,8 +45,7 @@ public final class AdvanceCursors implements RowCommand {
   private final HlcTimestamp latest;
   private final Set<Integer> withRows = new HashSet<>();
 
-  @GuardedBy("this")
-  private final IdentityHashMap<CursorMap, CursorMap> results = new IdentityHashMap<>();
+  @GuardedBy("this") private final IdentityHashMap<CursorMap, CursorMap> results = new IdentityHashMap<>();
 
   /**
    * Creates the command.

@@ -19,8 +19,7 @@ public final class RowArrivals {
   private static final int FREEZES_MAX = 1_024;
 
   /** When a freeze of this or another partition has last replaced a home version. Times ascend. */
-  @GuardedBy("this")
-  private final NavigableMap<Integer, HlcTimestamp> freezes = new TreeMap<>();
+  @GuardedBy("this") private final NavigableMap<Integer, HlcTimestamp> freezes = new TreeMap<>();
 
   private volatile HlcTimestamp ofDepartures = HlcTimestamp.MIN;
   private volatile HlcTimestamp ofSlots = HlcTimestamp.MIN;

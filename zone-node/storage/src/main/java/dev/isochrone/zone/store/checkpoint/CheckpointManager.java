@@ -94,11 +94,9 @@ public final class CheckpointManager implements RecoveryPoints {
 
   private final Object verifierLock = new Object();
 
-  @GuardedBy("verifierLock")
-  private @Nullable Thread verifier;
+  @GuardedBy("verifierLock") private @Nullable Thread verifier;
 
-  @GuardedBy("verifierLock")
-  private boolean isVerifierAwaited;
+  @GuardedBy("verifierLock") private boolean isVerifierAwaited;
 
   private CheckpointManager(
       ReplicaFiles replica,

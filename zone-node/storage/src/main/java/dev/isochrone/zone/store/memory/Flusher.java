@@ -86,14 +86,11 @@ public final class Flusher {
   private volatile @Nullable Throwable failure;
   private long idleRounds; // In a row. Only the thread uses it.
 
-  @GuardedBy("this")
-  private boolean writing;
+  @GuardedBy("this") private boolean writing;
 
-  @GuardedBy("this")
-  private boolean isAwaited;
+  @GuardedBy("this") private boolean isAwaited;
 
-  @GuardedBy("this")
-  private @Nullable StopMode stopMode;
+  @GuardedBy("this") private @Nullable StopMode stopMode;
 
   /**
    * Creates a flusher without a thread.
@@ -335,8 +332,7 @@ public final class Flusher {
     return writing ? view.frozen().get(0) : null;
   }
 
-  @GuardedBy("this")
-  private boolean hasWork() {
+  @GuardedBy("this") private boolean hasWork() {
     return failure == null && stopMode != StopMode.ABANDONED && !view.frozen().isEmpty();
   }
 

@@ -43,8 +43,7 @@ final class RunEngine implements FileEngine {
   private final Maintenance maintenance;
 
   /** Whether the engine is closed, or a write is running or has failed. */
-  @GuardedBy("this")
-  private boolean refusesWrites;
+  @GuardedBy("this") private boolean refusesWrites;
 
   private volatile boolean isSettled;
 
@@ -159,8 +158,7 @@ final class RunEngine implements FileEngine {
     }
   }
 
-  @GuardedBy("this")
-  private void beginWrite() {
+  @GuardedBy("this") private void beginWrite() {
     if (refusesWrites) {
       throw new StoreException(Problem.CLOSED, "engine");
     }
