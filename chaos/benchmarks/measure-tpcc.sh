@@ -20,7 +20,7 @@ regions=(eu-west eu-west) terminals=4 pause=0 warm=60 seconds=20
 # shellcheck disable=SC2034,SC2054 # and layout
 [ "$mode" = local ] || regions=(eu-west us-east ap-south) terminals=1 pause=100 warm=30 seconds=30 \
   layout=(--regions eu-west,us-east,ap-south --zones "${ZONES:-1}" --wan eu-west:us-east=80ms,eu-west:ap-south=80ms,us-east:ap-south=80ms)
-[ -z "${TRIAL:-}" ] || warm=8 seconds=10 ORDERS=100
+[ -z "${TRIAL:-}" ] || export warm=8 seconds=10 ORDERS=100
 warehouses=${#regions[@]}
 tpcc=$("$(dirname "$0")/../tools/install-tpcc.sh")
 # shellcheck source=/dev/null

@@ -63,7 +63,7 @@ func run(config tpcc.Config, server driver.Connector) {
 			for time.Now().Before(until) {
 				own.isDropped = false
 				err := work.Run(thread, 0)
-				if own.isDropped {
+				if own.isDropped || lacksOrder(err) {
 					continue
 				}
 				kinds := []string{"all", own.kind}
@@ -177,4 +177,11 @@ func require(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}
+}
+
+// lacksOrder tells whether an order-status has met a customer whose initial order ORDERS has left out.
+// go-tpc keeps only the text of the error.
+func lacksOrder(err error) bool {
+	return err != nil && os.Getenv("ORDERS") != "" &&
+		strings.HasSuffix(err.Error(), "ORDER BY o_id DESC LIMIT 1 failed "+sql.ErrNoRows.Error())
 }
