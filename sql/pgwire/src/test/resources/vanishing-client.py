@@ -4,13 +4,11 @@ Locks a row of the table t, and sends the statement. Then its socket drops all p
 a line, and stays until its input ends.
 """
 
-import ctypes
 import socket
 import struct
 import sys
 
-SO_ATTACH_FILTER = 26
-BPF_RETURN = 6
+IP_MINTTL = 21
 
 port, key, statement = sys.argv[1:]
 connection = socket.create_connection(("127.0.0.1", int(port)))
@@ -35,7 +33,7 @@ read_until(b"Z")
 send(b"Q", f"BEGIN; UPDATE t SET n = 1 WHERE k = {key}; SELECT repeat('x', 20000); {statement}")
 read_until(b"D" if statement else b"Z")
 connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 1)
-keep_nothing = ctypes.create_string_buffer(struct.pack("HBBI", BPF_RETURN, 0, 0, 0))
-connection.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", 1, ctypes.addressof(keep_nothing)))
+# The server sends with a lower time to live, so the kernel drops its packets. Unlike a socket filter, this needs no privilege.
+connection.setsockopt(socket.IPPROTO_IP, IP_MINTTL, 255)
 print("vanished", flush=True)
 sys.stdin.read()

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Clients that stop answering the real kernel. They are in Python, which can filter a socket. */
+/** Clients that stop answering the kernel. Java lacks their socket option, so they are Python. */
 @Tag("full")
 class VanishedClientTest {
   private static final String MANY_ROWS = "SELECT repeat('x', 10000) FROM generate_series(1, 3000)";
