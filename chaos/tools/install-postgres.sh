@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Links PostgreSQL 15, the oracle of the SQL tests, as chaos/.tools/postgres, with psql and pgbench. Takes Debian's build if that is
+# Links PostgreSQL 15, the oracle of the SQL tests, as chaos/.tools/postgres, with its clients. Takes Debian's build if that is
 # installed, else conda-forge's, with micromamba. Prints the path of the server. Exits with status 3 if micromamba is missing.
 set -euo pipefail
 version=15
@@ -16,5 +16,5 @@ if ! [ -x "$programs/postgres" ]; then
   rm -rf "$tools/postgresql-$version"
   micromamba create --yes --quiet --prefix "$tools/postgresql-$version" --channel conda-forge "postgresql=$version" >&2
 fi
-ln -sf "$programs"/{postgres,psql,pgbench} "$tools"
+ln -sf "$programs"/{postgres,psql,pgbench,pg_dump} "$tools"
 echo "$tools/postgres"

@@ -1,0 +1,58 @@
+package dev.isochrone.cli.migrate;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Small queries about a database, which run on both sides. */
+final class Catalog {
+  /** Holds if the schema {@code n} is the application's. */
+  static final String IS_USER_SCHEMA =
+      "n.nspname !~ '^pg_' AND n.nspname NOT IN ('information_schema', 'isochrone_migrate')";
+
+  /** A subquery for the application's part of {@code pg_class}, with a quoted {@code name}. */
+  static final String RELATIONS =
+      """
+      (SELECT c.*, format('%I.%I', n.nspname, c.relname) AS name
+       FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE
+      """
+          + IS_USER_SCHEMA
+          + ")";
+
+  private Catalog() {}
+
+  static void execute(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.setEscapeProcessing(false);
+      statement.execute(sql);
+    }
+  }
+
+  /** The values must not be null. */
+  static List<List<String>> rows(Connection connection, String query) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet result = statement.executeQuery(query)) {
+      List<List<String>> rows = new ArrayList<>();
+      while (result.next()) {
+        List<String> row = new ArrayList<>();
+        for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+          row.add(result.getString(i));
+        }
+        rows.add(row);
+      }
+      return rows;
+    }
+  }
+
+  static List<String> column(Connection connection, String query) throws SQLException {
+    return rows(connection, query).stream().map(row -> row.get(0)).toList();
+  }
+
+  /** A query for the names of the relations {@code c} that meet a condition. */
+  static String relationsWhere(String condition) {
+    return "SELECT name FROM " + RELATIONS + " c WHERE " + condition + " ORDER BY 1";
+  }
+}

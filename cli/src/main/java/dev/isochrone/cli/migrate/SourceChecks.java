@@ -1,0 +1,161 @@
+package dev.isochrone.cli.migrate;
+
+import static dev.isochrone.cli.migrate.Catalog.relationsWhere;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds what logical replication lacks at the source, and what neither it nor a dump carries. */
+final class SourceChecks {
+  private final Connection source;
+  private final List<Finding> findings = new ArrayList<>();
+
+  private SourceChecks(Connection source) {
+    this.source = source;
+  }
+
+  static List<Finding> run(Connection source) throws SQLException {
+    SourceChecks checks = new SourceChecks(source);
+    checks.checkServer();
+    checks.checkRights();
+    checks.checkTables();
+    checks.checkSettings();
+    return checks.findings;
+  }
+
+  private void checkServer() throws SQLException {
+    error(
+        "SELECT 'the source' WHERE pg_is_in_recovery()",
+        "It is a standby.",
+        "Connect to the primary.");
+    error(
+        "SELECT 'wal_level' WHERE current_setting('wal_level') <> 'logical'",
+        "The source's log lacks what logical replication needs.",
+        "Run ALTER SYSTEM SET wal_level = logical, and restart PostgreSQL.");
+    error(
+        """
+        SELECT name FROM pg_settings WHERE CASE name
+          WHEN 'max_replication_slots' THEN setting::int - (SELECT count(*) FROM pg_replication_slots)
+          WHEN 'max_wal_senders' THEN setting::int - (SELECT count(*) FROM pg_stat_replication) END < 2
+        """,
+        "The migration needs two free replication slots and senders.",
+        "Drop unused slots, or raise the setting and restart PostgreSQL.");
+    warning(
+        "SELECT name FROM pg_settings WHERE name = 'max_slot_wal_keep_size' AND setting = '-1'",
+        "It has no limit, so the slot of an interrupted migration can fill the source's disk.",
+        "Set it below the free space, for example with ALTER SYSTEM SET max_slot_wal_keep_size = '20GB' and a reload.");
+  }
+
+  private void checkRights() throws SQLException {
+    error(
+        """
+        SELECT 'role ' || current_user WHERE NOT EXISTS (SELECT FROM pg_roles
+          WHERE rolname = current_user AND (rolsuper OR rolreplication)
+             OR rolname = 'rds_replication' AND pg_has_role(oid, 'MEMBER'))
+        """,
+        "It may not use replication.",
+        "Run ALTER ROLE name REPLICATION at the source.");
+    error(
+        "SELECT 'role ' || current_user WHERE NOT has_database_privilege(current_database(), 'CREATE')",
+        "It may not create a publication.",
+        "Grant it CREATE on the source's database.");
+    error(
+        relationsWhere("relkind = 'r' AND NOT pg_has_role(relowner, 'USAGE')"),
+        "Only its owner may publish a table.",
+        "Connect to the source as the owner, or as a member of that role.");
+    error(
+        relationsWhere(
+            "relkind IN ('r', 'S') AND NOT (has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'))"),
+        "The user may not read it.",
+        "Grant SELECT on it, and USAGE on its schema.");
+    error(
+        relationsWhere("row_security_active(oid)"),
+        "Row security would hide rows from the copy.",
+        "Connect to the source as a role with BYPASSRLS.");
+  }
+
+  private void checkTables() throws SQLException {
+    error(
+        relationsWhere("oid IN (SELECT srrelid FROM pg_subscription_rel)"),
+        "A subscription writes it, and would continue after the cut-over.",
+        "Drop the subscription, or migrate its publisher.");
+    error(
+        relationsWhere(
+            "oid IN (SELECT prrelid FROM pg_publication_rel p WHERE to_jsonb(p) ->> 'prattrs' IS NOT NULL)"),
+        "A publication lists its columns, so PostgreSQL would refuse its updates during the migration.",
+        "Publish the whole table.");
+    if (source.getMetaData().getDatabaseMajorVersion() >= 18) {
+      error(
+          relationsWhere("oid IN (SELECT attrelid FROM pg_attribute WHERE attgenerated <> '')"),
+          "It has a generated column, so PostgreSQL 18 would refuse its updates during the migration.",
+          "Move this database with a dump: see docs/sql-dumps.md.");
+    }
+    error(
+        relationsWhere("relkind = 'r' AND relpersistence = 'u'"),
+        "The changes of an unlogged table can't be followed.",
+        "Run ALTER TABLE name SET LOGGED at the source.");
+    error(
+        relationsWhere(
+            "relkind = 'r' AND oid IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')"),
+        "The table belongs to an extension that Isochrone lacks.",
+        "Drop the extension at the source.");
+    error(
+        relationsWhere(
+            "oid IN (SELECT tgrelid FROM pg_trigger WHERE tgenabled IN ('A', 'R') AND tgname <> 'isochrone_migrate')"),
+        "A trigger with ENABLE ALWAYS or ENABLE REPLICA would fire for the copied rows.",
+        "Use ENABLE TRIGGER or DISABLE TRIGGER until the cut-over.");
+    error(
+        "SELECT 'large objects' FROM pg_largeobject_metadata LIMIT 1",
+        "Isochrone has no large objects.",
+        "Move them into bytea columns with lo_get, and remove them with lo_unlink.");
+    warning(
+        relationsWhere("relkind = 'm' AND relispopulated"),
+        "A materialized view is computed anew at the cut-over, so it can have newer rows than the source's.",
+        "If its present rows matter, copy them into a table.");
+    warning(
+        "SELECT 'publication ' || pubname FROM pg_publication WHERE pubname !~ '^isochrone_'",
+        "It is left out, because Isochrone has no logical replication.",
+        "Give its subscribers a feed: see docs/feeds.md.");
+  }
+
+  private void checkSettings() throws SQLException {
+    warning(
+        "SELECT 'encoding ' || getdatabaseencoding() WHERE getdatabaseencoding() <> 'UTF8'",
+        "Isochrone stores UTF-8, so lengths and the order of texts can differ. A text that PostgreSQL can't convert stops the copy.",
+        "Set client_encoding in clients that expect the old encoding.");
+    // The values can be secrets.
+    warning(
+        """
+        SELECT 'setting ' || split_part(unnest(setconfig), '=', 1)
+               || CASE setrole WHEN 0 THEN '' ELSE ' of role ' || setrole::regrole END
+        FROM pg_db_role_setting LEFT JOIN pg_database d ON d.oid = setdatabase
+        WHERE setdatabase = 0 OR datname = current_database()
+        UNION ALL SELECT 'setting ' || name FROM pg_settings
+        WHERE source = 'configuration file' AND reset_val <> boot_val
+          AND name IN ('search_path', 'default_transaction_isolation', 'IntervalStyle', 'lock_timeout')
+        """,
+        "Stored settings are not copied.",
+        "Repeat those that the application needs with ALTER DATABASE name SET in Isochrone.");
+    // The driver overrides TimeZone, but initdb gives both settings the same value.
+    warning(
+        "SELECT 'time zone ' || setting FROM pg_settings WHERE name = 'log_timezone' AND setting !~ '(UTC|GMT)$'",
+        "The source's server has this zone, and Isochrone's sessions begin in UTC.",
+        "If the application sets no zone, run ALTER DATABASE name SET timezone in Isochrone.");
+    warning(
+        "SELECT 'database ' || datname FROM pg_database WHERE datname = current_database() AND datacl IS NOT NULL",
+        "The privileges on the database itself are not copied.",
+        "Grant them again: see docs/sql-roles.md.");
+  }
+
+  private void error(String subjectsQuery, String problem, String nextStep) throws SQLException {
+    Catalog.column(source, subjectsQuery)
+        .forEach(subject -> findings.add(Finding.error(subject, problem, nextStep)));
+  }
+
+  private void warning(String subjectsQuery, String problem, String nextStep) throws SQLException {
+    Catalog.column(source, subjectsQuery)
+        .forEach(subject -> findings.add(Finding.warning(subject, problem, nextStep)));
+  }
+}
