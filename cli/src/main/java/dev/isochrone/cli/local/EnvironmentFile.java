@@ -2,14 +2,19 @@ package dev.isochrone.cli.local;
 
 import dev.isochrone.local.LocalCertificates;
 import dev.isochrone.local.deployment.LocalDeployment;
+import dev.isochrone.local.deployment.LocalDeployment.Server;
 import dev.isochrone.wire.file.FileReplacement;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.tls.TlsConfig;
+import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -30,6 +35,7 @@ final class EnvironmentFile {
     lines.add(export("PGPORT", Integer.toString(sql.get(0).port())));
     lines.add(export("PGUSER", LocalCertificates.CLIENT));
     lines.add(export("PGDATABASE", "isochrone"));
+    urls(deployment).forEach((name, url) -> lines.add(export(name, url)));
     if (deployment.clientTls().isPresent()) {
       TlsConfig files = deployment.clientTls().get();
       lines.add(export("ISOCHRONE_TLS_CA", files.ca().toString()));
@@ -53,6 +59,18 @@ final class EnvironmentFile {
     return deployment.file().clientAddresses().stream()
         .map(Address::toString)
         .collect(Collectors.joining(","));
+  }
+
+  /** Returns the URL of each region's first node, by names such as {@code URL_EU_WEST}. */
+  private static Map<String, String> urls(LocalDeployment deployment) {
+    Map<String, String> urls = new TreeMap<>();
+    for (Server node : deployment.nodes()) {
+      urls.putIfAbsent(
+          "URL_" + node.region().name().toUpperCase(Locale.ROOT).replace('-', '_'),
+          "postgresql://%s@%s/isochrone"
+              .formatted(LocalCertificates.CLIENT, NodeFile.Sql.beside(node.address()).listen()));
+    }
+    return urls;
   }
 
   private static String export(String name, String value) {

@@ -4,12 +4,14 @@ import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Program;
 import dev.isochrone.local.NodeCommandLine;
 import dev.isochrone.local.deployment.LocalDeployment;
+import dev.isochrone.local.deployment.LocalDeployment.Server;
 import dev.isochrone.server.config.ByteSize;
 import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Option;
 
 /** The --dir option that names a local cluster. */
@@ -57,6 +59,18 @@ public final class LocalClusterOption {
         options,
         new NodeFile.Engine(
             ByteSize.parse("32MiB"), /* allowRamDisk= */ true, /* convert= */ null));
+  }
+
+  /** Returns the names of a region's servers. */
+  static List<String> serversOf(LocalDeployment deployment, String region) throws InputException {
+    Set<String> regions = deployment.file().regions().keySet();
+    if (!regions.contains(region)) {
+      throw new InputException("the cluster has no region " + region + "; it has " + regions);
+    }
+    return deployment.servers().stream()
+        .filter(server -> server.region().name().equals(region))
+        .map(Server::name)
+        .toList();
   }
 
   /** Opens the cluster in the directory. */

@@ -10,7 +10,13 @@ import picocli.CommandLine.Command;
       "Runs a complete cluster on this machine.",
       "Each server is a background process that keeps running after the command."
     },
-    subcommands = {UpCommand.class, StatusCommand.class, DownCommand.class},
+    subcommands = {
+      UpCommand.class,
+      StatusCommand.class,
+      CutCommand.class,
+      CrashCommand.class,
+      DownCommand.class
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  isochrone local up --dir /tmp/world",

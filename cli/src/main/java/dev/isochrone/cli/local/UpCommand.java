@@ -39,9 +39,10 @@ import picocli.CommandLine.Option;
     name = "up",
     description = {
       "Creates a cluster in a directory and starts its servers, or starts the stopped"
-          + " servers of an existing cluster.",
+          + " servers of an existing cluster and repairs its network.",
       "The servers listen on separate loopback addresses, which DIR/cluster.yaml lists. To"
           + " connect other commands to the cluster, run '. DIR/env' in the shell."
+          + " That also sets a database URL for each region, such as $URL_EU_WEST."
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -1,6 +1,7 @@
 package dev.isochrone.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.local.deployment.LocalDeployment;
@@ -59,7 +60,19 @@ class UpCommandTest {
             "='127.9.1.1:7400,127.9.1.2:7400,127.9.2.1:7400,127.9.2.2:7400'",
             "PGHOST='127.9.1.1'",
             "PGPORT='7404'",
-            "PGUSER='local'");
+            "PGUSER='local'",
+            "URL_X_TWO='postgresql://local@127.9.2.1:7404/isochrone'");
+  }
+
+  @Test
+  void faults_unknownRegionOrNoProxies_areRefused(@TempDir Path dir) throws Exception {
+    var unused = LocalDeployment.create(dir, PLAIN, LocalClusterOption.commandLine());
+
+    assertThatThrownBy(
+            CommandLine.populateCommand(new CrashCommand(), "x-on", "--dir=" + dir)::call)
+        .hasMessageContainingAll("no region x-on;", "x-two");
+    assertThatThrownBy(CommandLine.populateCommand(new CutCommand(), "x-one", "--dir=" + dir)::call)
+        .hasMessageContaining("--proxies");
   }
 
   private static List<String> differing(LocalDeploymentFile file, String options)
