@@ -44,11 +44,11 @@ final class LocalityAdvisor {
   private final Map<Integer, Long> writes = new HashMap<>();
 
   LocalityAdvisor(List<Reference> keys, Collection<Observation> statements) {
-    trees = new TableTrees(keys);
     for (Observation each : statements) {
       each.footprint().read().forEach(oid -> reads.merge(oid, each.calls(), Long::sum));
       each.footprint().written().forEach(oid -> writes.merge(oid, each.calls(), Long::sum));
     }
+    trees = new TableTrees(keys, table -> writes.getOrDefault(table.oid(), 0L) > SEED_WRITES_MAX);
     // A write of a child checks its parent.
     keys.forEach(
         key ->

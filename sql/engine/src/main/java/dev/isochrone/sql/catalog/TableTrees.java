@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Arranges tables in trees: each belongs to the parent of its strongest foreign key. */
 final class TableTrees {
@@ -23,8 +24,11 @@ final class TableTrees {
   private final Map<Integer, Reference> owners = new HashMap<>();
   private final Multiset<Integer> treeSizes = HashMultiset.create();
   private final Set<Integer> sharedRoots = new HashSet<>();
+  private final Predicate<Table> isWritten;
 
-  TableTrees(List<Reference> keys) {
+  /** Where the keys leave a choice, it matters whether the application writes a table. */
+  TableTrees(List<Reference> keys, Predicate<Table> isWritten) {
+    this.isWritten = isWritten;
     incoming = Multimaps.index(keys, key -> key.parent().oid());
     outgoing = Multimaps.index(keys, key -> key.child().oid());
     Comparator<Reference> strength =
@@ -32,7 +36,9 @@ final class TableTrees {
             .thenComparing(TableTrees::cascades)
             .thenComparing(key -> columnOf(key).isNotNull())
             .thenComparingInt(key -> weight(key.parent()))
-            .thenComparingInt(key -> keysTo(key.parent()).size());
+            .thenComparingInt(key -> keysTo(key.parent()).size())
+            .thenComparing(key -> outgoing.containsKey(key.parent().oid()))
+            .thenComparing(key -> isWritten.test(key.parent()));
     for (Reference key : keys.stream().sorted(strength.reversed()).toList()) {
       if (key.key().isValid()
           && key.childColumns().size() == 1
@@ -71,6 +77,7 @@ final class TableTrees {
     List<Reference> owned = ownedBy(table);
     return sharedRoots.contains(rootOf(table))
         || (owned.size() == 1
+            && !isWritten.test(table)
             && !cascades(owned.get(0))
             && ownedBy(owned.get(0).child()).size() > 1);
   }

@@ -114,6 +114,33 @@ class LocalityAdviceTest {
             "ALTER TABLE a.t SET (locality = 'global');");
   }
 
+  /** Django cascades in Python, so its keys don't tell a line's order from its book. */
+  @Test
+  void advice_forEquallyStrongKeys_prefersTheChildOrTheWrittenTable() {
+    america.run(
+        """
+        CREATE TABLE books (id int PRIMARY KEY);
+        CREATE TABLE customers (id serial PRIMARY KEY);
+        CREATE TABLE orders (id serial PRIMARY KEY, customer int REFERENCES customers);
+        CREATE TABLE lines (book int NOT NULL REFERENCES books, o int NOT NULL REFERENCES orders)""");
+    String[] expected = {
+      "ALTER TABLE public.books SET (locality = 'global');",
+      "ALTER TABLE public.customers SET (locality = 'by-row');",
+      "ALTER TABLE public.lines SET (home_of = 'o');"
+    };
+    assertThat(america.run(ADVICE)).contains(expected);
+
+    america.run(
+        "CREATE TABLE authors (id int PRIMARY KEY); ALTER TABLE books ADD author int REFERENCES authors");
+    america.run("INSERT INTO orders DEFAULT VALUES;".repeat(11));
+    assertThat(america.run(ADVICE)).contains(expected);
+
+    america.run("CREATE TABLE payments (o int NOT NULL REFERENCES orders)");
+    america.run(
+        "INSERT INTO customers DEFAULT VALUES;".repeat(11) + "TABLE customers;".repeat(1200));
+    assertThat(followAdvice()).contains(expected);
+  }
+
   /** Runs the proposals. Each must leave the later ones as they were. */
   private List<String> followAdvice() {
     List<String> advice = america.run(ADVICE);
