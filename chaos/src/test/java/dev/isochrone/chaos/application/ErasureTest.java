@@ -198,7 +198,9 @@ class ErasureTest {
         "UPDATE customers SET sql_home = 'us-east' WHERE id = 1",
         "UPDATE orders SET customer = 2 WHERE id = 2");
     HlcTimestamp moved = backUp();
-    run("erase %s.customers 1 --yes").requireDone();
+    assertThat(run("erase %s.customers 1 --yes").output())
+        .contains("history purge " + schema + ".lines", "table drop " + schema + ".lines --purge")
+        .doesNotContain("for an undrop");
 
     assertThat(asOf(before, VALUES)).isEqualTo(OTHERS);
     assertThat(asOf(moved, VALUES)).isEqualTo(OTHERS);

@@ -1,5 +1,7 @@
 package dev.isochrone.cli.row;
 
+import com.google.common.collect.Lists;
+import com.google.common.graph.Traverser;
 import dev.isochrone.cli.command.ClientCommand;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
@@ -12,6 +14,7 @@ import dev.isochrone.model.backup.ErasureEffect;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Ancestry;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import java.time.Duration;
@@ -19,6 +22,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -107,19 +111,9 @@ public final class EraseCommand extends ClientCommand {
 
   private static List<Remainder> remainders(IsochroneClient client, TableSpec spec, Instant at)
       throws RefusedException {
+    List<TableSpec> tables = withDescendants(client.directory().sqlTables(), spec);
     List<Remainder> all = new ArrayList<>();
-    Duration window = spec.attributes().history();
-    if (!window.isZero()) {
-      Instant end =
-          at.plus(window)
-              .plus(window.dividedBy(SEGMENTS_PER_WINDOW))
-              .truncatedTo(ChronoUnit.SECONDS);
-      all.add(
-          new Remainder(
-              "history",
-              "hidden versions",
-              end + ", or 'isochrone history purge " + spec.name() + "'"));
-    }
+    tables.forEach(each -> history(each, at).ifPresent(all::add));
     all.add(
         new Remainder(
             "traces of deletions", "keys", "the nodes' retention.deleted-rows has passed"));
@@ -128,7 +122,7 @@ public final class EraseCommand extends ClientCommand {
             "logs, checkpoints, store files",
             "unreachable versions",
             "later writes have replaced them"));
-    all.addAll(otherTables(client, spec));
+    all.addAll(otherTables(client, tables));
     all.add(
         new Remainder(
             "backups, if any",
@@ -137,32 +131,50 @@ public final class EraseCommand extends ClientCommand {
     return all;
   }
 
-  /** The originals, restored copies and predecessors of a table, and its dropped namesakes. */
-  private static List<Remainder> otherTables(IsochroneClient client, TableSpec spec)
+  /** The table, and those that an erasure can reach from it by foreign keys and views. */
+  private static List<TableSpec> withDescendants(SqlTables all, TableSpec root) {
+    Traverser<TableSpec> children =
+        Traverser.forGraph(
+            parent ->
+                all.linkedTo(parent.name()).stream()
+                    .filter(child -> !child.attributes().links().isInternal())
+                    .toList());
+    return Lists.newArrayList(children.breadthFirst(root));
+  }
+
+  private static Optional<Remainder> history(TableSpec table, Instant at) {
+    Duration window = table.attributes().history();
+    Instant end =
+        at.plus(window).plus(window.dividedBy(SEGMENTS_PER_WINDOW)).truncatedTo(ChronoUnit.SECONDS);
+    String until = end + ", or 'isochrone history purge " + table.name() + "'";
+    return window.isZero()
+        ? Optional.empty()
+        : Optional.of(new Remainder("history", "hidden versions", until));
+  }
+
+  /** The originals, restored copies and predecessors of tables, and their dropped namesakes. */
+  private static List<Remainder> otherTables(IsochroneClient client, List<TableSpec> tables)
       throws RefusedException {
     Directory directory = client.directory();
     ClusterId cluster = directory.cluster().id();
+    List<TableSpec> inUse = directory.sqlTables().inUse().toList();
     List<Remainder> all = new ArrayList<>();
-    List<TableSpec> copies =
-        Ancestry.relativesOf(cluster, spec, directory.sqlTables().inUse().toList());
-    List<Long> spared = Ancestry.sparedBy(spec, copies);
-    for (TableSpec copy : copies) {
-      all.add(
-          new Remainder(
-              "table " + copy.label(),
-              "rows that a restore has copied",
-              "you erase them there too"));
+    for (TableSpec table : tables) {
+      for (TableSpec copy : Ancestry.relativesOf(cluster, table, inUse)) {
+        all.add(
+            new Remainder(
+                "table " + copy.label(),
+                "rows that a restore has copied",
+                "you erase them there too"));
+      }
     }
     KeptUntil keptUntil = new KeptUntil(client.schema().keptUntil());
     for (TableSpec dropped : client.schema().droppedTables()) {
-      TableSpec former = dropped.undropped();
-      boolean isClosed =
-          (Ancestry.rootOf(cluster, dropped).equals(Ancestry.rootOf(cluster, spec))
-                  && !spared.contains(dropped.attributes().ancestry().copy()))
-              || former.attributes().links().isOwnedBy(spec.name());
-      if (isClosed
-          || former.name().equals(spec.name())
-          || former.attributes().links().follows(spec.name())) {
+      if (tables.stream().anyMatch(table -> mayHaveRowsOf(cluster, dropped, table))) {
+        TableSpec former = dropped.undropped();
+        boolean isClosed =
+            dropped.attributes().ancestry().hasErasedRows()
+                || former.attributes().links().isInternal();
         all.add(
             new Remainder(
                 "dropped table " + dropped.id(),
@@ -172,5 +184,12 @@ public final class EraseCommand extends ClientCommand {
       }
     }
     return all;
+  }
+
+  private static boolean mayHaveRowsOf(ClusterId cluster, TableSpec dropped, TableSpec table) {
+    TableSpec former = dropped.undropped();
+    return Ancestry.rootOf(cluster, dropped).equals(Ancestry.rootOf(cluster, table))
+        || former.name().equals(table.name())
+        || former.attributes().links().follows(table.name());
   }
 }
