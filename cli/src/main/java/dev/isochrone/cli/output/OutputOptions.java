@@ -43,6 +43,11 @@ public final class OutputOptions {
                 .orElseGet(name::toString);
   }
 
+  /** Returns a table's name for text outside columns. */
+  public String labelOf(TableName table) {
+    return labels.apply(table);
+  }
+
   /** Prints the output of a command, in JSON as one line. */
   public void print(CommandOutput output) {
     print(output, command.commandLine().getOut());

@@ -40,7 +40,9 @@ final class FailbackCommand extends ClientCommand {
             .json("failed_back", !isDryRun)
             .text(
                 isDryRun ? "would get back" : "got back",
-                tables.isEmpty() ? "nothing; the region has no failed-over rows" : tables);
+                tables.isEmpty()
+                    ? "nothing; the region has no failed-over rows"
+                    : tables.stream().map(output::labelOf).distinct().toList());
     output.print(isDryRun ? result.text("dry run", "nothing has changed") : result);
     return ExitCode.DONE;
   }
