@@ -62,6 +62,7 @@ final class Shell implements AutoCloseable {
   @Override
   public void close() {
     timeouts.shutdownNow();
+    process.children().forEach(ProcessHandle::destroy); // A failed page leaves its jobs running.
     process.destroyForcibly();
   }
 }
