@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
@@ -116,7 +117,7 @@ class PermissionsTest {
   @Test
   @Tag("full")
   void page_showsWhatEachRoleMayDo() throws Exception {
-    StringBuilder tables = new StringBuilder(TABLES_BEGIN).append(header("gRPC method"));
+    Map<String, List<String>> calls = new TreeMap<>();
     for (MethodDescriptor<?, ?> method : methods.values()) {
       List<String> passed = new ArrayList<>();
       for (String role : ROLES) {
@@ -126,14 +127,18 @@ class PermissionsTest {
           passed.add(role);
         }
       }
-      tables.append(row(method.getFullMethodName().replace("isochrone.v1.", ""), passed));
+      calls.put(method.getFullMethodName().replace("isochrone.v1.", ""), passed);
     }
-    tables.append("\n## Commands\n").append(header("command"));
+    Map<String, List<String>> commands = new TreeMap<>();
     SampleCommands.in(dir)
         .forEach(
             (command, line) ->
-                tables.append(
-                    row(command, ROLES.stream().filter(role -> passes(role, line)).toList())));
+                commands.put(command, ROLES.stream().filter(role -> passes(role, line)).toList()));
+    String tables =
+        TABLES_BEGIN
+            + table("gRPC methods", calls)
+            + "\n## Commands\n"
+            + table("commands", commands);
 
     Path root = Pages.repository();
     String page = Files.readString(root.resolve("docs/permissions.md"));
@@ -221,13 +226,18 @@ class PermissionsTest {
     return refusal.code() == RefusalCode.NOT_PERMITTED;
   }
 
-  private static String header(String first) {
-    return "\n| " + first + " | roles |\n|---|---|\n";
-  }
-
-  private static String row(String name, List<String> permitted) {
-    return "| `%s` | %s |\n"
-        .formatted(name, permitted.equals(ROLES) ? "all" : String.join(", ", permitted));
+  /** Has one row for each set of roles, with the names that exactly these roles may use. */
+  private static String table(String title, Map<String, List<String>> rolesByName) {
+    Map<String, String> rows = new TreeMap<>();
+    rolesByName.forEach(
+        (name, roles) ->
+            rows.merge(
+                roles.equals(ROLES) ? "all" : String.join(", ", roles),
+                "`" + name + "`",
+                (earlier, next) -> earlier + ", " + next));
+    StringBuilder table = new StringBuilder("\n| roles | " + title + " |\n|---|---|\n");
+    rows.forEach((roles, names) -> table.append("| %s | %s |\n".formatted(roles, names)));
+    return table.toString();
   }
 
   /** The code and message of a refusal, without the name of the table that the request had. */

@@ -17,18 +17,17 @@ final class ErrorsPage {
 
   static String text() {
     return """
-        # Refusals
+        # Errors
 
-        Generated from `RefusalCode`; `ErrorsPageTest` compares the two.
-
-        Every request ends in one of three ways: **done**, **refused** (it had no effect and never will), or **unknown** (it may have
-        happened). A refusal has a code and a kind. The kind says what the client can do. The numbers of codes are never reused.
-
+        Mistakes in SQL get PostgreSQL's errors. This page lists the **refusals**: the errors that come from the cluster itself, in any
+        interface. They are grouped by what the client can do. A refused request has no effect, except in the group [UNKNOWN](#unknown).
+        The page is generated from `RefusalCode`, whose numbers are never reused.
         """
+        + inSql()
+        + "\n"
         + Arrays.stream(RefusalKind.values())
             .map(ErrorsPage::section)
-            .collect(Collectors.joining("\n"))
-        + inSql();
+            .collect(Collectors.joining("\n"));
   }
 
   private static String inSql() {
@@ -44,8 +43,8 @@ final class ErrorsPage {
 
 ## In SQL
 
-A refusal becomes an error whose detail has the code, and whose hint says what to do. A node first repeats for ten seconds what may
-succeed later.
+The error's detail has the code, and its hint says what to do. If the cause may pass, the node has already retried for ten seconds.
+After `40001` or `40P01`, run the transaction again. **After `40003` it may have committed**, so check before you repeat it.
 
 | SQLSTATE | codes |
 |---|---|

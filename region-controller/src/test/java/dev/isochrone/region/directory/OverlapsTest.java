@@ -25,9 +25,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -110,30 +108,16 @@ class OverlapsTest {
   @Test
   void page_showsTheTable() throws IOException {
     String table =
-        Stream.concat(
-                Stream.of(
-                    row("may begin while a region", Activity::state),
-                    row("---", activity -> "---")),
-                Arrays.stream(Operation.values()).map(OverlapsTest::row))
-            .collect(Collectors.joining("\n"));
+        Arrays.stream(Activity.values()).map(OverlapsTest::row).collect(Collectors.joining());
 
-    assertThat(Files.readString(Path.of("../docs/operating/overlaps.md"))).contains(table + "\n\n");
+    assertThat(Files.readString(Path.of("../docs/operating/overlaps.md")))
+        .contains("|---|---|\n" + table + "\n");
   }
 
-  private static String row(Operation operation) {
-    return row(operation.label(), activity -> cell(operation, activity));
-  }
-
-  private static String cell(Operation operation, Activity activity) {
-    if (operation.reasonAgainst(activity).isEmpty()) {
-      return "yes";
-    }
-    // LoadChanges asks the table only about the failovers that a load can't do without.
-    return operation == Operation.LOAD && activity == Activity.FAILOVER ? "mostly" : "**no**";
-  }
-
-  private static String row(String first, Function<Activity, String> cell) {
-    return Stream.concat(Stream.of(first), Arrays.stream(Activity.values()).map(cell))
-        .collect(Collectors.joining(" | ", "| ", " |"));
+  private static String row(Activity activity) {
+    return Arrays.stream(Operation.values())
+        .filter(operation -> operation.reasonAgainst(activity).isPresent())
+        .map(Operation::label)
+        .collect(Collectors.joining("; ", "| " + activity.state() + " | ", " |\n"));
   }
 }

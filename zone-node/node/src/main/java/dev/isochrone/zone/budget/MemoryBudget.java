@@ -5,7 +5,8 @@ import java.util.Arrays;
 /**
  * Divides a node's heap among everything that grows with partitions or load. The engine's cache
  * comes first, and all other parts are fractions of the rest. They leave room for what the parts
- * cause, such as the copies that a flush makes: docs/operating/sizing.md has the table.
+ * cause, such as the copies that a flush makes. Write sessions, messages in transit and unwritten
+ * history are not in the budget.
  *
  * <p>In the default heap, a single partition gets what its own default limits allow.
  *
