@@ -305,7 +305,7 @@
               </pluginExtensions>
               <container>
                 <entrypoint>/opt/isochrone/isochrone</entrypoint>
-                <args>node,--config,/etc/isochrone/server.yaml</args>
+                <args>container,/etc/isochrone,/var/lib/isochrone</args>
                 <environment>
                   <LANG>C.UTF-8</LANG>
                   <PATH>/opt/isochrone:/opt/isochrone/runtime/bin:/bin</PATH>

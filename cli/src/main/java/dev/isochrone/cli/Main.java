@@ -1,5 +1,6 @@
 package dev.isochrone.cli;
 
+import dev.isochrone.cli.server.DevCommand;
 import dev.isochrone.cli.access.AuthCommand;
 import dev.isochrone.cli.access.GrantCommand;
 import dev.isochrone.cli.access.LoginCommand;
@@ -102,6 +103,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       DemoCommand.class,
+DevCommand.class,
       PutCommand.class,
       PatchCommand.class,
       GetCommand.class,

@@ -251,11 +251,14 @@ public final class InProcessCluster implements AutoCloseable {
   public synchronized void start(Collection<Region> regions)
       throws IOException, InterruptedException {
 
-    List<Task> starts = new ArrayList<>();
-    regions.forEach(region -> starts.add(() -> startController(region)));
-    NodeId first = InProcessControllers.controllerOf(directory.regions().firstKey());
-    starts.add(() -> controllers.orElseThrow().createCluster(tlsOf(first)));
-    inParallel(starts);
+    inParallel(regions.stream().<Task>map(region -> () -> startController(region)).toList());
+NodeId first = InProcessControllers.controllerOf(directory.regions().firstKey());
+try {
+// Only now, because a channel that found no server waits a second before it connects again.
+controllers.orElseThrow().createCluster(tlsOf(first));
+} catch (RefusedException e) {
+throw new IOException(e.getMessage(), e);
+}
     startNodes(regions);
   }
 

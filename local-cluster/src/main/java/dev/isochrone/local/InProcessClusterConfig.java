@@ -36,10 +36,10 @@ public record InProcessClusterConfig(
     boolean tls) {
 
   /** Difference between the ports of one node and the next. */
-  static final int PORT_STRIDE = 10;
+  public static final int PORT_STRIDE = 10;
 
   /** Number of ports that a node uses: for clients, servers, Raft, HTTP and SQL. */
-  static final int PORTS = 5;
+  public static final int PORTS = 5;
 
   /**
    * Partitions, residency domains and coordinates of regions.

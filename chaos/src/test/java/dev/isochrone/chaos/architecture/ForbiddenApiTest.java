@@ -38,7 +38,9 @@ class ForbiddenApiTest {
           "dev.isochrone.zone.store.memory.HashIndex -> java.security.SecureRandom.<init>",
           // Two processes that write one backup must differ in their ids.
           "dev.isochrone.cli.backup.RunCommand -> java.security.SecureRandom.<init>",
-          // Jitter of retries. RetryState receives it as an argument.
+          // A password must be unpredictable.
+"dev.isochrone.cli.server.DevUser -> java.security.SecureRandom.<init>",
+// Jitter of retries. RetryState receives it as an argument.
           "dev.isochrone.client.Dispatcher -> java.util.concurrent.ThreadLocalRandom.current",
           "dev.isochrone.cli.Main -> java.lang.System.exit");
 

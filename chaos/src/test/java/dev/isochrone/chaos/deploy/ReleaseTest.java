@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.deploy;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -70,7 +71,7 @@ class ReleaseTest {
 
   /** With AOTMode=on the JVM fails instead of ignoring a cache that does not match its jars. */
   @ParameterizedTest
-  @ValueSource(strings = {"node", "get"})
+  @ValueSource(strings = {"node", "dev", "get"})
   void caches_afterUnpacking_matchTheRelease(String command) throws Exception {
     assumeTrue(Files.exists(release.resolve("server.aot")), "the release's Java is older than 25");
 
@@ -104,6 +105,15 @@ class ReleaseTest {
   }
 
   @Test
+void dev_afterKill_hasItsRows() throws Exception {
+for (String rows : List.of("1", "2")) {
+try (DevProcess dev = new DevProcess(release.resolve("isochrone"), empty.resolve("dev"), Map.of(), "--port=0")) {
+assertThat(dev.query("-", "CREATE TABLE IF NOT EXISTS t (id serial)", "INSERT INTO t DEFAULT VALUES", "SELECT count(*) FROM t")).isEqualTo(rows);
+}
+}
+}
+
+@Test
   void protoFiles_describeOnlyPublicApi() {
     assertThat(release.resolve("proto/isochrone/v1/data.proto")).content().contains("service Data");
     assertThat(release.resolve("proto/isochrone/v1/refusal.proto")).isRegularFile();

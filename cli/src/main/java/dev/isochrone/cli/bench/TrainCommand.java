@@ -1,5 +1,6 @@
 package dev.isochrone.cli.bench;
 
+import java.sql.SQLException;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.Program;
 import dev.isochrone.cli.command.Subcommand;
@@ -67,7 +68,7 @@ public final class TrainCommand extends Subcommand {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException, InterruptedException, SQLException {
     if (subject == Subject.SERVERS) {
       trainServers();
     } else {
@@ -84,7 +85,8 @@ public final class TrainCommand extends Subcommand {
     return ExitCode.DONE.number();
   }
 
-  private void trainServers() throws IOException {
+  private void trainServers() throws IOException, InterruptedException, SQLException {
+new DevTraining(program, dir.resolve("dev")).run();
     run("demo --exit --short --population 400000 --port 0");
     InProcessClusterConfig config =
         BenchTable.cluster(dir, /* partitions= */ 1, TableAttributes.DEFAULT);

@@ -1,5 +1,6 @@
 package dev.isochrone.consensus.ratis;
 
+import java.util.List;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -120,11 +121,22 @@ final class EarlyElections implements ServerInterceptor {
     return timeout.plus(timeout.dividedBy(10)).plus(timeout.dividedBy(2).multipliedBy(earlier));
   }
 
-  private void standIfSilent(RaftServer.Division member, Timestamp due) {
+  /** Lets a member stand at once if it is its group's only one, because no other can lead. */
+static void standIfAlone(RaftServer.Division member) {
+if (member.getRaftConf().getAllPeers().stream().map(RaftPeer::getId).toList().equals(List.of(member.getId()))) {
+stand(member, Duration.ZERO);
+}
+}
+
+private void standIfSilent(RaftServer.Division member, Timestamp due) {
     if (due.elapsedTimeMs() > timeout.toMillis() / 2) {
       return; // This process has paused, so the leader's requests may be unread.
     }
-    TimeDuration silence = TimeDuration.valueOf(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    stand(member, timeout);
+}
+
+private static void stand(RaftServer.Division member, Duration silenceMin) {
+TimeDuration silence = TimeDuration.valueOf(silenceMin.toMillis(), TimeUnit.MILLISECONDS);
     try {
       synchronized (member) { // Ratis' lock of the member.
         Optional<?> follower = (Optional<?>) FOLLOWER.invoke(ROLE.invoke(member));

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 public final class IdentityFile {
-  private static final String NAME = "identity.properties";
+  public static final String NAME = "identity.properties";
   private static final String CLUSTER = "cluster.id";
   private static final String INSTANCE = "instance.id";
   private static final String ACCEPTED = "accepted";

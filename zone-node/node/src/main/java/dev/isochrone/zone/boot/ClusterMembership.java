@@ -1,5 +1,6 @@
 package dev.isochrone.zone.boot;
 
+import dev.isochrone.server.GrowingPause;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
@@ -62,7 +63,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterMembership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
-  private static final Duration REGISTER_RETRY_DELAY = Duration.ofMillis(500);
+  private static final Duration REGISTER_PAUSE_MAX = Duration.ofMillis(500);
 
   /** After this time, an accepted node starts although no controller answers. */
   private static final Duration START_ALONE_AFTER = Duration.ofSeconds(5);
@@ -105,6 +106,8 @@ public final class ClusterMembership implements AutoCloseable {
 
   /** Its logs are those of the disk before the node joined any group. */
   private NodeRegistrar.Report report;
+
+private final GrowingPause registerPause = new GrowingPause(REGISTER_PAUSE_MAX);
 
   /** Whether a controller has accepted the disk since this start. */
   private boolean isConfirmed;
@@ -442,7 +445,7 @@ public final class ClusterMembership implements AutoCloseable {
 
   private void registerLater() {
     var unused =
-        scheduler.schedule(this::register, REGISTER_RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+        scheduler.schedule(this::register, registerPause.nextNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Stops registering and fetching; the last directory remains available. */

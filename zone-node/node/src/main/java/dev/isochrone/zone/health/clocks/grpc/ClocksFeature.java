@@ -24,7 +24,8 @@ public record ClocksFeature(NodeParts node) implements NodeFeature {
 
   @Override
   public void schedule(NodeTasks tasks) {
-    tasks.every(NodeTasks.TICK, this::tickClock);
+    tasks.now(this::tickClock);
+tasks.every(NodeTasks.TICK, this::tickClock);
   }
 
   /**
