@@ -5,6 +5,7 @@ interface Answers {
   login: string;
   world: World;
   throughput: { from: string; to: string; bytesPerSecond: number }[];
+  statements: Record<string, Statements | undefined>;
   charts: Point[];
   health: { problems: Finding[]; regions: RegionHealth[] };
   moves: { moves: { partitions: number[]; from: string[]; to: string[] }[]; upkeep: string[] };
@@ -55,6 +56,7 @@ type RegionLink = {
   changes: number;
   bytes: number;
 };
+type Statements = { local: number; remote: number };
 type Point = {
   region: string;
   at: number;

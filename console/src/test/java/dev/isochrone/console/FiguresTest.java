@@ -52,7 +52,16 @@ class FiguresTest {
             new Point(EU, LoadCalls.STEP_MILLIS, 1, 0, Optional.empty(), Optional.empty(), 25));
   }
 
-  private static Link streaming(long lagMillis, long rows) {
+  @Test
+void sum_ofStatements_needsTheCountsOfAllNodes() {
+NodeSample counted = new NodeSample(0, 0, 0, Optional.empty(), 0, Map.of(), Optional.of(new NodeSample.Statements(3, 1)));
+
+assertThat(LoadCalls.sum(List.of(List.of(counted, counted), List.of(counted)), 2)).contains(new NodeSample.Statements(9, 3));
+assertThat(LoadCalls.sum(List.of(List.of(counted)), 2)).isEmpty();
+assertThat(LoadCalls.sum(List.of(List.of(counted), List.of(sample(0, 0, 0))), 2)).isEmpty();
+}
+
+private static Link streaming(long lagMillis, long rows) {
     return new Link(
         US,
         LinkState.STREAMING,
@@ -63,6 +72,6 @@ class FiguresTest {
   }
 
   private static NodeSample sample(long at, double requests, double latency) {
-    return new NodeSample(at, requests, latency, Optional.empty(), 250, Map.of());
+    return new NodeSample(at, requests, latency, Optional.empty(), 250, Map.of(), Optional.empty());
   }
 }

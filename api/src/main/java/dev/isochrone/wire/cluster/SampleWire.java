@@ -24,7 +24,8 @@ public final class SampleWire {
               .setRequestsPerSecond(sample.requestsPerSecond())
               .setMeanLatencyMillis(sample.meanLatencyMillis())
               .setDiskUsedPermille(sample.diskUsedPermille());
-      sample.lag().ifPresent(lag -> next.setLagMillis(lag.toMillis()));
+      sample.statements().ifPresent(counts -> next.setLocalStatements(counts.local()).setRemoteStatements(counts.remote()));
+sample.lag().ifPresent(lag -> next.setLagMillis(lag.toMillis()));
       sample
           .linkBytesPerSecond()
           .forEach((peer, bytes) -> next.putLinkBytesPerSecond(peer.name(), bytes));
@@ -48,6 +49,6 @@ public final class SampleWire {
             ? Optional.of(Duration.ofMillis(sample.getLagMillis()))
             : Optional.empty(),
         sample.getDiskUsedPermille(),
-        links);
+        links, sample.hasLocalStatements() ? Optional.of(new NodeSample.Statements(sample.getLocalStatements(), sample.getRemoteStatements())) : Optional.empty());
   }
 }

@@ -9,6 +9,9 @@ export const count = (value) => (value == null ? '?' : WHOLE.format(value));
 /** @param {number} value */
 export const rounded = (value) => ROUNDED.format(value);
 
+/** The local share, rounded down so that 100 % means all. Empty without statements. @param {Statements} statements */
+export const share = ({ local, remote }) => (local + remote === 0 ? '' : `${Math.floor((100 * local) / (local + remote))} %`);
+
 /** @param {number} value @param {string} noun */
 export const counted = (value, noun) => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
 

@@ -1,20 +1,18 @@
 // The regions and their links on a map.
 
 import { useLoader } from './api.js';
-import { duration } from './format.js';
+import { duration, share } from './format.js';
+import { arrange, covers } from './layout.js';
 import { note } from './parts.js';
 import { stateOf, toneOf } from './regions.js';
 
 const { h } = preact;
 const { useMemo } = preactHooks;
 
-const WIDTH = 960;
-const HEIGHT = 400;
-const projection = d3
-  .geoNaturalEarth1()
-  .rotate([-11, 0])
-  .scale(190)
-  .translate([WIDTH / 2, 258]);
+/** @import { Box, Route, Spot } from './layout.js' */
+
+const FRAME = { x: 480, y: 200, width: 960, height: 400 };
+const LINE_HEIGHT = 15;
 
 /** Longitude and latitude for a region without coordinates, by how its name begins. @type {[RegExp, [number, number]][]} */
 const USUAL_PLACES = [
@@ -35,85 +33,108 @@ const USUAL_PLACES = [
   [/^australia/, [151, -34]],
 ];
 
-/** Places each region, and moves it down until it covers no other. @param {RegionState[]} regions */
-function place(regions) {
-  /** @type {Map<string, [number, number]>} */
-  const points = new Map();
-  for (const { name, coordinates } of regions) {
-    const onEarth = coordinates
-      ? /** @type {[number, number]} */ ([coordinates.longitude / 1e6, coordinates.latitude / 1e6])
-      : USUAL_PLACES.find(([pattern]) => pattern.test(name))?.[1];
-    let [x, y] = (onEarth && projection(onEarth)) ?? [110, 200];
-    while ([...points.values()].some(([otherX, otherY]) => Math.abs(otherX - x) < 90 && Math.abs(otherY - y) < 56)) {
-      [x, y] = y < HEIGHT - 110 ? [x, y + 28] : [x + 45, y];
-    }
-    points.set(name, [x, y]);
-  }
-  return points;
+/** @param {RegionState} region @returns {Spot} */
+const placeOf = ({ name, coordinates }) =>
+  coordinates
+    ? [coordinates.longitude / 1e6, coordinates.latitude / 1e6]
+    : (USUAL_PLACES.find(([pattern]) => pattern.test(name))?.[1] ?? [-35, 20]);
+
+/** Shows the whole world, or a part if that has all places. @param {Spot[]} places */
+function projectionOf(places) {
+  const world = d3.geoNaturalEarth1().rotate([-11, 0]).scale(190).translate([FRAME.x, 258]);
+  const [[left, top], [right, bottom]] = d3.geoPath(world).bounds({ type: 'MultiPoint', coordinates: places });
+  const zoom = Math.min(5, 560 / (right - left), 240 / (bottom - top));
+  return zoom < 1.5 || (left === right && top === bottom)
+    ? world
+    : world
+        .scale(190 * zoom)
+        .translate([FRAME.x + (FRAME.x - (left + right) / 2) * zoom, FRAME.y + (258 - (top + bottom) / 2) * zoom]);
 }
 
 const STATES = ['streaming', 'unknown', 'lagging', 'waiting', 'paused', 'parked'];
 
-/** For each pair of regions, the direction with the worse state or lag. @param {RegionLink[]} links */
-function worseDirections(links) {
-  const sorted = [...links].sort(
-    (one, other) => STATES.indexOf(one.state) - STATES.indexOf(other.state) || (one.lag ?? 0) - (other.lag ?? 0),
-  );
-  return [...new Map(sorted.map((link) => [[link.from, link.to].sort().join(' '), link])).values()];
-}
+/** The direction with the worse state or lag. @param {RegionLink[]} links @param {string[]} pair */
+const worseDirection = (links, pair) =>
+  links
+    .filter(({ from, to }) => pair.includes(from) && pair.includes(to))
+    .sort((one, other) => STATES.indexOf(one.state) - STATES.indexOf(other.state) || (one.lag ?? 0) - (other.lag ?? 0))
+    .pop();
 
-/**
- * An arc that bends away from the other regions.
- *
- * @param {RegionLink} link @param {Map<string, [number, number]>} points @param {boolean} hasLabel
- */
-function arc(link, points, hasLabel) {
-  const [[x1, y1], [x2, y2]] = [link.from, link.to].sort().map((region) => points.get(region) ?? [0, 0]);
-  const side = [...points.values()].reduce((sum, [x, y]) => sum + Math.round((x - x1) * (y2 - y1) - (y - y1) * (x2 - x1)), 0);
-  const bend = side > 0 ? -0.14 : 0.14;
-  const [bendX, bendY] = [(y2 - y1) * bend, (x1 - x2) * bend];
-  const [middleX, middleY] = [(x1 + x2) / 2, (y1 + y2) / 2];
+/** @param {RegionLink} link @param {Route} route */
+function arc(link, { line, label }) {
+  const isDrawn = line.map((spot) => !(label && covers(label, spot)));
+  const path = line.map(([x, y], i) => (isDrawn[i] ? `${isDrawn[i - 1] ? 'L' : 'M'}${x.toFixed(1)},${y.toFixed(1)}` : ''));
   const figure = link.state === 'streaming' || link.state === 'lagging' ? duration(link.lag) : link.state;
   return h(
     'g',
     { class: `link ${toneOf(link)} ${link.state}` },
-    h('path', { d: `M${x1},${y1} Q${middleX + bendX},${middleY + bendY} ${x2},${y2}` }),
-    hasLabel && h('text', { x: middleX + bendX / 2, y: middleY + bendY / 2 + 4 }, figure),
+    h('title', null, `${link.from} → ${link.to}: ${figure}`),
+    h('path', { d: path.join('') }),
+    label && h('text', { x: label.x, y: label.y + 4 }, figure),
   );
 }
 
-/** @param {RegionState} region @param {[number, number]} point @param {string[]} domains */
-function marker(region, [x, y], domains) {
+/** The lines below a region's name. @param {RegionState} region @param {World} world @param {Statements} [statements] */
+function detailsOf(region, { domains }, statements) {
   const [tone, state] = stateOf(region);
+  const own = domains.filter((domain) => domain.regions.includes(region.name)).map((domain) => `domain ${domain.name}`);
+  const local = statements ? share(statements) : '';
+  return [local && `${local} local`, tone === 'good' ? own.join(', ') : state].filter(Boolean);
+}
+
+/** Leaves room for wide fonts, and for a share that comes and goes. @param {string} name @param {string[]} details */
+const sizeOf = (name, details) => ({
+  width: Math.max(84, name.length * 10, ...details.map((line) => line.length * 7.5)),
+  height: (1 + Math.max(1, details.length)) * LINE_HEIGHT + 2,
+});
+
+/** @param {RegionState} region @param {string[]} details @param {Spot} spot @param {Box} [label] */
+function marker(region, details, [cx, cy], label) {
+  const { x, y } = label ?? { x: cx, y: cy - 32 };
+  const top = y + 5 - (details.length * LINE_HEIGHT) / 2;
   return h(
     'g',
-    { class: `region ${tone}`, transform: `translate(${x} ${y})` },
-    h('circle', { class: 'halo', r: 17 }),
-    h('circle', { r: 7 }),
-    h('text', { class: 'name', y: -24 }, region.name),
-    h('text', { y: 33 }, tone === 'good' ? domains.join(', ') : state),
+    { class: `region ${stateOf(region)[0]}` },
+    h('circle', { class: 'halo', cx, cy, r: 14 }),
+    h('circle', { cx, cy, r: 7 }),
+    h('text', { class: 'name', x, y: top }, region.name),
+    details.map((line, i) => h('text', { x, y: top + (i + 1) * LINE_HEIGHT }, line)),
   );
 }
 
-/** @param {{ world: World }} props */
-export function WorldMap({ world: { regions, links, domains } }) {
+/** @param {Box[]} boxes */
+function viewBox(boxes) {
+  const xs = boxes.flatMap(({ x, width }) => [x - width / 2, x + width / 2]);
+  const ys = boxes.flatMap(({ y, height }) => [y - height / 2, y + height / 2]);
+  return [Math.min(...xs), Math.min(...ys), Math.max(...xs) - Math.min(...xs), Math.max(...ys) - Math.min(...ys)].join(' ');
+}
+
+/** @param {{ world: World, statements: Answers['statements'] }} props */
+export function WorldMap({ world, statements }) {
+  const { regions, links } = world;
+  const places = regions.map(placeOf);
+  const projection = useMemo(() => projectionOf(places), [places.join()]);
   const land = useLoader('land', () => fetch('land.json').then((response) => response.json()), 0).value;
-  const outline = useMemo(() => (land ? d3.geoPath(projection)(land) : null) ?? '', [land]);
-  const points = place(regions);
+  const outline = useMemo(() => (land ? d3.geoPath(projection)(land) : null) ?? '', [land, projection]);
+  const details = regions.map((region) => detailsOf(region, world, statements[region.name]));
+  const sites = regions.map(({ name }, i) => ({ spot: projection(places[i]) ?? places[i], ...sizeOf(name, details[i]) }));
+  const { spots, labels, routes, taken, isOnEarth } = useMemo(() => arrange(sites, FRAME), [JSON.stringify(sites)]);
+  const map = h(
+    'svg',
+    { class: 'map', viewBox: viewBox([FRAME, ...taken]), role: 'img', 'aria-label': 'The regions and links of the tables below' },
+    isOnEarth && h('path', { class: 'land', d: outline }),
+    routes.map((route) => {
+      const pair = route.ends.map((i) => regions[i].name);
+      const link = worseDirection(links, pair);
+      return link && arc(link, route);
+    }),
+    regions.map((region, i) => marker(region, details[i], spots[i], labels[i])),
+  );
   return [
-    h(
-      'svg',
-      { class: 'map', viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: 'img', 'aria-label': 'The regions and links of the tables below' },
-      h('path', { class: 'land', d: outline }),
-      worseDirections(links).map((link) => arc(link, points, regions.length <= 5 || link.state !== 'streaming')),
-      regions.map((region) =>
-        marker(
-          region,
-          points.get(region.name) ?? [0, 0],
-          domains.filter((domain) => domain.regions.includes(region.name)).map((domain) => `domain ${domain.name}`),
-        ),
-      ),
+    h('div', { class: 'atlas' }, map),
+    note(
+      "Lines show the lag of replication. “Local” is the share of a region's statements in the last minute that needed no other region.",
     ),
-    regions.some((region) => !region.coordinates) && note('A region without coordinates is placed by its name.'),
+    isOnEarth && regions.some((region) => !region.coordinates) && note('A region without coordinates is placed by its name.'),
   ];
 }

@@ -1,5 +1,5 @@
 import { call, useQuery } from '../api.js';
-import { bytes, count, duration } from '../format.js';
+import { bytes, count, duration, share } from '../format.js';
 import { WorldMap } from '../map.js';
 import { badge, Change, card, loaded, note, table } from '../parts.js';
 import { stateOf, toneOf, useLastKnown } from '../regions.js';
@@ -58,11 +58,21 @@ function demoButtons({ regions, links }, visitor, onDone) {
   );
 }
 
+/** @param {Statements} [statements] */
+function describe(statements) {
+  if (!statements) {
+    return '?';
+  }
+  return share(statements) ? `${share(statements)} of ${count(statements.local + statements.remote)}` : 'none ran';
+}
+
 /** @param {PageProps} props */
 export function WorldPage({ visitor }) {
   const query = useQuery('world', {}, 2000);
+  const counts = useQuery('statements', {}, 5000);
+  const statements = counts.error ? {} : (counts.value ?? {});
   return loaded(query, (world) => [
-    h('section', { class: 'card', 'aria-label': 'Map' }, h(WorldMap, { world })),
+    h('section', { class: 'card', 'aria-label': 'Map' }, h(WorldMap, { world, statements })),
     visitor.isDemo && demoButtons(world, visitor, query.reload),
     h(
       'div',
@@ -73,6 +83,7 @@ export function WorldPage({ visitor }) {
           ['Region', (region) => region.name],
           ['State', (region) => badge(...stateOf(region))],
           ['#Partitions', (region) => count(region.partitions)],
+          ['#Local statements', (region) => describe(statements[region.name])],
         ]),
       ),
       card(

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.error.SqlException;
@@ -83,7 +84,10 @@ public final class Prepared {
     return plan.command().map(Command::isWrite).orElse(true);
   }
 
-  /** See {@link Command#isOneRead}. */
+  /** Whether it is a query or write of tables, or runs a prepared statement. */
+boolean mayUseRows() { return !plan.locks().isEmpty() || parsed().statement() instanceof Control.Execute; }
+
+/** See {@link Command#isOneRead}. */
   boolean isOneRead() {
     return plan.isOneRead();
   }

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import dev.isochrone.sql.activity.LocalStatements;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Maps;
@@ -47,6 +48,7 @@ public final class Session implements AutoCloseable {
   private final PreparedStatements statements;
   private final RecentPlans recentPlans;
   private final Runner runner;
+private final LocalStatements localStatements;
 
   /** Whether a rollback would undo all that this request has done. */
   private boolean isRepeatable;
@@ -86,7 +88,8 @@ public final class Session implements AutoCloseable {
             pid,
             this::storeTransaction,
             client::notice);
-    this.portals = new Portals(Parser.CHARACTERS_MAX);
+    this.localStatements = new LocalStatements(engine.activity());
+this.portals = new Portals(Parser.CHARACTERS_MAX);
     this.transactions = new TransactionBlocks(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
     this.recentPlans = new RecentPlans(context, statements);
@@ -266,6 +269,7 @@ public final class Session implements AutoCloseable {
     long calls = portal.isStarted() ? 0 : 1;
     long startNanos = context.engine().ticker().nanos();
     long roundTrips = transactions.roundTrips();
+if (!portal.isStarted() && portal.prepared().mayUseRows()) { localStatements.begin(roundTrips); }
     OptionalLong rows = OptionalLong.empty();
     try {
       Optional<String> tag = run(portal, rowsMax, isLast);
@@ -357,6 +361,7 @@ public final class Session implements AutoCloseable {
 
   /** Rolls an implicit transaction back, or marks a block as failed. */
   public void fail() {
+localStatements.discard();
     transactions.fail();
   }
 
@@ -374,7 +379,7 @@ public final class Session implements AutoCloseable {
       return false;
     }
     repeats++;
-    transactions.fail();
+fail();
     statements.undoRequest();
 
     return true;
@@ -382,6 +387,7 @@ public final class Session implements AutoCloseable {
 
   /** Ends a request, and returns the letter of {@code ReadyForQuery}. */
   public char endRequest() {
+if (!isInBlock()) { localStatements.end(transactions.roundTrips()); }
     SessionActivity.Now last = context.activity().now();
     String state =
         switch (transactions.state()) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.admin;
 
+import java.util.Optional;
 import com.google.common.collect.EvictingQueue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.Region;
@@ -25,11 +26,11 @@ public final class LoadSamples {
 
   @GuardedBy("this") private Counters last;
 
-  /** A number of requests, and the sum of their times. */
-  public record Requests(long count, long nanos) {}
+  /** A number of requests, the sum of their times, and where those with tables have run. */
+public record Requests(long count, long nanos, NodeSample.Statements withTables) {}
 
   private record Counters(
-      long atNanos, long requests, long requestNanos, Map<Region, Long> linkBytes) {}
+      long atNanos, long requests, long requestNanos, Map<Region, Long> linkBytes, NodeSample.Statements statements) {}
 
   public LoadSamples(ClusterView view, NodeStats stats, Supplier<Requests> sql) {
     this.view = view;
@@ -62,7 +63,7 @@ public final class LoadSamples {
             requests == 0 ? 0 : (now.requestNanos() - before.requestNanos()) / 1e6 / requests,
             view.greatestLag(),
             view.diskUsedPermille(),
-            links));
+            links, Optional.of(now.statements().minus(before.statements()))));
   }
 
   private Counters read() {
@@ -75,6 +76,6 @@ public final class LoadSamples {
     }
     Map<Region, Long> links = new HashMap<>();
     stats.links().regions().forEach(peer -> links.put(peer, stats.links().wireBytes(peer)));
-    return new Counters(stats.clients().nanos(), requests, nanos, links);
+    return new Counters(stats.clients().nanos(), requests, nanos, links, statements.withTables());
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.boot;
 
+import dev.isochrone.wire.cluster.NodeSample;
 import com.google.common.reflect.Reflection;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.TableName;
@@ -59,7 +60,7 @@ final class NoSql implements SqlLayer, NodeFeature {
 
   @Override
   public LoadSamples.Requests requests() {
-    return new LoadSamples.Requests(0, 0);
+    return new LoadSamples.Requests(0, 0, NodeSample.Statements.NONE);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql.grpc;
 
+import dev.isochrone.wire.cluster.NodeSample;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.CannotListenException;
@@ -78,7 +79,7 @@ public final class NodeSql implements SqlLayer {
   @Override
   public LoadSamples.Requests requests() {
     NodeActivity activity = stores.engine().activity();
-    return new LoadSamples.Requests(activity.calls(), activity.nanos());
+    return new LoadSamples.Requests(activity.calls(), activity.nanos(), new NodeSample.Statements(activity.localStatements(), activity.remoteStatements()));
   }
 
   @Override
