@@ -1,6 +1,5 @@
 package dev.isochrone.cli;
 
-import dev.isochrone.cli.server.DevCommand;
 import dev.isochrone.cli.access.AuthCommand;
 import dev.isochrone.cli.access.GrantCommand;
 import dev.isochrone.cli.access.LoginCommand;
@@ -55,6 +54,7 @@ import dev.isochrone.cli.row.RowPrinter;
 import dev.isochrone.cli.row.ScanCommand;
 import dev.isochrone.cli.row.WhereCommand;
 import dev.isochrone.cli.server.ControllerCommand;
+import dev.isochrone.cli.server.DevCommand;
 import dev.isochrone.cli.server.DirectoryCommand;
 import dev.isochrone.cli.server.InitCommand;
 import dev.isochrone.cli.server.NodeCommand;
@@ -103,7 +103,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       DemoCommand.class,
-DevCommand.class,
+      DevCommand.class,
       PutCommand.class,
       PatchCommand.class,
       GetCommand.class,

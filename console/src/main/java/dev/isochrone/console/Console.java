@@ -72,7 +72,7 @@ public final class Console implements HttpSite, AutoCloseable {
             entry("login", SessionCalls::logIn),
             entry("world", WorldCalls::world),
             entry("throughput", LoadCalls::throughput),
-entry("statements", LoadCalls::statements),
+            entry("statements", LoadCalls::statements),
             entry("charts", LoadCalls::charts),
             entry("health", HealthCalls::health),
             entry("moves", HealthCalls::moves),

@@ -1,11 +1,11 @@
 package dev.isochrone.console;
 
-import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.NodeSample;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,21 +73,26 @@ final class LoadCalls {
   }
 
   /** The statements of the last minute. A region is absent unless all its nodes report theirs. */
-static Map<Region, NodeSample.Statements> statements(Visit visit) throws RefusedException {
-Map<Region, NodeSample.Statements> sums = new TreeMap<>();
-Map<Region, List<List<NodeSample>>> samples = samples(visit, visit.caller().clock().millis() - Duration.ofMinutes(1).toMillis());
-for (RegionEntry entry : visit.client().directory().regions().values()) {
-sum(samples.getOrDefault(entry.region(), List.of()), entry.nodes().size()).ifPresent(sum -> sums.put(entry.region(), sum));
-}
-return sums;
-}
+  static Map<Region, NodeSample.Statements> statements(Visit visit) throws RefusedException {
+    Map<Region, NodeSample.Statements> sums = new TreeMap<>();
+    Map<Region, List<List<NodeSample>>> samples =
+        samples(visit, visit.caller().clock().millis() - Duration.ofMinutes(1).toMillis());
+    for (RegionEntry entry : visit.client().directory().regions().values()) {
+      sum(samples.getOrDefault(entry.region(), List.of()), entry.nodes().size())
+          .ifPresent(sum -> sums.put(entry.region(), sum));
+    }
+    return sums;
+  }
 
-static Optional<NodeSample.Statements> sum(List<List<NodeSample>> reported, int nodes) {
-List<Optional<NodeSample.Statements>> all = reported.stream().flatMap(List::stream).map(NodeSample::statements).toList();
-return reported.size() < nodes || all.contains(Optional.empty()) ? Optional.empty() : all.stream().flatMap(Optional::stream).reduce(NodeSample.Statements::plus);
-}
+  static Optional<NodeSample.Statements> sum(List<List<NodeSample>> reported, int nodes) {
+    List<Optional<NodeSample.Statements>> all =
+        reported.stream().flatMap(List::stream).map(NodeSample::statements).toList();
+    return reported.size() < nodes || all.contains(Optional.empty())
+        ? Optional.empty()
+        : all.stream().flatMap(Optional::stream).reduce(NodeSample.Statements::plus);
+  }
 
-/** The samples of each node that has any. */
+  /** The samples of each node that has any. */
   private static Map<Region, List<List<NodeSample>>> samples(Visit visit, long afterMillis)
       throws RefusedException {
     IsochroneClient client = visit.monitor();

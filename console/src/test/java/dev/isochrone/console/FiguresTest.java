@@ -53,15 +53,18 @@ class FiguresTest {
   }
 
   @Test
-void sum_ofStatements_needsTheCountsOfAllNodes() {
-NodeSample counted = new NodeSample(0, 0, 0, Optional.empty(), 0, Map.of(), Optional.of(new NodeSample.Statements(3, 1)));
+  void sum_ofStatements_needsTheCountsOfAllNodes() {
+    NodeSample counted =
+        new NodeSample(
+            0, 0, 0, Optional.empty(), 0, Map.of(), Optional.of(new NodeSample.Statements(3, 1)));
 
-assertThat(LoadCalls.sum(List.of(List.of(counted, counted), List.of(counted)), 2)).contains(new NodeSample.Statements(9, 3));
-assertThat(LoadCalls.sum(List.of(List.of(counted)), 2)).isEmpty();
-assertThat(LoadCalls.sum(List.of(List.of(counted), List.of(sample(0, 0, 0))), 2)).isEmpty();
-}
+    assertThat(LoadCalls.sum(List.of(List.of(counted, counted), List.of(counted)), 2))
+        .contains(new NodeSample.Statements(9, 3));
+    assertThat(LoadCalls.sum(List.of(List.of(counted)), 2)).isEmpty();
+    assertThat(LoadCalls.sum(List.of(List.of(counted), List.of(sample(0, 0, 0))), 2)).isEmpty();
+  }
 
-private static Link streaming(long lagMillis, long rows) {
+  private static Link streaming(long lagMillis, long rows) {
     return new Link(
         US,
         LinkState.STREAMING,

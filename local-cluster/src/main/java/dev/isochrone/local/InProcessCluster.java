@@ -252,13 +252,13 @@ public final class InProcessCluster implements AutoCloseable {
       throws IOException, InterruptedException {
 
     inParallel(regions.stream().<Task>map(region -> () -> startController(region)).toList());
-NodeId first = InProcessControllers.controllerOf(directory.regions().firstKey());
-try {
-// Only now, because a channel that found no server waits a second before it connects again.
-controllers.orElseThrow().createCluster(tlsOf(first));
-} catch (RefusedException e) {
-throw new IOException(e.getMessage(), e);
-}
+    NodeId first = InProcessControllers.controllerOf(directory.regions().firstKey());
+    try {
+      // Only now, because a channel that found no server waits a second before it connects again.
+      controllers.orElseThrow().createCluster(tlsOf(first));
+    } catch (RefusedException e) {
+      throw new IOException(e.getMessage(), e);
+    }
     startNodes(regions);
   }
 

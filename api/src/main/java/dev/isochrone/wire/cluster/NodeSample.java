@@ -20,16 +20,23 @@ public record NodeSample(
     double meanLatencyMillis,
     Optional<Duration> lag,
     int diskUsedPermille,
-    Map<Region, Double> linkBytesPerSecond, Optional<Statements> statements) {
-/** The numbers of queries and writes of SQL that have needed no other region, and that have needed one. */
-public record Statements(long local, long remote) {
-public static final Statements NONE = new Statements(0, 0);
+    Map<Region, Double> linkBytesPerSecond,
+    Optional<Statements> statements) {
+  /**
+   * The numbers of queries and writes of SQL that have needed no other region, and that have needed
+   * one.
+   */
+  public record Statements(long local, long remote) {
+    public static final Statements NONE = new Statements(0, 0);
 
-public Statements plus(Statements other) { return new Statements(local + other.local, remote + other.remote); }
+    public Statements plus(Statements other) {
+      return new Statements(local + other.local, remote + other.remote);
+    }
 
-public Statements minus(Statements other) { return new Statements(local - other.local, remote - other.remote); }
-}
-
+    public Statements minus(Statements other) {
+      return new Statements(local - other.local, remote - other.remote);
+    }
+  }
 
   public NodeSample {
     linkBytesPerSecond = Map.copyOf(linkBytesPerSecond);

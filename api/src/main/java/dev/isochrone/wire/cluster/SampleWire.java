@@ -24,8 +24,12 @@ public final class SampleWire {
               .setRequestsPerSecond(sample.requestsPerSecond())
               .setMeanLatencyMillis(sample.meanLatencyMillis())
               .setDiskUsedPermille(sample.diskUsedPermille());
-      sample.statements().ifPresent(counts -> next.setLocalStatements(counts.local()).setRemoteStatements(counts.remote()));
-sample.lag().ifPresent(lag -> next.setLagMillis(lag.toMillis()));
+      sample
+          .statements()
+          .ifPresent(
+              counts ->
+                  next.setLocalStatements(counts.local()).setRemoteStatements(counts.remote()));
+      sample.lag().ifPresent(lag -> next.setLagMillis(lag.toMillis()));
       sample
           .linkBytesPerSecond()
           .forEach((peer, bytes) -> next.putLinkBytesPerSecond(peer.name(), bytes));
@@ -49,6 +53,11 @@ sample.lag().ifPresent(lag -> next.setLagMillis(lag.toMillis()));
             ? Optional.of(Duration.ofMillis(sample.getLagMillis()))
             : Optional.empty(),
         sample.getDiskUsedPermille(),
-        links, sample.hasLocalStatements() ? Optional.of(new NodeSample.Statements(sample.getLocalStatements(), sample.getRemoteStatements())) : Optional.empty());
+        links,
+        sample.hasLocalStatements()
+            ? Optional.of(
+                new NodeSample.Statements(
+                    sample.getLocalStatements(), sample.getRemoteStatements()))
+            : Optional.empty());
   }
 }

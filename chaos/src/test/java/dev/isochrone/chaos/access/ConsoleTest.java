@@ -1,8 +1,5 @@
 package dev.isochrone.chaos.access;
 
-import dev.isochrone.wire.cluster.NodeSample;
-import com.google.common.io.Resources;
-import dev.isochrone.model.NodeId;
 import static dev.isochrone.chaos.access.SecuredCluster.DEADLINE;
 import static dev.isochrone.chaos.access.SecuredCluster.EU;
 import static dev.isochrone.chaos.access.SecuredCluster.US;
@@ -11,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.io.Resources;
 import dev.isochrone.api.v1.ClusterGrpc;
 import dev.isochrone.api.v1.StatusRequest;
 import dev.isochrone.chaos.console.Browser;
@@ -21,12 +19,14 @@ import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.ListenConfig;
 import dev.isochrone.server.access.Caller;
+import dev.isochrone.wire.cluster.NodeSample;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.tls.Credentials;
@@ -241,46 +241,69 @@ class ConsoleTest {
   }
 
   @Test
-void statements_countOnceAtTheirOwnNode_withTheirCommit() throws Exception {
-String password = URLEncoder.encode(PASSWORD, StandardCharsets.UTF_8);
-try (Sql america = cluster.connectSql(US, "root", password); Sql europe = cluster.connectSql(EU, "root", password)) {
-america.run("CREATE TABLE near (id int PRIMARY KEY)", "CREATE TABLE prices (id int PRIMARY KEY) WITH (locality = 'global')");
-NodeSample.Statements inAmerica = statementsAt("us-east-a");
-NodeSample.Statements inEurope = statementsAt("eu-west-a");
+  void statements_countOnceAtTheirOwnNode_withTheirCommit() throws Exception {
+    String password = URLEncoder.encode(PASSWORD, StandardCharsets.UTF_8);
+    try (Sql america = cluster.connectSql(US, "root", password);
+        Sql europe = cluster.connectSql(EU, "root", password)) {
+      america.run(
+          "CREATE TABLE near (id int PRIMARY KEY)",
+          "CREATE TABLE prices (id int PRIMARY KEY) WITH (locality = 'global')");
+      NodeSample.Statements inAmerica = statementsAt("us-east-a");
+      NodeSample.Statements inEurope = statementsAt("eu-west-a");
 
-america.run("SELECT 1", "SELECT FROM pg_stat_activity", "BEGIN", "INSERT INTO near VALUES (1)", "SELECT FROM near", "COMMIT");
-america.run("BEGIN", "INSERT INTO prices VALUES (1)", "COMMIT");
-europe.run("INSERT INTO near VALUES (2)", "SELECT FROM near WHERE id = 2");
+      america.run(
+          "SELECT 1",
+          "SELECT FROM pg_stat_activity",
+          "BEGIN",
+          "INSERT INTO near VALUES (1)",
+          "SELECT FROM near",
+          "COMMIT");
+      america.run("BEGIN", "INSERT INTO prices VALUES (1)", "COMMIT");
+      europe.run("INSERT INTO near VALUES (2)", "SELECT FROM near WHERE id = 2");
 
-assertThat(statementsAt("us-east-a").minus(inAmerica)).isEqualTo(new NodeSample.Statements(2, 1));
-assertThat(statementsAt("eu-west-a").minus(inEurope)).isEqualTo(new NodeSample.Statements(0, 2));
-logIn("root");
-open("world", "% local", "% of");
-america.run("DROP TABLE near, prices");
-}
-}
+      assertThat(statementsAt("us-east-a").minus(inAmerica))
+          .isEqualTo(new NodeSample.Statements(2, 1));
+      assertThat(statementsAt("eu-west-a").minus(inEurope))
+          .isEqualTo(new NodeSample.Statements(0, 2));
+      logIn("root");
+      open("world", "% local", "% of");
+      america.run("DROP TABLE near, prices");
+    }
+  }
 
-private NodeSample.Statements statementsAt(String node) {
-return cluster.servers().node(new NodeId(node)).orElseThrow().frontEnd().sql().requests().withTables();
-}
+  private NodeSample.Statements statementsAt(String node) {
+    return cluster
+        .servers()
+        .node(new NodeId(node))
+        .orElseThrow()
+        .frontEnd()
+        .sql()
+        .requests()
+        .withTables();
+  }
 
-@Test
-void map_ofTwoToEightRegions_hasNoLabelThatTouchesAnything() throws Exception {
-logIn("root");
-open("sql", "Results appear here");
-String script = Resources.toString(Resources.getResource("console/map-collisions.js"), StandardCharsets.UTF_8);
-for (String names : List.of(
-"eu-west us-east ap-south sa-east ap-northeast us-west af-south australia",
-"eu-west eu-central eu-north eu-south eu-west-2 us-east eu-central-2 northamerica-northeast1",
-"a b c d e f g h")) {
-for (int count = 2; count <= 8; count++) {
-assertThat(browser.evaluate("(%s)('%s'.split(' ', %s))".formatted(script, names, count))).as("%s of %s", count, names).isEqualTo("[]");
-}
-}
-browser.open("about:blank");
-}
+  @Test
+  void map_ofTwoToEightRegions_hasNoLabelThatTouchesAnything() throws Exception {
+    logIn("root");
+    open("sql", "Results appear here");
+    String script =
+        Resources.toString(
+            Resources.getResource("console/map-collisions.js"), StandardCharsets.UTF_8);
+    for (String names :
+        List.of(
+            "eu-west us-east ap-south sa-east ap-northeast us-west af-south australia",
+            "eu-west eu-central eu-north eu-south eu-west-2 us-east eu-central-2 northamerica-northeast1",
+            "a b c d e f g h")) {
+      for (int count = 2; count <= 8; count++) {
+        assertThat(browser.evaluate("(%s)('%s'.split(' ', %s))".formatted(script, names, count)))
+            .as("%s of %s", count, names)
+            .isEqualTo("[]");
+      }
+    }
+    browser.open("about:blank");
+  }
 
-@Test
+  @Test
   void login_withAWrongPassword_saysSo() {
     logOut();
     browser.fill("[name=user]", "root");

@@ -39,8 +39,8 @@ class ForbiddenApiTest {
           // Two processes that write one backup must differ in their ids.
           "dev.isochrone.cli.backup.RunCommand -> java.security.SecureRandom.<init>",
           // A password must be unpredictable.
-"dev.isochrone.cli.server.DevUser -> java.security.SecureRandom.<init>",
-// Jitter of retries. RetryState receives it as an argument.
+          "dev.isochrone.cli.server.DevUser -> java.security.SecureRandom.<init>",
+          // Jitter of retries. RetryState receives it as an argument.
           "dev.isochrone.client.Dispatcher -> java.util.concurrent.ThreadLocalRandom.current",
           "dev.isochrone.cli.Main -> java.lang.System.exit");
 

@@ -44,7 +44,7 @@ class LauncherTest extends LauncherFixture {
    * bash.
    */
   @ParameterizedTest
-  @CsvSource({"17,get", "25,get", "25,node", "25,scan","25,dev"})
+  @CsvSource({"17,get", "25,get", "25,node", "25,scan", "25,dev"})
   void start_release_usesSameFlagsAsCheckout(String version, String command) throws Exception {
     Path release = createRelease(version);
     Files.createFile(installMavenBuild().resolve("isochrone.jsa"));
@@ -62,7 +62,7 @@ class LauncherTest extends LauncherFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"node,server.aot", "local,server.aot","dev,server.aot", "get,command.aot"})
+  @CsvSource({"node,server.aot", "local,server.aot", "dev,server.aot", "get,command.aot"})
   void start_releaseWithCaches_usesThatOfTheCommand(String command, String cache) throws Exception {
     Path release = createRelease("25");
     Files.createFile(release.resolve("server.aot"));
@@ -74,19 +74,20 @@ class LauncherTest extends LauncherFixture {
   }
 
   @ParameterizedTest
-@ValueSource(strings = {"server.yaml", "misnamed.yml"})
-void container_runsDevOnlyWithoutAnyConfiguration(String file) throws Exception {
-Path launcher = createRelease("25").resolve("isochrone");
-Path config = Files.createDirectory(scratch.resolve("etc"));
-assertThat(run(launcher, Map.of(), "container", config.toString(), "data").out()).endsWith("<dev>\n<--dir>\n<data>\n<--listen>\n<0.0.0.0>\n");
+  @ValueSource(strings = {"server.yaml", "misnamed.yml"})
+  void container_runsDevOnlyWithoutAnyConfiguration(String file) throws Exception {
+    Path launcher = createRelease("25").resolve("isochrone");
+    Path config = Files.createDirectory(scratch.resolve("etc"));
+    assertThat(run(launcher, Map.of(), "container", config.toString(), "data").out())
+        .endsWith("<dev>\n<--dir>\n<data>\n<--listen>\n<0.0.0.0>\n");
 
-Files.createFile(config.resolve(file));
+    Files.createFile(config.resolve(file));
 
-assertThat(run(launcher, Map.of(), "container", config.toString(), "data").out())
-.isEqualTo(run(launcher, Map.of(), "node", "--config", config + "/server.yaml").out());
-}
+    assertThat(run(launcher, Map.of(), "container", config.toString(), "data").out())
+        .isEqualTo(run(launcher, Map.of(), "node", "--config", config + "/server.yaml").out());
+  }
 
-/** The JVM refuses to start with a flag that it does not have. */
+  /** The JVM refuses to start with a flag that it does not have. */
   @ParameterizedTest
   @CsvSource({"25,true", "26,false"})
   void start_releaseWithCache_profilesEarlyOnlyOnJava25(String version, boolean isEarly)

@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.deploy;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,15 +105,23 @@ class ReleaseTest {
   }
 
   @Test
-void dev_afterKill_hasItsRows() throws Exception {
-for (String rows : List.of("1", "2")) {
-try (DevProcess dev = new DevProcess(release.resolve("isochrone"), empty.resolve("dev"), Map.of(), "--port=0")) {
-assertThat(dev.query("-", "CREATE TABLE IF NOT EXISTS t (id serial)", "INSERT INTO t DEFAULT VALUES", "SELECT count(*) FROM t")).isEqualTo(rows);
-}
-}
-}
+  void dev_afterKill_hasItsRows() throws Exception {
+    for (String rows : List.of("1", "2")) {
+      try (DevProcess dev =
+          new DevProcess(
+              release.resolve("isochrone"), empty.resolve("dev"), Map.of(), "--port=0")) {
+        assertThat(
+                dev.query(
+                    "-",
+                    "CREATE TABLE IF NOT EXISTS t (id serial)",
+                    "INSERT INTO t DEFAULT VALUES",
+                    "SELECT count(*) FROM t"))
+            .isEqualTo(rows);
+      }
+    }
+  }
 
-@Test
+  @Test
   void protoFiles_describeOnlyPublicApi() {
     assertThat(release.resolve("proto/isochrone/v1/data.proto")).content().contains("service Data");
     assertThat(release.resolve("proto/isochrone/v1/refusal.proto")).isRegularFile();

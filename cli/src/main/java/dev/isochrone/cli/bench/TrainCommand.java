@@ -1,6 +1,5 @@
 package dev.isochrone.cli.bench;
 
-import java.sql.SQLException;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.Program;
 import dev.isochrone.cli.command.Subcommand;
@@ -9,6 +8,7 @@ import dev.isochrone.local.InProcessClusterConfig;
 import dev.isochrone.model.table.TableAttributes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -86,7 +86,7 @@ public final class TrainCommand extends Subcommand {
   }
 
   private void trainServers() throws IOException, InterruptedException, SQLException {
-new DevTraining(program, dir.resolve("dev")).run();
+    new DevTraining(program, dir.resolve("dev")).run();
     run("demo --exit --short --population 400000 --port 0");
     InProcessClusterConfig config =
         BenchTable.cluster(dir, /* partitions= */ 1, TableAttributes.DEFAULT);

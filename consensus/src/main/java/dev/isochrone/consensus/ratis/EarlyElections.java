@@ -1,9 +1,9 @@
 package dev.isochrone.consensus.ratis;
 
-import java.util.List;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -122,21 +122,24 @@ final class EarlyElections implements ServerInterceptor {
   }
 
   /** Lets a member stand at once if it is its group's only one, because no other can lead. */
-static void standIfAlone(RaftServer.Division member) {
-if (member.getRaftConf().getAllPeers().stream().map(RaftPeer::getId).toList().equals(List.of(member.getId()))) {
-stand(member, Duration.ZERO);
-}
-}
+  static void standIfAlone(RaftServer.Division member) {
+    if (member.getRaftConf().getAllPeers().stream()
+        .map(RaftPeer::getId)
+        .toList()
+        .equals(List.of(member.getId()))) {
+      stand(member, Duration.ZERO);
+    }
+  }
 
-private void standIfSilent(RaftServer.Division member, Timestamp due) {
+  private void standIfSilent(RaftServer.Division member, Timestamp due) {
     if (due.elapsedTimeMs() > timeout.toMillis() / 2) {
       return; // This process has paused, so the leader's requests may be unread.
     }
     stand(member, timeout);
-}
+  }
 
-private static void stand(RaftServer.Division member, Duration silenceMin) {
-TimeDuration silence = TimeDuration.valueOf(silenceMin.toMillis(), TimeUnit.MILLISECONDS);
+  private static void stand(RaftServer.Division member, Duration silenceMin) {
+    TimeDuration silence = TimeDuration.valueOf(silenceMin.toMillis(), TimeUnit.MILLISECONDS);
     try {
       synchronized (member) { // Ratis' lock of the member.
         Optional<?> follower = (Optional<?>) FOLLOWER.invoke(ROLE.invoke(member));

@@ -265,7 +265,7 @@ public final class RatisNode implements AutoCloseable {
       throw e;
     }
     groups.put(id, group);
-EarlyElections.standIfAlone(group.division());
+    EarlyElections.standIfAlone(group.division());
     return group;
   }
 

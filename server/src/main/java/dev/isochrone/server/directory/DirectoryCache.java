@@ -1,12 +1,12 @@
 package dev.isochrone.server.directory;
 
-import dev.isochrone.server.GrowingPause;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.server.GrowingPause;
 import dev.isochrone.server.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ public final class DirectoryCache implements AutoCloseable {
   private final List<Runnable> onChange = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService thread;
   private final Duration interval;
-private final GrowingPause firstPause;
+  private final GrowingPause firstPause;
   private final CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
   private volatile Optional<FetchedDirectory> newest;
   private volatile Optional<Refusal> refusal = Optional.empty();
@@ -69,7 +69,7 @@ private final GrowingPause firstPause;
     this.file = file;
     this.source = source;
     this.interval = interval;
-this.firstPause = new GrowingPause(interval);
+    this.firstPause = new GrowingPause(interval);
     this.oldestKeyNeeded = oldestKeyNeeded;
     this.listener = listener;
     this.newest = file.load();
@@ -81,7 +81,8 @@ this.firstPause = new GrowingPause(interval);
    *
    * @param file saved directory; its parent directory must exist
    * @param interval the pause after a refusal, and after two requests that the controllers answered
-   *     at once without a newer directory. Otherwise the next request follows at once. The pauses are shorter until there is a directory
+   *     at once without a newer directory. Otherwise the next request follows at once. The pauses
+   *     are shorter until there is a directory
    * @param oldestKeyNeeded the oldest key of the region that the node's disk may need
    * @param listener notified of each newer directory on the cache's thread, but not of the saved
    *     one
@@ -137,7 +138,7 @@ this.firstPause = new GrowingPause(interval);
 
   private void fetch() {
     long pauseNanos = newest.isEmpty() ? firstPause.nextNanos() : interval.toNanos();
-Delayed next = thread.schedule(() -> {}, pauseNanos, TimeUnit.NANOSECONDS);
+    Delayed next = thread.schedule(() -> {}, pauseNanos, TimeUnit.NANOSECONDS);
     var unused = source.fetch(newest).thenAccept(answer -> onAnswer(answer, next));
   }
 

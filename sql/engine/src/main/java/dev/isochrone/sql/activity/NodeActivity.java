@@ -52,8 +52,8 @@ public final class NodeActivity {
   private final ObservedStatements observed = new ObservedStatements();
   private final AtomicLong calls = new AtomicLong();
   private final LongAdder nanos = new LongAdder();
-final LongAdder local = new LongAdder();
-final LongAdder remote = new LongAdder();
+  final LongAdder local = new LongAdder();
+  final LongAdder remote = new LongAdder();
 
   void count(Shape shape, Totals run) {
     statements.merge(shape, new Counted(run, calls.addAndGet(run.calls())), Counted::plus);
@@ -81,12 +81,18 @@ final LongAdder remote = new LongAdder();
     return nanos.sum();
   }
 
-  /** The queries and writes of tables that have needed no other region; see {@link LocalStatements}. */
-public long localStatements() { return local.sum(); }
+  /**
+   * The queries and writes of tables that have needed no other region; see {@link LocalStatements}.
+   */
+  public long localStatements() {
+    return local.sum();
+  }
 
-public long remoteStatements() { return remote.sum(); }
+  public long remoteStatements() {
+    return remote.sum();
+  }
 
-/** The sessions of this node, which has this name. */
+  /** The sessions of this node, which has this name. */
   public List<Backend> describe(String node) {
     return sessions.stream().map(session -> session.describe(node)).toList();
   }

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.session;
 
-import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.error.SqlException;
@@ -9,6 +8,7 @@ import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.store.NamedLock;
+import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Type;
@@ -85,9 +85,11 @@ public final class Prepared {
   }
 
   /** Whether it is a query or write of tables, or runs a prepared statement. */
-boolean mayUseRows() { return !plan.locks().isEmpty() || parsed().statement() instanceof Control.Execute; }
+  boolean mayUseRows() {
+    return !plan.locks().isEmpty() || parsed().statement() instanceof Control.Execute;
+  }
 
-/** See {@link Command#isOneRead}. */
+  /** See {@link Command#isOneRead}. */
   boolean isOneRead() {
     return plan.isOneRead();
   }

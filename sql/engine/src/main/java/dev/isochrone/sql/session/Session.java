@@ -1,10 +1,10 @@
 package dev.isochrone.sql.session;
 
-import dev.isochrone.sql.activity.LocalStatements;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
+import dev.isochrone.sql.activity.LocalStatements;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.ddl.Definitions;
@@ -48,7 +48,7 @@ public final class Session implements AutoCloseable {
   private final PreparedStatements statements;
   private final RecentPlans recentPlans;
   private final Runner runner;
-private final LocalStatements localStatements;
+  private final LocalStatements localStatements;
 
   /** Whether a rollback would undo all that this request has done. */
   private boolean isRepeatable;
@@ -89,7 +89,7 @@ private final LocalStatements localStatements;
             this::storeTransaction,
             client::notice);
     this.localStatements = new LocalStatements(engine.activity());
-this.portals = new Portals(Parser.CHARACTERS_MAX);
+    this.portals = new Portals(Parser.CHARACTERS_MAX);
     this.transactions = new TransactionBlocks(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
     this.recentPlans = new RecentPlans(context, statements);
@@ -269,7 +269,9 @@ this.portals = new Portals(Parser.CHARACTERS_MAX);
     long calls = portal.isStarted() ? 0 : 1;
     long startNanos = context.engine().ticker().nanos();
     long roundTrips = transactions.roundTrips();
-if (!portal.isStarted() && portal.prepared().mayUseRows()) { localStatements.begin(roundTrips); }
+    if (!portal.isStarted() && portal.prepared().mayUseRows()) {
+      localStatements.begin(roundTrips);
+    }
     OptionalLong rows = OptionalLong.empty();
     try {
       Optional<String> tag = run(portal, rowsMax, isLast);
@@ -361,7 +363,7 @@ if (!portal.isStarted() && portal.prepared().mayUseRows()) { localStatements.beg
 
   /** Rolls an implicit transaction back, or marks a block as failed. */
   public void fail() {
-localStatements.discard();
+    localStatements.discard();
     transactions.fail();
   }
 
@@ -379,7 +381,7 @@ localStatements.discard();
       return false;
     }
     repeats++;
-fail();
+    fail();
     statements.undoRequest();
 
     return true;
@@ -387,7 +389,9 @@ fail();
 
   /** Ends a request, and returns the letter of {@code ReadyForQuery}. */
   public char endRequest() {
-if (!isInBlock()) { localStatements.end(transactions.roundTrips()); }
+    if (!isInBlock()) {
+      localStatements.end(transactions.roundTrips());
+    }
     SessionActivity.Now last = context.activity().now();
     String state =
         switch (transactions.state()) {

@@ -1,6 +1,5 @@
 package dev.isochrone.zone.admin;
 
-import java.util.Optional;
 import com.google.common.collect.EvictingQueue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.Region;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A node's load in the last hour, for the console's charts. Thread-safe. */
@@ -21,16 +21,22 @@ public final class LoadSamples {
   private final NodeStats stats;
   private final Supplier<Requests> sql;
 
-  @GuardedBy("this") private final EvictingQueue<NodeSample> samples =
+  @GuardedBy("this")
+  private final EvictingQueue<NodeSample> samples =
       EvictingQueue.create((int) Duration.ofHours(1).dividedBy(PERIOD));
 
-  @GuardedBy("this") private Counters last;
+  @GuardedBy("this")
+  private Counters last;
 
   /** A number of requests, the sum of their times, and where those with tables have run. */
-public record Requests(long count, long nanos, NodeSample.Statements withTables) {}
+  public record Requests(long count, long nanos, NodeSample.Statements withTables) {}
 
   private record Counters(
-      long atNanos, long requests, long requestNanos, Map<Region, Long> linkBytes, NodeSample.Statements statements) {}
+      long atNanos,
+      long requests,
+      long requestNanos,
+      Map<Region, Long> linkBytes,
+      NodeSample.Statements statements) {}
 
   public LoadSamples(ClusterView view, NodeStats stats, Supplier<Requests> sql) {
     this.view = view;
@@ -63,7 +69,8 @@ public record Requests(long count, long nanos, NodeSample.Statements withTables)
             requests == 0 ? 0 : (now.requestNanos() - before.requestNanos()) / 1e6 / requests,
             view.greatestLag(),
             view.diskUsedPermille(),
-            links, Optional.of(now.statements().minus(before.statements()))));
+            links,
+            Optional.of(now.statements().minus(before.statements()))));
   }
 
   private Counters read() {

@@ -1,6 +1,5 @@
 package dev.isochrone.zone.boot;
 
-import dev.isochrone.server.GrowingPause;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
@@ -16,6 +15,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.CloseOnFailure;
+import dev.isochrone.server.GrowingPause;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.server.directory.ControllerDirectorySource;
@@ -94,7 +94,8 @@ public final class ClusterMembership implements AutoCloseable {
   private final Region region;
   private final boolean isNew;
 
-  @GuardedBy("this") private @Nullable RegionLease lease;
+  @GuardedBy("this")
+  private @Nullable RegionLease lease;
 
   /**
    * What servers may write; 0 until a controller has said it. From level 3 on, the disk remembers
@@ -107,7 +108,7 @@ public final class ClusterMembership implements AutoCloseable {
   /** Its logs are those of the disk before the node joined any group. */
   private NodeRegistrar.Report report;
 
-private final GrowingPause registerPause = new GrowingPause(REGISTER_PAUSE_MAX);
+  private final GrowingPause registerPause = new GrowingPause(REGISTER_PAUSE_MAX);
 
   /** Whether a controller has accepted the disk since this start. */
   private boolean isConfirmed;

@@ -1,9 +1,9 @@
 package dev.isochrone.zone.boot;
 
-import dev.isochrone.wire.cluster.NodeSample;
 import com.google.common.reflect.Reflection;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.wire.cluster.NodeSample;
 import dev.isochrone.zone.admin.LoadSamples;
 import dev.isochrone.zone.admin.grpc.DefinedUndrops;
 import dev.isochrone.zone.conflicts.grpc.DefinedReplays;

@@ -1,11 +1,11 @@
 package dev.isochrone.zone.sql.grpc;
 
-import dev.isochrone.wire.cluster.NodeSample;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.CannotListenException;
 import dev.isochrone.sql.access.Roles;
 import dev.isochrone.sql.activity.NodeActivity;
+import dev.isochrone.wire.cluster.NodeSample;
 import dev.isochrone.zone.admin.LoadSamples;
 import dev.isochrone.zone.admin.grpc.DefinedUndrops;
 import dev.isochrone.zone.boot.FrontEnd;
@@ -79,7 +79,10 @@ public final class NodeSql implements SqlLayer {
   @Override
   public LoadSamples.Requests requests() {
     NodeActivity activity = stores.engine().activity();
-    return new LoadSamples.Requests(activity.calls(), activity.nanos(), new NodeSample.Statements(activity.localStatements(), activity.remoteStatements()));
+    return new LoadSamples.Requests(
+        activity.calls(),
+        activity.nanos(),
+        new NodeSample.Statements(activity.localStatements(), activity.remoteStatements()));
   }
 
   @Override

@@ -25,7 +25,7 @@ public record ClocksFeature(NodeParts node) implements NodeFeature {
   @Override
   public void schedule(NodeTasks tasks) {
     tasks.now(this::tickClock);
-tasks.every(NodeTasks.TICK, this::tickClock);
+    tasks.every(NodeTasks.TICK, this::tickClock);
   }
 
   /**
