@@ -31,6 +31,7 @@ import dev.isochrone.cli.feed.FeedCommand;
 import dev.isochrone.cli.feed.WatchCommand;
 import dev.isochrone.cli.home.HomeCommand;
 import dev.isochrone.cli.local.LocalCommand;
+import dev.isochrone.cli.migrate.MigrateCommand;
 import dev.isochrone.cli.node.ScaleCommand;
 import dev.isochrone.cli.output.EscapingWriter;
 import dev.isochrone.cli.output.OutputException;
@@ -151,6 +152,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       WhoAmICommand.class,
       AuditCommand.class,
       SubjectCommand.class,
+      MigrateCommand.class,
       ImportCommand.class,
       ExportCommand.class,
       BackupCommand.class,
@@ -167,7 +169,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:success",
-      "1:get, conflicts, lost: the row or record does not exist; verify: a problem remains; audit, backup: a file is damaged; bench: transfers changed the total",
+      "1:get, conflicts, lost: the row or record does not exist; verify, migrate: a problem remains; audit, backup: a file is damaged; bench: transfers changed the total",
       "2:the command line or the input is invalid, or the output can't be written; do not retry",
       "3:temporarily refused, or a part of the cluster did not respond; retry",
       "4:refused because the row has changed; read it again before retrying",

@@ -3,6 +3,7 @@ package dev.isochrone.cli.migrate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
@@ -134,10 +135,27 @@ record SchemaDump(List<Step> steps) {
         steps.stream().filter(step -> !OF_MIGRATION.matcher(step.sql()).matches()).toList());
   }
 
-  /** Changes with any definition. It can also change with the major version of pg_dump. */
+  /** A line for each statement: a hash, and the subject. Another pg_dump can give other lines. */
   String fingerprint() {
-    String script = steps.stream().map(Step::sql).collect(Collectors.joining(";"));
-    return Hashing.sha256().hashString(script, UTF_8).toString();
+    return steps.stream()
+        .map(
+            step ->
+                Long.toHexString(Hashing.sha256().hashString(step.sql(), UTF_8).asLong())
+                    + " "
+                    + step.subject())
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** Names the objects that were created, changed or dropped since an earlier fingerprint. */
+  List<String> changedSince(String earlier) {
+    return Sets.symmetricDifference(
+            earlier.lines().collect(Collectors.toSet()),
+            fingerprint().lines().collect(Collectors.toSet()))
+        .stream()
+        .map(line -> line.substring(line.indexOf(' ') + 1))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /**

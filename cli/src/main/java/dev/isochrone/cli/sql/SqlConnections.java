@@ -20,7 +20,7 @@ public final class SqlConnections {
   /** The property that names the database. */
   static final String DATABASE = "PGDBNAME";
 
-  static final String DEFAULT_DATABASE = "isochrone";
+  public static final String DEFAULT_DATABASE = "isochrone";
 
   private SqlConnections() {}
 

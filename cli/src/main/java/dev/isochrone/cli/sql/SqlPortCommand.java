@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** A command that connects to a node's port for SQL. */
-abstract class SqlPortCommand extends PrintingCommand {
+public abstract class SqlPortCommand extends PrintingCommand {
   @Mixin private EndpointOptions endpoints = new EndpointOptions();
 
   @Option(
@@ -31,12 +31,19 @@ abstract class SqlPortCommand extends PrintingCommand {
   private int timeoutSeconds;
 
   Connection connect(String database) throws InputException, SQLException {
+    return connect(database, "isochrone sql", "");
+  }
+
+  /** Connects with further options of the server, such as {@code -c name=value}. */
+  protected final Connection connect(String database, String application, String options)
+      throws InputException, SQLException {
     ClientConfig config = endpoints.clientConfig();
     Properties properties = new Properties();
     properties.setProperty(SqlConnections.DATABASE, database);
-    properties.setProperty("ApplicationName", "isochrone sql");
+    properties.setProperty("ApplicationName", application);
+    properties.setProperty("tcpKeepAlive", "true");
     properties.setProperty("preferQueryMode", "simple");
-    properties.setProperty("options", "-c statement_timeout=" + timeoutSeconds + "s");
+    properties.setProperty("options", "-c statement_timeout=" + timeoutSeconds + "s " + options);
     Connection connection = SqlConnections.open(config, config.endpoints(), port, properties);
     try (Statement statement = connection.createStatement()) {
       statement.execute("SET TIME ZONE 'UTC'"); // The driver has sent the machine's.
@@ -44,7 +51,7 @@ abstract class SqlPortCommand extends PrintingCommand {
     return connection;
   }
 
-  ExitCode fail(SQLException e) {
+  protected final ExitCode fail(SQLException e) {
     String state = Objects.requireNonNullElse(e.getSQLState(), "XX000");
     report(e);
     err().println("  SQLSTATE: " + state);

@@ -64,6 +64,7 @@ public final class Postgres implements AutoCloseable {
         timezone = 'UTC'
         fsync = off
         jit = off
+        wal_level = logical
         """
             .formatted(port));
     run(directory, "pg_ctl", "start", "--log=" + directory.resolve("server.log"));

@@ -1,0 +1,130 @@
+package dev.isochrone.cli.migrate;
+
+import dev.isochrone.cli.command.InputException;
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.postgresql.PGConnection;
+import org.postgresql.replication.LogSequenceNumber;
+import org.postgresql.replication.PGReplicationStream;
+
+/**
+ * Applies the source's changes to the copied tables. One transaction of the target has many of the
+ * source, and never a part of one; a huge one passes through in batches.
+ */
+final class Follower {
+  private static final Duration POLL = Duration.ofMillis(10);
+
+  private final Source source;
+  private final Target target;
+  private final List<PublishedTable> tables;
+  private final Progress progress;
+  private final PGReplicationStream stream;
+  private final PgOutput decoder;
+  private final ChangeBatch batch = new ChangeBatch();
+
+  /** The transaction that the stream is in. Between calls, none of its changes has been read. */
+  private Optional<PgOutput.Begin> current = Optional.empty();
+
+  /** Reads from the target's checkpoint on, until the caller closes {@code replication}. */
+  Follower(
+      Connection replication,
+      Source source,
+      Target target,
+      List<PublishedTable> tables,
+      Progress progress)
+      throws SQLException {
+    this.source = source;
+    this.target = target;
+    this.tables = tables;
+    this.progress = progress;
+    decoder = new PgOutput(tables);
+    stream =
+        replication
+            .unwrap(PGConnection.class)
+            .getReplicationAPI()
+            .replicationStream()
+            .logical()
+            .withSlotName(source.slotName())
+            .withStartPosition(LogSequenceNumber.valueOf(target.checkpoint().position()))
+            .withSlotOption("proto_version", 1)
+            .withSlotOption("publication_names", "isochrone_migrate")
+            .withStatusInterval(1, TimeUnit.SECONDS)
+            .withAutomaticFlush(false)
+            .start();
+  }
+
+  /** Applies all that the source has committed so far, and returns how long that took. */
+  Duration catchUp() throws SQLException, InputException, InterruptedException {
+    Duration start = progress.elapsed();
+    applyUntil(source.markPosition());
+    return progress.elapsed().minus(start);
+  }
+
+  /** Applies exactly the transactions that committed before this position. */
+  void applyUntil(long goal) throws SQLException, InputException, InterruptedException {
+    Set<PublishedTable> copied = Set.copyOf(tables.subList(0, target.checkpoint().copiedTables()));
+    // Between transactions, the last received position is that of a commit or a keepalive.
+    while (current
+            .map(PgOutput.Begin::position)
+            .orElseGet(() -> stream.getLastReceiveLSN().asLong())
+        < goal) {
+      ByteBuffer bytes = stream.readPending();
+      if (bytes == null) {
+        Progress.sleep(POLL);
+      } else {
+        apply(decoder.decode(bytes), copied);
+      }
+      if (progress.isDue()) {
+        progress.following(source, target.checkpoint().position());
+      }
+    }
+    commit(goal);
+  }
+
+  private void apply(PgOutput.Message message, Set<PublishedTable> copied)
+      throws SQLException, InputException {
+    if (message instanceof PgOutput.Begin begin) {
+      current = Optional.of(begin);
+      progress.onPending(begin.commitTime());
+    } else if (message instanceof PgOutput.Change change && copied.contains(change.table())) {
+      change.before().ifPresent(row -> batch.add(change.table(), row, -1));
+      change.after().ifPresent(row -> batch.add(change.table(), row, 1));
+      progress.onChange();
+      if (batch.isFull()) {
+        batch.flush(target);
+      }
+    } else if (message instanceof PgOutput.Truncate truncate
+        && !Collections.disjoint(copied, truncate.tables())) {
+      batch.flush(target);
+      target.truncate(truncate.tables());
+    } else if (message instanceof PgOutput.Commit commit) {
+      current = Optional.empty();
+      if (target.isInTransaction()) {
+        commit(commit.position());
+      }
+    }
+  }
+
+  private void commit(long position) throws SQLException, InputException {
+    batch.flush(target);
+    target.commit(new Target.Checkpoint(position, target.checkpoint().copiedTables()));
+    progress.onApplied();
+    current.ifPresent(next -> progress.onPending(next.commitTime()));
+  }
+
+  /** Lets the source forget what is applied, once that is in all regions. */
+  void confirm() throws SQLException {
+    target.replicate();
+    LogSequenceNumber position = LogSequenceNumber.valueOf(target.checkpoint().position());
+    stream.setFlushedLSN(position);
+    stream.setAppliedLSN(position);
+    stream.forceUpdateStatus();
+  }
+}

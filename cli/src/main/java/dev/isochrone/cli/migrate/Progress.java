@@ -1,0 +1,163 @@
+package dev.isochrone.cli.migrate;
+
+import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.output.CommandOutput;
+import dev.isochrone.hlc.Ticker;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/**
+ * Prints what a migration does, a line at a time, and keeps its clock. In JSON each line has a
+ * phase.
+ */
+final class Progress {
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+  private static final long WAL_WARNING_BYTES = 1L << 30;
+
+  private final Consumer<CommandOutput> printer;
+  private final Ticker ticker;
+  private final long startNanos;
+  private Duration lastLine = Duration.ZERO;
+  private long nextWarningBytes = WAL_WARNING_BYTES;
+  private long changes;
+  private Optional<Instant> oldestPending = Optional.empty();
+
+  Progress(Consumer<CommandOutput> printer, Ticker ticker) {
+    this.printer = printer;
+    this.ticker = ticker;
+    startNanos = ticker.nanos();
+  }
+
+  Duration elapsed() {
+    return Duration.ofNanos(ticker.nanos() - startNanos);
+  }
+
+  boolean hasPassed(Duration span, Duration since) {
+    return elapsed().minus(since).compareTo(span) >= 0;
+  }
+
+  boolean isDue() {
+    return hasPassed(INTERVAL, lastLine);
+  }
+
+  void onChange() {
+    changes++;
+  }
+
+  void onPending(Instant commitTime) {
+    oldestPending = Optional.of(oldestPending.orElse(commitTime));
+  }
+
+  void onApplied() {
+    oldestPending = Optional.empty();
+  }
+
+  void print(String phase, String message) {
+    print(phase, message, Map.of());
+  }
+
+  void print(String phase, String message, Map<String, Object> members) {
+    CommandOutput line = new CommandOutput().json("phase", phase).json("message", message);
+    (phase + ": " + message).lines().forEach(line::line);
+    new TreeMap<>(members).forEach(line::json);
+    printer.accept(line);
+    lastLine = elapsed();
+  }
+
+  void copying(Source source, List<PublishedTable> tables, int index, long rows)
+      throws SQLException, InputException {
+    PublishedTable table = tables.get(index);
+    Source.Slot slot = watchSlot(source);
+    long kept = slot.end() - slot.oldest();
+    print(
+        "copying",
+        "%s (table %s of %s), %s%s rows; the slot keeps %s MiB"
+            .formatted(
+                table.name(),
+                index + 1,
+                tables.size(),
+                rows,
+                table.rowsEstimate() > rows ? " of about " + table.rowsEstimate() : "",
+                kept >> 20),
+        Map.of(
+            "table",
+            table.name(),
+            "copied_tables",
+            index,
+            "tables",
+            tables.size(),
+            "rows",
+            rows,
+            "slot_bytes",
+            kept));
+  }
+
+  /**
+   * The lag is the age, by the source's clock, of the oldest commit that is read but not applied.
+   */
+  void following(Source source, long position) throws SQLException, InputException {
+    Source.Slot slot = watchSlot(source);
+    Instant now =
+        Jdbc.query(
+                source.connection(),
+                row -> row.getObject(1, OffsetDateTime.class).toInstant(),
+                "SELECT now()")
+            .get(0);
+    long millis = Math.max(0, Duration.between(oldestPending.orElse(now), now).toMillis());
+    long bytes = Math.max(0, slot.end() - position);
+    long kept = slot.end() - slot.oldest();
+    print(
+        "following",
+        "%s changes, lag %s ms and %s KiB; the slot keeps %s MiB"
+            .formatted(changes, millis, bytes >> 10, kept >> 20),
+        Map.of("changes", changes, "lag_millis", millis, "lag_bytes", bytes, "slot_bytes", kept));
+  }
+
+  /** Returns the slot, and warns each time that its WAL has doubled. */
+  Source.Slot watchSlot(Source source) throws SQLException, InputException {
+    Source.Slot slot =
+        source
+            .slot()
+            .orElseThrow(
+                () ->
+                    Migration.broken(
+                        "the slot "
+                            + source.slotName()
+                            + " is gone, or the source has removed its WAL"));
+    long kept = slot.end() - slot.oldest();
+    if (kept >= nextWarningBytes) {
+      print(
+          "warning",
+          "the slot keeps %s MiB of WAL. If the source's disk runs short, enlarge it or run with --abandon"
+              .formatted(kept >> 20));
+      nextWarningBytes = 2 * kept;
+    } else if (kept < WAL_WARNING_BYTES) {
+      nextWarningBytes = WAL_WARNING_BYTES;
+    }
+    return slot;
+  }
+
+  /** Reports a transient failure and pauses; throws any other. */
+  void awaitRetry(SQLException failure) throws SQLException, InterruptedException {
+    if (!Jdbc.isTransient(failure)) {
+      throw failure;
+    }
+    print("retrying", String.valueOf(failure.getMessage()));
+    sleep(INTERVAL);
+  }
+
+  static void sleep(Duration pause) throws InterruptedException {
+    LockSupport.parkNanos(pause.toNanos());
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+  }
+}

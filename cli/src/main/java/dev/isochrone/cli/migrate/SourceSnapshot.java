@@ -1,0 +1,57 @@
+package dev.isochrone.cli.migrate;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import org.postgresql.PGConnection;
+import org.postgresql.replication.LogSequenceNumber;
+
+/**
+ * A snapshot of the source that has exactly the commits before a position in the WAL. Only a new
+ * slot gives such a pair, so it holds a temporary one.
+ */
+record SourceSnapshot(Connection exporter, long position, String name) implements AutoCloseable {
+  /** Waits for the transactions that are writing at the source. */
+  static SourceSnapshot take(SourceUrl url) throws SQLException {
+    Connection exporter = url.connectForReplication();
+    try {
+      return Jdbc.query(
+              exporter,
+              row ->
+                  new SourceSnapshot(
+                      exporter,
+                      LogSequenceNumber.valueOf(row.getString("consistent_point")).asLong(),
+                      row.getString("snapshot_name")),
+              "CREATE_REPLICATION_SLOT isochrone_snapshot_%s TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT"
+                  .formatted(exporter.unwrap(PGConnection.class).getBackendPID()))
+          .get(0);
+    } catch (SQLException e) {
+      exporter.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Begins a transaction that reads these tables at the snapshot. Asks for a retry if one has been
+   * truncated or rewritten since, because PostgreSQL would show it as empty.
+   */
+  void begin(Connection reader, List<PublishedTable> tables) throws SQLException {
+    Jdbc.execute(
+        reader,
+        "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT '" + name + "'");
+    for (PublishedTable table : tables) {
+      Jdbc.execute(reader, "LOCK ONLY " + table.name() + " IN ACCESS SHARE MODE");
+      if (!Jdbc.hasRows(
+          reader,
+          "SELECT 1 FROM pg_class WHERE oid = ? AND relfilenode = pg_relation_filenode(oid)",
+          table.oid())) {
+        throw Jdbc.retry(table.name() + " was truncated or rewritten after the snapshot");
+      }
+    }
+  }
+
+  @Override
+  public void close() throws SQLException {
+    exporter.close();
+  }
+}

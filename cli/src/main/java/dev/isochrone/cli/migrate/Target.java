@@ -1,0 +1,199 @@
+package dev.isochrone.cli.migrate;
+
+import dev.isochrone.cli.command.InputException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.postgresql.copy.CopyIn;
+
+/**
+ * Writes to Isochrone. Each transaction also replaces the token in the one row of {@code
+ * isochrone_migrate.progress}, and fails unless it finds the token of its predecessor. That reveals
+ * another run, a failover that lost commits, and the outcome of a commit without an answer.
+ */
+final class Target implements AutoCloseable {
+  /**
+   * The first {@code copiedTables} tables have exactly the source's commits before {@code
+   * position}, which is 0 until the copy begins.
+   */
+  record Checkpoint(long position, int copiedTables) {}
+
+  /** What a migration fixes when it begins. */
+  record Identity(String migrationId, String fingerprint) {}
+
+  private final Jdbc.Connector connector;
+  private Connection connection;
+  private Checkpoint checkpoint = new Checkpoint(0, 0);
+  private String claim = "";
+  private long commits;
+  private boolean isInTransaction;
+
+  Target(Jdbc.Connector connector) throws SQLException, InputException {
+    this.connector = connector;
+    connection = open(connector);
+  }
+
+  /** The source has already run its triggers, cascades and policies. */
+  private static Connection open(Jdbc.Connector connector) throws SQLException, InputException {
+    Connection opened = connector.open();
+    Jdbc.execute(
+        opened,
+        """
+        SET TIME ZONE 'UTC'; SET session_replication_role = replica; SET row_security = off; SET isochrone.consistency = strong;
+        SET default_transaction_isolation = 'read committed'; SET idle_in_transaction_session_timeout = '5min'""");
+    opened.setAutoCommit(false);
+    return opened;
+  }
+
+  Optional<Identity> identity() throws SQLException {
+    List<Identity> found =
+        Jdbc.hasRows(
+                connection, "SELECT 1 WHERE to_regclass('isochrone_migrate.progress') IS NOT NULL")
+            ? Jdbc.query(
+                connection,
+                row -> new Identity(row.getString(1), row.getString(2)),
+                "SELECT id, fingerprint FROM isochrone_migrate.progress")
+            : List.of();
+    connection.commit();
+    return found.stream().findAny();
+  }
+
+  /** Creates the application's schema and the row of progress, both or neither. */
+  void create(SchemaDump dump) throws SQLException {
+    dump.restore(connection);
+    Jdbc.execute(
+        connection,
+        """
+        CREATE SCHEMA isochrone_migrate;
+        CREATE TABLE isochrone_migrate.progress (
+          one int PRIMARY KEY, id uuid, fingerprint text, token text, wal_position bigint, copied_tables int);
+        INSERT INTO isochrone_migrate.progress VALUES (1, gen_random_uuid(), ?, '', 0, 0)""",
+        dump.fingerprint());
+    connection.commit();
+  }
+
+  /** Reads the checkpoint, and makes all later transactions of earlier runs fail. */
+  void claim() throws SQLException {
+    claim = Jdbc.texts(connection, "SELECT gen_random_uuid()").get(0);
+    checkpoint =
+        Jdbc.query(
+                connection,
+                row -> new Checkpoint(row.getLong(1), row.getInt(2)),
+                "UPDATE isochrone_migrate.progress SET token = ? WHERE one = 1 RETURNING wal_position, copied_tables",
+                token(commits))
+            .get(0);
+    connection.commit();
+  }
+
+  Checkpoint checkpoint() {
+    return checkpoint;
+  }
+
+  boolean isInTransaction() {
+    return isInTransaction;
+  }
+
+  /** Returns the connection, within a transaction that {@link #commit} ends. */
+  Connection transaction() throws SQLException {
+    if (!isInTransaction) {
+      if (!lockToken().equals(token(commits))) {
+        throw Jdbc.retry("a failover or another run has changed the progress in Isochrone");
+      }
+      Jdbc.execute(connection, "SET CONSTRAINTS ALL DEFERRED");
+      isInTransaction = true;
+    }
+    return connection;
+  }
+
+  void commit(Checkpoint next) throws SQLException {
+    Jdbc.execute(
+        transaction(),
+        "UPDATE isochrone_migrate.progress SET token = ?, wal_position = ?, copied_tables = ? WHERE one = 1",
+        token(commits + 1),
+        next.position(),
+        next.copiedTables());
+    connection.commit();
+    isInTransaction = false;
+    commits++;
+    checkpoint = next;
+  }
+
+  /** Waits until no failover can take the checkpoint back, which takes about a second. */
+  void replicate() throws SQLException {
+    Jdbc.execute(connection, "SET LOCAL isochrone.write_concern = 'all'");
+    commit(checkpoint);
+  }
+
+  /** What became of a transaction that reported a failure. */
+  enum Outcome {
+    COMMITTED,
+    ROLLED_BACK,
+    SUPERSEDED
+  }
+
+  /** Connects anew after a failed transaction that would have kept the checkpoint. */
+  Outcome recover() throws SQLException, InputException {
+    connection.close();
+    isInTransaction = false;
+    connection = open(connector);
+    String found = lockToken();
+    connection.commit();
+    if (found.equals(token(commits + 1))) {
+      commits++;
+      return Outcome.COMMITTED;
+    }
+    return found.equals(token(commits)) ? Outcome.ROLLED_BACK : Outcome.SUPERSEDED;
+  }
+
+  CopyIn copyInto(PublishedTable table) throws SQLException {
+    return Jdbc.copies(transaction()).copyIn("COPY " + table.nameAndColumns() + " FROM STDIN");
+  }
+
+  void truncate(List<PublishedTable> tables) throws SQLException {
+    Savepoint before = transaction().setSavepoint();
+    try {
+      Jdbc.execute(
+          connection,
+          "TRUNCATE "
+              + tables.stream().map(PublishedTable::name).collect(Collectors.joining(", ")));
+    } catch (SQLException e) {
+      if (!"0A000".equals(e.getSQLState())) {
+        throw e;
+      }
+      connection.rollback(before); // Another table refers to them, and must keep its rows.
+      for (PublishedTable table : tables) {
+        Jdbc.execute(connection, "DELETE FROM " + table.name());
+      }
+    }
+    connection.releaseSavepoint(before);
+  }
+
+  /** Makes a statement fail if the node is silent for this long. */
+  void setTimeout(Duration timeout) throws SQLException {
+    connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
+  }
+
+  void dropProgress() throws SQLException {
+    Jdbc.execute(connection, "DROP SCHEMA isochrone_migrate CASCADE");
+    connection.commit();
+  }
+
+  private String lockToken() throws SQLException {
+    return Jdbc.texts(
+            connection, "SELECT token FROM isochrone_migrate.progress WHERE one = 1 FOR UPDATE")
+        .get(0);
+  }
+
+  private String token(long commit) {
+    return claim + "/" + commit;
+  }
+
+  @Override
+  public void close() throws SQLException {
+    connection.close();
+  }
+}

@@ -1,0 +1,395 @@
+package dev.isochrone.cli.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.isochrone.cli.Command;
+import dev.isochrone.cli.command.ExitCode;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.sql.pgwire.TestServer;
+import dev.isochrone.sql.testing.Postgres;
+import dev.isochrone.testing.ForSeeds;
+import dev.isochrone.zone.config.NodeFile;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Migrates from a real PostgreSQL, as a role that is no superuser, to the engine in memory. */
+@Tag("ci")
+@Timeout(120)
+class MigrationTest {
+  private static final String ROLE = "migration_owner";
+  private static final String SCHEMA =
+      """
+      CREATE TYPE mood AS ENUM ('up', 'down');
+      CREATE TABLE parent (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, rank int UNIQUE, n int DEFAULT 0,
+        twice int GENERATED ALWAYS AS (2 * n) STORED, big text);
+      CREATE TABLE "Child's ?" (parent int REFERENCES parent ON DELETE CASCADE ON UPDATE CASCADE, "k%" varchar(9), m mood,
+        PRIMARY KEY (parent, "k%", m));
+      CREATE TABLE keyless (t text, j json, d numeric, at timestamptz, b bytea, f float8);
+      CREATE TABLE audit (id serial, op text);
+      CREATE UNIQUE INDEX by_id ON audit (id);
+      ALTER TABLE audit REPLICA IDENTITY USING INDEX by_id, ENABLE ROW LEVEL SECURITY;
+      CREATE TABLE large (id int PRIMARY KEY, place int UNIQUE DEFERRABLE);
+      CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN INSERT INTO audit (op) VALUES (TG_OP); RETURN NULL; END$$;
+      CREATE TRIGGER audit AFTER INSERT OR UPDATE OR DELETE ON parent FOR EACH ROW EXECUTE FUNCTION audit();
+      INSERT INTO parent (rank, big) SELECT g, (SELECT string_agg(md5(g || '.' || i), '') FROM generate_series(1, 300) i) FROM generate_series(1, 20) g""";
+
+  /** Each # becomes the same random number. */
+  private static final List<String> WRITES =
+      List.of(
+          "INSERT INTO parent (rank, big) VALUES (#, (SELECT string_agg(md5(i::text), 'é#') FROM generate_series(1, 300) i)) ON CONFLICT DO NOTHING",
+          "UPDATE parent SET n = n + 1 WHERE rank = #",
+          "UPDATE parent SET id = DEFAULT WHERE rank = #",
+          "DELETE FROM parent WHERE rank = #",
+          "UPDATE parent SET rank = -1 WHERE rank = #; UPDATE parent SET rank = # WHERE rank = # + 1; UPDATE parent SET rank = # + 1 WHERE rank = -1",
+          "INSERT INTO \"Child's ?\" SELECT id, '\\''#', 'up' FROM parent WHERE rank > # ON CONFLICT DO NOTHING",
+          "INSERT INTO keyless SELECT (ARRAY['', NULL, E'a\\t\\\\N\"\\r\\n', '\\.'])[1 + # % 4], '{\"a\":  1}', round(1, # % 2), '2020-01-01 3:00+2', '\\x00ff', 0.1 FROM generate_series(1, 2)",
+          "DELETE FROM keyless WHERE ctid = (SELECT ctid FROM keyless OFFSET # LIMIT 1)",
+          "UPDATE keyless SET f = f / 3 WHERE ctid = (SELECT ctid FROM keyless OFFSET # LIMIT 1)",
+          "UPDATE large SET id = -id WHERE abs(id) = 500 * #");
+
+  private Postgres postgres;
+  private TestServer server;
+  private Connection source;
+  private Connection target;
+  private String from;
+
+  /** Sees each phase that a run prints, on the run's thread. */
+  private interface Observer {
+    void on(String phase) throws SQLException;
+  }
+
+  @BeforeEach
+  void start() throws Exception {
+    postgres = Postgres.start();
+    server = TestServer.start();
+    String url = postgres.newDatabase();
+    from = url.substring("jdbc:".length()).replace("user=postgres", "user=" + ROLE);
+    source = DriverManager.getConnection(url);
+    target = server.connect();
+    write(
+        "DO $$BEGIN CREATE USER "
+            + ROLE
+            + " REPLICATION; EXCEPTION WHEN duplicate_object THEN END$$");
+    write(
+        "ALTER DATABASE %s OWNER TO %2$s; SET ROLE %2$s; %3$s"
+            .formatted(source.getCatalog(), ROLE, SCHEMA));
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    Command abandon = command("--abandon");
+    source.close();
+    target.close();
+    server.close();
+    postgres.close();
+    assertThat(abandon.code()).as(abandon.err()).isZero();
+  }
+
+  @ForSeeds(5)
+  void cutOver_underRandomWritesKillsAndLostAnswers_hasAllRows(long seed) throws Exception {
+    write("INSERT INTO large SELECT g, g FROM generate_series(1, 11000) g");
+    FutureTask<String> writer = inBackground(() -> writeUntilRefused(new Random(seed)));
+    Random random = new Random(-seed);
+    for (String phase : List.of("copying", "copying", "following", "compared")) {
+      assertThatThrownBy(
+              () ->
+                  run(
+                      phase.equals("following") ? Migration.Goal.FOLLOW : Migration.Goal.CUT_OVER,
+                      failing(1 + random.nextInt(14), random.nextBoolean()),
+                      killAt(phase)))
+          .isInstanceOf(CancellationException.class);
+    }
+    assertThat(cutOver(phase -> {})).isEqualTo(ExitCode.DONE);
+    assertThat(writer.get()).isEqualTo("25006");
+    assertMoved();
+  }
+
+  @Test
+  void copy_killedOrUnansweredWithinTables_writesEachRowOnce() throws Exception {
+    write("INSERT INTO keyless (t) VALUES ('a'), ('a')");
+    assertThatThrownBy(() -> cutOver(killAt("copying"))).isInstanceOf(CancellationException.class);
+    AtomicInteger commitsLeft = new AtomicInteger();
+    List<String> phases = new ArrayList<>();
+    run(
+        Migration.Goal.CUT_OVER,
+        failing(commitsLeft, /* isCommitted= */ true),
+        phase -> {
+          if (phase.equals("copying") && !phases.contains(phase)) {
+            commitsLeft.set(3); // Two tables end, and then comes the chunk of keyless.
+          }
+          phases.add(phase);
+        });
+    assertThat(phases).containsSequence("copying", "retrying", "copying");
+    assertMoved();
+  }
+
+  @Test
+  void cutOver_afterTruncationsAndAHugeTransaction_hasAllRows() throws Exception {
+    write("INSERT INTO large SELECT g, g FROM generate_series(1, 7000) g");
+    AtomicBoolean isTruncated = new AtomicBoolean();
+    cutOver(
+        phase -> {
+          if (phase.equals("copying") && !isTruncated.getAndSet(true)) {
+            write("UPDATE audit SET op = 'late'; TRUNCATE audit");
+          } else if (phase.equals("compared")) {
+            write(
+                "UPDATE large SET place = 7001 - place; UPDATE parent SET n = 1; TRUNCATE parent RESTART IDENTITY CASCADE; INSERT INTO parent (rank) VALUES (1)");
+          }
+        });
+    assertMoved();
+  }
+
+  @Test
+  void cutOver_killed_reopensTheSourceOnlyBeforeTheSwitch() throws Exception {
+    assertThatThrownBy(() -> cutOver(killAt("pausing"))).isInstanceOf(CancellationException.class);
+    assertThatThrownBy(() -> write("DELETE FROM parent")).hasMessageContaining("is moving");
+    copy();
+    write("UPDATE parent SET n = 5");
+    assertThatThrownBy(() -> cutOver(killAt("switch"))).isInstanceOf(CancellationException.class);
+    assertThat(command("-o", "json").out()).startsWith("{\"phase\":\"done\"");
+    assertMoved();
+  }
+
+  @Test
+  void cutOver_withAWriterOpenInThePause_reopensAndKeepsItsWrite() throws Exception {
+    List<String> phases = new ArrayList<>();
+    cutOver(
+        phase -> {
+          if (phase.equals("ready") && !phases.contains(phase)) {
+            write("BEGIN; UPDATE parent SET n = 7");
+          } else if (phase.equals("retrying")) {
+            write("COMMIT; DELETE FROM parent WHERE rank = 1");
+          }
+          phases.add(phase);
+        });
+    assertThat(phases).containsSubsequence("pausing", "retrying", "pausing", "switch");
+    assertMoved();
+  }
+
+  @Test
+  void cutOver_besideAFollowingRun_endsBoth() throws Exception {
+    Set<String> phases = ConcurrentHashMap.newKeySet();
+    FutureTask<ExitCode> follower =
+        inBackground(() -> run(Migration.Goal.FOLLOW, server::connect, phases::add));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> phases.contains("following") || follower.isDone());
+    write("UPDATE parent SET n = 5");
+    Command cutOver = command("--cut-over");
+    assertThat(cutOver.out())
+        .as(cutOver.err())
+        .contains("compared: all 60 rows are equal", "done: ");
+    assertThat(follower.get()).isEqualTo(ExitCode.DONE);
+    assertMoved();
+  }
+
+  @Test
+  void ddl_isNamed_andBreaksNoUpdate() throws Exception {
+    copy();
+    write("CREATE UNLOGGED TABLE fresh (a int)");
+    assertThat(command().err()).contains("public.fresh is a new table");
+    write(
+        "DROP TABLE fresh; ALTER TABLE large DROP CONSTRAINT large_pkey; UPDATE large SET place = 1");
+    assertThat(command().err()).contains("large_pkey");
+    write(
+        "ALTER TABLE large ADD PRIMARY KEY (id); ALTER TABLE audit ADD x int; UPDATE audit SET x = 1; ALTER TABLE audit DROP x");
+    assertThat(command().err()).contains("columns or the replica identity of public.audit");
+  }
+
+  @Test
+  void cutOver_afterARewriteThatTheStreamLacks_leavesTheSourceOpen() throws Exception {
+    ExitCode code =
+        cutOver(
+            phase -> {
+              if (phase.equals("compared")) {
+                write("ALTER TABLE audit ALTER op TYPE text USING lower(op)");
+              }
+            });
+    assertThat(code).isEqualTo(ExitCode.NEGATIVE);
+    write("DELETE FROM parent");
+  }
+
+  @Test
+  void follow_intoAChangedTarget_stops() throws Exception {
+    copy();
+    Jdbc.execute(target, "DELETE FROM audit WHERE id = 1");
+    write("DELETE FROM audit");
+    assertThat(command().err()).contains("public.audit lacks");
+    Jdbc.execute(target, "UPDATE isochrone_migrate.progress SET wal_position = 1");
+    assertThat(command().err()).contains("slot has passed");
+    Jdbc.execute(target, "DROP SCHEMA isochrone_migrate CASCADE");
+    assertThat(command().err()).contains("to another database");
+  }
+
+  @Test
+  void abandon_restoresTheSource() throws Exception {
+    String identities =
+        "SELECT relname || relreplident::text FROM pg_class WHERE relkind = 'r' ORDER BY oid";
+    List<String> before = Jdbc.texts(source, identities);
+    assertThat(command("--check").code()).isZero();
+    copy();
+    assertThat(command("--abandon").code()).isZero();
+    assertThat(Jdbc.texts(source, identities)).isEqualTo(before);
+    assertNoSlotOrPublication();
+    assertThat(command().err()).contains("abandoned migration");
+  }
+
+  @Test
+  void url_withAPassword_isRefusedAndNotRepeated() {
+    for (String url :
+        List.of(
+            from + "&password=secret",
+            from.replace("//", "//a:secret@"),
+            from.replace("//", "//a:secret/ @"),
+            "password=secret")) {
+      Command refused = Command.at(endpoint(), "migrate", "--from", url);
+      assertThat(refused.err()).contains("--from").doesNotContain("secret");
+      assertThat(refused.code()).isEqualTo(2);
+    }
+  }
+
+  private String writeUntilRefused(Random random) throws InterruptedException {
+    try {
+      while (true) {
+        write(
+            WRITES
+                .get(random.nextInt(WRITES.size()))
+                .replace("#", String.valueOf(random.nextInt(22))));
+        Progress.sleep(Duration.ofMillis(10)); // Limits the rate.
+      }
+    } catch (SQLException e) {
+      return e.getSQLState();
+    }
+  }
+
+  private void assertMoved() throws SQLException {
+    for (String table : List.of("parent", "\"Child's ?\"", "keyless", "audit", "large")) {
+      String rows = "SELECT r::text COLLATE \"C\" FROM " + table + " r ORDER BY 1";
+      assertThat(Jdbc.texts(target, rows)).as(table).isEqualTo(Jdbc.texts(source, rows));
+      assertThatThrownBy(() -> write("TRUNCATE " + table + " CASCADE"))
+          .hasMessageContaining("has moved");
+    }
+    String next = "SELECT nextval('parent_id_seq') || ' ' || nextval('audit_id_seq')";
+    assertThat(Jdbc.texts(target, next)).isEqualTo(Jdbc.texts(source, next));
+    assertThat(Jdbc.texts(target, "SELECT nspname FROM pg_namespace"))
+        .doesNotContain("isochrone_migrate");
+    assertNoSlotOrPublication();
+  }
+
+  private void assertNoSlotOrPublication() throws SQLException {
+    assertThat(
+            Jdbc.texts(
+                source,
+                "SELECT pubname FROM pg_publication UNION SELECT slot_name FROM pg_replication_slots WHERE database = current_database() AND NOT temporary"))
+        .isEmpty();
+  }
+
+  /** Ends the run's connections first, so that it can't tidy up. */
+  private Observer killAt(String fatal) {
+    return phase -> {
+      if (phase.equals(fatal)) {
+        Jdbc.execute(
+            source,
+            "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE datname = current_database() AND usename = ?",
+            ROLE);
+        throw new CancellationException();
+      }
+    };
+  }
+
+  private Jdbc.Connector failing(int commit, boolean isCommitted) {
+    return failing(new AtomicInteger(commit), isCommitted);
+  }
+
+  /** The commit that counts down to zero loses its connection. */
+  private Jdbc.Connector failing(AtomicInteger commitsLeft, boolean isCommitted) {
+    return () -> {
+      Connection real = server.connect();
+      return (Connection)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {Connection.class},
+              (proxy, method, arguments) -> {
+                if (method.getName().equals("commit") && commitsLeft.decrementAndGet() == 0) {
+                  if (isCommitted) {
+                    real.commit();
+                  }
+                  real.close();
+                }
+                try {
+                  return method.invoke(real, arguments);
+                } catch (InvocationTargetException e) {
+                  throw e.getTargetException();
+                }
+              });
+    };
+  }
+
+  private void copy() {
+    assertThatThrownBy(() -> cutOver(killAt("copied"))).isInstanceOf(CancellationException.class);
+  }
+
+  private ExitCode cutOver(Observer observer) throws Exception {
+    return run(Migration.Goal.CUT_OVER, server::connect, observer);
+  }
+
+  private ExitCode run(Migration.Goal goal, Jdbc.Connector connector, Observer observer)
+      throws Exception {
+    Progress progress =
+        new Progress(
+            line -> {
+              line.toText().forEach(System.out::println);
+              try {
+                observer.on(line.toJson().path("phase").asText());
+              } catch (SQLException e) {
+                throw new AssertionError(e);
+              }
+            },
+            Ticker.system());
+    return new Migration(new SourceUrl(from, Map.of()), connector, progress, goal).run();
+  }
+
+  private Command command(String... options) {
+    return Command.at(
+        endpoint(),
+        Stream.concat(Stream.of("migrate", "--from", from), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private String endpoint() {
+    return "127.0.0.1:" + (server.port() - NodeFile.Sql.PORT_OFFSET);
+  }
+
+  private void write(String sql) throws SQLException {
+    Jdbc.execute(source, sql);
+  }
+
+  private static <T> FutureTask<T> inBackground(Callable<T> work) {
+    FutureTask<T> task = new FutureTask<>(work);
+    new Thread(task, "migration-test").start();
+    return task;
+  }
+}
