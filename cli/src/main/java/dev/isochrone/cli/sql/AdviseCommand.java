@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
       "Only the statements of the node that answers are counted. Ask a node that serves the application, away from the tables' home."
     },
     footerHeading = "%nExample:%n",
-    footer = "  isochrone locality advise --database shop")
+    footer = "  isochrone locality advise --database shop --region us-east")
 final class AdviseCommand extends SqlPortCommand {
   private static final String SCOPE =
       "SELECT node, datname FROM pg_stat_activity WHERE pid = pg_backend_pid()";

@@ -3,11 +3,20 @@ package dev.isochrone.cli.sql;
 import dev.isochrone.cli.command.EndpointOptions;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.command.PrintingCommand;
 import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.grpc.Address;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -30,6 +39,12 @@ public abstract class SqlPortCommand extends PrintingCommand {
       description = "Cancel a statement that takes longer (default: no limit).")
   private int timeoutSeconds;
 
+  @Option(
+      names = "--region",
+      paramLabel = "REGION",
+      description = "Connect to a node of this region (default: the first endpoint that answers).")
+  private String region = "";
+
   Connection connect(String database) throws InputException, SQLException {
     return connect(database, "isochrone sql", "");
   }
@@ -44,11 +59,32 @@ public abstract class SqlPortCommand extends PrintingCommand {
     properties.setProperty("tcpKeepAlive", "true");
     properties.setProperty("preferQueryMode", "simple");
     properties.setProperty("options", "-c statement_timeout=" + timeoutSeconds + "s " + options);
-    Connection connection = SqlConnections.open(config, config.endpoints(), port, properties);
+    Connection connection = SqlConnections.open(config, findNodes(config), port, properties);
     try (Statement statement = connection.createStatement()) {
       statement.execute("SET TIME ZONE 'UTC'"); // The driver has sent the machine's.
     }
     return connection;
+  }
+
+  private List<Address> findNodes(ClientConfig config) throws InputException, SQLException {
+    if (region.isEmpty()) {
+      return config.endpoints();
+    }
+    Region wanted = Inputs.region("--region ", region);
+    try (IsochroneClient client = EndpointOptions.connect(config)) {
+      Map<Region, RegionEntry> regions = client.directory().regions();
+      RegionEntry found = regions.get(wanted);
+      if (found == null) {
+        throw new InputException(
+            "--region " + wanted + ": the cluster's regions are " + regions.keySet());
+      }
+      return found.nodes().values().stream().map(node -> Address.of(node.client())).toList();
+    } catch (RefusedException e) {
+      boolean isDenied =
+          e.refusal().code() == RefusalCode.NOT_AUTHENTICATED
+              || e.refusal().code() == RefusalCode.NOT_PERMITTED;
+      throw new SQLException(e.refusal().message(), isDenied ? "28000" : "08001", e);
+    }
   }
 
   protected final ExitCode fail(SQLException e) {
