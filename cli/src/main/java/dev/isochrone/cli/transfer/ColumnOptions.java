@@ -3,8 +3,10 @@ package dev.isochrone.cli.transfer;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.importer.format.ColumnMapping;
 import dev.isochrone.importer.format.FieldDialect;
+import dev.isochrone.importer.format.FieldDialect.DateOrder;
 import dev.isochrone.importer.format.TabularRowReader.Header;
 import dev.isochrone.model.document.ValueType;
+import java.nio.charset.Charset;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -65,9 +67,27 @@ final class ColumnOptions {
   @Option(
       names = "--delimiter",
       paramLabel = "CHAR",
-      defaultValue = ",",
-      description = "CSV: the field separator, such as ';' (default: a comma).")
-  private char delimiter;
+      description =
+          "CSV: the field separator (default: detected among comma, semicolon, tab and |).")
+  private @Nullable Character delimiter;
+
+  @Option(
+      names = "--header-line",
+      paramLabel = "N",
+      description = "TSV, CSV: skip the lines above line N (default: a title is detected).")
+  private long headerLine = 1;
+
+  @Option(
+      names = "--encoding",
+      paramLabel = "NAME",
+      description = "Such as windows-1250 (default: UTF-8, UTF-16 or windows-1252 is detected).")
+  private @Nullable Charset encoding;
+
+  @Option(
+      names = "--date-order",
+      paramLabel = "dmy|mdy",
+      description = "TSV, CSV: how to read 03/04/2020 (default: like the column's other dates).")
+  private @Nullable DateOrder dateOrder;
 
   @Option(
       names = "--no-escapes",
@@ -102,7 +122,10 @@ final class ColumnOptions {
         Set.copyOf(ignored),
         empty,
         new FieldDialect(
-            Optional.ofNullable(nullWord), decimalComma, Optional.ofNullable(timeZone)));
+            Optional.ofNullable(nullWord),
+            decimalComma,
+            Optional.ofNullable(timeZone),
+            Optional.ofNullable(dateOrder)));
   }
 
   Header header() throws InputException {
@@ -110,14 +133,23 @@ final class ColumnOptions {
       throw new InputException(
           "--header requires --columns; without it, the first line is always a header");
     }
-    return new Header(columns, header || columns.isEmpty());
+    return new Header(columns, header || columns.isEmpty(), headerLine);
   }
 
-  char delimiter() throws InputException {
-    if (delimiter == '"' || delimiter == '\n' || delimiter == '\r') {
+  Optional<Charset> encoding() throws InputException {
+    if (encoding != null
+        && !encoding.name().startsWith("UTF-16")
+        && !new String(new byte[] {'\n'}, encoding).equals("\n")) {
+      throw new InputException("--encoding " + encoding + " is not supported; convert with iconv");
+    }
+    return Optional.ofNullable(encoding);
+  }
+
+  Optional<Character> delimiter() throws InputException {
+    if (delimiter != null && "\"\n\r".indexOf(delimiter) >= 0) {
       throw new InputException("--delimiter can't be a quote or a line break");
     }
-    return delimiter;
+    return Optional.ofNullable(delimiter);
   }
 
   boolean hasEscapes() {

@@ -2,6 +2,7 @@ package dev.isochrone.cli.transfer;
 
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.importer.format.Format;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -15,6 +16,11 @@ final class FormatOption {
       paramLabel = "tsv|csv|jsonl",
       description = "The file format (default: from the file name, ignoring .gz).")
   private @Nullable String format;
+
+  /** Returns the format, unless neither the option nor the file's name tells it. */
+  Optional<Format> find(String file) throws InputException {
+    return format == null ? Format.ofFileName(file) : Optional.of(resolve(file));
+  }
 
   Format resolve(String file) throws InputException {
     if (format != null) {

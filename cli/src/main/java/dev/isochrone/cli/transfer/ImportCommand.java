@@ -1,5 +1,7 @@
 package dev.isochrone.cli.transfer;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.isochrone.cli.command.ClientCommand;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
@@ -19,6 +21,7 @@ import dev.isochrone.importer.ImportSummary;
 import dev.isochrone.importer.format.ByteLines;
 import dev.isochrone.importer.format.ColumnMapping;
 import dev.isochrone.importer.format.ConversionException;
+import dev.isochrone.importer.format.Detections;
 import dev.isochrone.importer.format.Format;
 import dev.isochrone.importer.format.JsonRowReader;
 import dev.isochrone.importer.format.ParsedLine;
@@ -37,6 +40,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -152,14 +156,15 @@ public final class ImportCommand extends ClientCommand {
     if (replaces && fromLine > 1) {
       throw new InputException("--replace can't continue an import; leave out --from-line");
     }
-    Format form = format.resolve(file);
+    Optional<Format> form = format.find(file);
     IsochroneClient client = connect();
     try (InputFile input = InputFile.open(file)) {
       Table target = concern.applyTo(client.table(table));
       TableSpec declared = client.directory().table(target.name()).orElseThrow();
       RowValidator validator = new RowValidator(client.directory(), declared);
       ColumnMapping mapping = ColumnMapping.of(declared, columns.toOptions());
-      RowReader rows = rows(form, new ByteLines(input.content()), mapping, validator);
+      ByteLines lines = new ByteLines(input.content(), columns.encoding());
+      RowReader rows = rows(form, lines, mapping, validator);
       try (Reporting reporting = reporting(input);
           Load load = replaces ? client.load(table) : null) {
         return load == null
@@ -167,12 +172,14 @@ public final class ImportCommand extends ClientCommand {
                 target,
                 declared.attributes().isTransactional() && !declared.attributes().hasDefinition(),
                 rows,
+                lines.detections(),
                 reporting,
                 Optional.empty())
             : importRows(
                 concern.applyTo(client.table(load.hiddenTable(table))),
                 /* blocksWait= */ false,
                 rows,
+                lines.detections(),
                 reporting,
                 Optional.of(load));
       }
@@ -180,19 +187,22 @@ public final class ImportCommand extends ClientCommand {
   }
 
   private RowReader rows(
-      Format form, ByteLines lines, ColumnMapping mapping, RowValidator validator)
+      Optional<Format> form, ByteLines lines, ColumnMapping mapping, RowValidator validator)
       throws ConversionException, InputException, IOException {
     RowReader rows =
-        switch (form) {
+        switch (form.isPresent() ? form.get() : Format.detect(lines)) {
           case TSV ->
               TabularRowReader.tsv(
                   lines, columns.hasEscapes(), columns.header(), mapping, validator);
-          case CSV ->
-              TabularRowReader.csv(
-                  lines, columns.delimiter(), columns.header(), mapping, validator);
+          case CSV -> {
+            TabularRowReader csv =
+                TabularRowReader.csv(
+                    lines, columns.delimiter(), columns.header(), mapping, validator);
+            yield form.isPresent() ? csv : csv.orTsv();
+          }
           case JSON_LINES -> new JsonRowReader(lines, mapping, validator);
         };
-    lines.skipTo(fromLine); // The header line is already read.
+    rows.skipTo(fromLine); // The header line is already read.
     return rows;
   }
 
@@ -204,7 +214,12 @@ public final class ImportCommand extends ClientCommand {
   }
 
   private ExitCode importRows(
-      Table target, boolean blocksWait, RowReader rows, Reporting reporting, Optional<Load> load)
+      Table target,
+      boolean blocksWait,
+      RowReader rows,
+      Detections detections,
+      Reporting reporting,
+      Optional<Load> load)
       throws InterruptedException, IOException, RefusedException {
     Ticker ticker = Ticker.system();
     ImportPlanner planner =
@@ -232,14 +247,14 @@ public final class ImportCommand extends ClientCommand {
           }
         }
       }
-      print(planner.summary(), (ticker.nanos() - began) / 1e9);
+      print(planner.summary(), detections.toJson(), (ticker.nanos() - began) / 1e9);
     } finally {
       interruptHandler.close();
     }
     return planner.summary().failure().map(ExitCode::of).orElse(ExitCode.DONE);
   }
 
-  private void print(ImportSummary summary, double seconds) {
+  private void print(ImportSummary summary, ObjectNode detected, double seconds) {
     CommandOutput result =
         new CommandOutput()
             .json("table", table)
@@ -277,7 +292,21 @@ public final class ImportCommand extends ClientCommand {
           .text("ended", ended(summary.ending()) + "; continue with --from-line " + line)
           .json("resume_line", line);
     }
+    addDetected(result, detected);
     output.print(result);
+  }
+
+  private static void addDetected(CommandOutput result, ObjectNode detected) {
+    result.json("detected", detected);
+    for (Map.Entry<String, JsonNode> subject : detected.properties()) {
+      String label = subject.getKey().replace('_', ' ');
+      if (subject.getValue().isTextual()) {
+        result.text("detected", label + ": " + subject.getValue().asText());
+      }
+      for (Map.Entry<String, JsonNode> item : subject.getValue().properties()) {
+        result.text("detected", label + ", " + item.getKey() + ": " + item.getValue().asText());
+      }
+    }
   }
 
   private static String number(long rows) {

@@ -2,6 +2,7 @@ package dev.isochrone.cli.transfer;
 
 import com.google.common.io.CountingInputStream;
 import dev.isochrone.cli.command.InputException;
+import dev.isochrone.importer.format.ForkableInput;
 import dev.isochrone.importer.format.Format;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -9,17 +10,18 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.GZIPInputStream;
 
 /**
- * An input file or standard input, which is read once.
+ * An input file or standard input.
  *
  * @param content decompressed content
  * @param file counts the bytes read, for the progress line; other threads may see an older count
  * @param size size of the file before decompression; empty if unknown
  */
-record InputFile(InputStream content, CountingInputStream file, OptionalLong size)
+record InputFile(ForkableInput content, CountingInputStream file, OptionalLong size)
     implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -27,7 +29,7 @@ record InputFile(InputStream content, CountingInputStream file, OptionalLong siz
   static InputFile open(String name) throws IOException, InputException {
     if (name.equals(FormatOption.STANDARD)) {
       CountingInputStream in = new CountingInputStream(System.in);
-      return new InputFile(in, in, OptionalLong.empty());
+      return new InputFile(new ForkableInput(in, Optional.empty()), in, OptionalLong.empty());
     }
     Path path = Path.of(name);
     if (Files.isDirectory(path)) {
@@ -38,14 +40,17 @@ record InputFile(InputStream content, CountingInputStream file, OptionalLong siz
       CountingInputStream counted = new CountingInputStream(plain);
       OptionalLong size =
           Files.isRegularFile(path) ? OptionalLong.of(Files.size(path)) : OptionalLong.empty();
-      return new InputFile(uncompressed(name, counted), counted, size);
+      Optional<ForkableInput.Opener> again =
+          size.isEmpty()
+              ? Optional.empty()
+              : Optional.of(() -> uncompressed(name, Files.newInputStream(path)));
+      return new InputFile(new ForkableInput(uncompressed(name, counted), again), counted, size);
     } catch (NoSuchFileException e) {
       throw new InputException(name + ": the file does not exist");
     }
   }
 
-  private static InputStream uncompressed(String name, CountingInputStream file)
-      throws IOException {
+  private static InputStream uncompressed(String name, InputStream file) throws IOException {
     if (!Format.isCompressed(name)) {
       return file;
     }

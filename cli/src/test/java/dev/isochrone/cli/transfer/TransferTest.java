@@ -282,7 +282,7 @@ class TransferTest {
   void import_invalidArguments_areExplained() throws Exception {
     assertThat(run("import", "open", dir.resolve("none.csv").toString()).err())
         .contains("the file does not exist");
-    assertThat(run("import", "open", "x.txt").err())
+    assertThat(run("export", "open", "x.txt").err())
         .contains("--format with one of [tsv, csv, jsonl]");
     Path file = Files.writeString(dir.resolve("t.csv"), "country,id\n");
     assertThat(run("import", "open", file.toString(), "--types", "x:int").err())

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
  * <p>Immutable. Creating a view parses the table's definition, so keep it for many rows.
  */
 public final class ColumnView {
+  private static final int TIMESTAMP_OID = 1114;
+
   private final TableSpec stored;
+  private final List<SqlColumns.Entry> columns;
   private final Map<String, String> namesByField = new HashMap<>();
   private final Map<String, String> fieldsByName = new HashMap<>();
   private final Set<String> droppedFields = new HashSet<>();
@@ -50,13 +53,12 @@ public final class ColumnView {
 
   private ColumnView(TableSpec stored, SqlColumns sql) {
     this.stored = stored;
-    List<SqlColumns.Entry> columns =
-        sql.columns().stream().filter(column -> !column.field().isEmpty()).toList();
+    this.columns = sql.columns().stream().filter(column -> !column.field().isEmpty()).toList();
     stored.columns().stream()
         .limit(sql.knownFields())
         .forEach(column -> droppedFields.add(column.name()));
     columns.forEach(column -> droppedFields.remove(column.field()));
-    assignNames(columns);
+    assignNames();
     for (SqlColumns.Entry column : columns) {
       // A put gives an absent column its default, so a null must be shown to be written back.
       if (column.missing() != Value.Null.NULL || (column.hasDefault() && !column.isNotNull())) {
@@ -69,7 +71,7 @@ public final class ColumnView {
   }
 
   /** If a column's SQL name is not valid for a field, the column is shown under its stored name. */
-  private void assignNames(List<SqlColumns.Entry> columns) {
+  private void assignNames() {
     Set<String> defined = new HashSet<>(droppedFields);
     columns.forEach(column -> defined.add(column.field()));
     Stream.concat(
@@ -156,6 +158,21 @@ public final class ColumnView {
   /** The field of the column that a caller means; see {@link #resolve(String)}. */
   public Optional<String> fieldOf(String given) {
     return Optional.ofNullable(fieldsByName.get(resolve(given)));
+  }
+
+  /** The column's name in SQL, such as "unit price" for {@code unit_price}. */
+  public String sqlNameOf(String name) {
+    return entry(name).map(SqlColumns.Entry::name).orElse(name);
+  }
+
+  /** Whether the column is SQL's {@code timestamp without time zone}, which is stored as UTC. */
+  public boolean isLocalTimestamp(String name) {
+    return entry(name).filter(column -> column.typeOid() == TIMESTAMP_OID).isPresent();
+  }
+
+  private Optional<SqlColumns.Entry> entry(String name) {
+    String field = fieldOf(name).orElse("");
+    return columns.stream().filter(column -> column.field().equals(field)).findAny();
   }
 
   /** Whether this is a name or a field of the table, even a dropped one. */

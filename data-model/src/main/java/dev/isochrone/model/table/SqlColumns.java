@@ -25,7 +25,13 @@ record SqlColumns(List<Entry> columns, int knownFields) {
    * @param field the stored key column or field; empty if the column shows the whole document
    * @param missing the value in rows that lack the field
    */
-  record Entry(String name, boolean isNotNull, boolean hasDefault, String field, Value missing) {}
+  record Entry(
+      String name,
+      int typeOid,
+      boolean isNotNull,
+      boolean hasDefault,
+      String field,
+      Value missing) {}
 
   /** Empty if the definition is absent, damaged, or not that of a table. */
   static Optional<SqlColumns> decode(Bytes definition) {
@@ -59,7 +65,7 @@ record SqlColumns(List<Entry> columns, int knownFields) {
     boolean isNotNull = in.u8() != 0;
     boolean hasDefault = !in.string().isEmpty();
     in.skip(1); // Whether it is an identity.
-    return new Entry(name, isNotNull, hasDefault, in.string(), DocumentCodec.decodeValue(in));
+    return new Entry(name, type, isNotNull, hasDefault, in.string(), DocumentCodec.decodeValue(in));
   }
 
   private static void skipText(ByteReader in) throws FormatException {

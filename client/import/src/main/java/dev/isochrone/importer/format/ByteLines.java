@@ -1,18 +1,24 @@
 package dev.isochrone.importer.format;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
- * Reads the lines of a stream as bytes, numbered from 1. A line ends with a line feed; a carriage
- * return before it remains part of the line. A line that is too long is truncated, and reading
- * continues after it.
+ * Reads the lines of a stream as UTF-8, numbered from 1. A line ends with a line feed; a carriage
+ * return before it remains part of the line, unless {@link #detectLineEnd} finds that it ends lines
+ * too. A line that is too long is truncated, and reading continues after it. A line that can't be
+ * decoded keeps its bytes.
  *
  * <p>Not thread-safe; callers must serialize access.
  */
@@ -26,21 +32,94 @@ public final class ByteLines {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
-  private final InputStream in;
+  private static final Pattern INNER_RETURN = Pattern.compile("[^\r]\r++ *+[^\r]");
+
+  private final ForkableInput in;
+  private final Detections detections;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private final Deque<RawLine> pushedBack = new ArrayDeque<>();
   private int from;
   private int to;
   private long lineCount;
+  private long endLine = Long.MAX_VALUE;
+  private Optional<Charset> charset; // Empty while all lines were ASCII.
+  private int unitBytes = 1;
+  private boolean endsAtReturn;
+  private boolean isAfterReturn;
 
-  /** Reads from this stream; the caller closes it. */
-  public ByteLines(InputStream in) {
+  /** Reads some lines for a decision. */
+  interface Scan {
+    void read(ByteLines lines) throws IOException;
+  }
+
+  /** Reads this input, which the caller closes. A byte order mark overrides the encoding. */
+  public ByteLines(ForkableInput in, Optional<Charset> encoding) throws IOException {
     this.in = in;
+    this.detections = new Detections();
+    fill(Integer.BYTES);
+    charset = Encodings.ofStart(buffer, to).or(() -> encoding);
+    if (charset.isPresent() && charset.get().name().startsWith("UTF-16")) {
+      unitBytes = 2;
+      detections.add("encoding", charset.get().name());
+    }
+  }
+
+  private ByteLines(ByteLines parent, ForkableInput rest) {
+    in = rest;
+    detections = parent.detections;
+    to = parent.to - parent.from;
+    System.arraycopy(parent.buffer, parent.from, buffer, 0, to);
+    pushedBack.addAll(parent.pushedBack);
+    lineCount = parent.lineCount;
+    charset = parent.charset;
+    unitBytes = parent.unitBytes;
+    endsAtReturn = parent.endsAtReturn;
+    isAfterReturn = parent.isAfterReturn;
+  }
+
+  public Detections detections() {
+    return detections;
+  }
+
+  /** Before the first line is read: returns the text up to the first line feed, or 64 KiB of it. */
+  String start() throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (int at = 0;
+        at < BUFFER_BYTES && fill(at + unitBytes) && unit(at) != '\n';
+        at += unitBytes) {
+      text.append((char) unit(at));
+    }
+    return text.toString();
+  }
+
+  /** Whether a line feed and more text follow {@link #start}. */
+  boolean hasSecondLine() throws IOException {
+    int bytes = (start().length() + 2) * unitBytes;
+    return bytes <= BUFFER_BYTES && fill(bytes);
+  }
+
+  /** Lets carriage returns end lines, too, if {@link #start} has one outside of quotes. */
+  void detectLineEnd() throws IOException {
+    endsAtReturn = INNER_RETURN.matcher(start().replaceAll("\"[^\"]*\"?", "_")).find();
+    if (endsAtReturn) {
+      detections.add("line_end", "CR");
+    }
   }
 
   /** Returns the next line; empty at the end. Text after the last line feed is also a line. */
   Optional<RawLine> next() throws IOException {
-    return pushedBack.isEmpty() ? read() : Optional.of(pushedBack.removeFirst());
+    if (pushedBack.isEmpty()) {
+      read().ifPresent(pushedBack::add);
+    }
+    boolean isAtEnd = pushedBack.isEmpty() || pushedBack.getFirst().number() >= endLine;
+    return isAtEnd ? Optional.empty() : Optional.of(pushedBack.removeFirst());
+  }
+
+  /** Shows the remaining lines to the scan, without consuming them. */
+  void lookAhead(Scan scan) throws IOException {
+    try (ForkableInput rest = in.fork()) {
+      scan.read(new ByteLines(this, rest));
+    }
   }
 
   /** Returns lines to the front of the queue, so that {@link #next} returns them again. */
@@ -50,42 +129,76 @@ public final class ByteLines {
     }
   }
 
-  /** Skips all lines before this number. */
-  public void skipTo(long number) throws IOException {
-    while (true) {
-      Optional<RawLine> line = next();
-      if (line.isEmpty()) {
-        return;
-      } else if (line.get().number() >= number) {
-        pushBack(List.of(line.get()));
-        return;
-      }
-    }
+  /** Skips all lines before this number, and shows them to the scan. */
+  void skipTo(long number, Scan scan) throws IOException {
+    endLine = number;
+    scan.read(this);
+    while (next().isPresent()) {}
+    endLine = Long.MAX_VALUE;
   }
 
   private Optional<RawLine> read() throws IOException {
     ByteWriter content = new ByteWriter();
     boolean whole = true;
-    while (fill()) {
+    if (isAfterReturn && fill(unitBytes) && unit(from) == '\n') {
+      from += unitBytes;
+    }
+    while (fill(unitBytes)) {
       int end = from;
-      while (end < to && buffer[end] != '\n') {
-        end++;
+      while (end + unitBytes <= to && unit(end) != '\n' && !(endsAtReturn && unit(end) == '\r')) {
+        end += unitBytes;
       }
       int room = LINE_BYTES_MAX - content.size();
       whole &= end - from <= room;
       content.raw(buffer, from, Math.min(end - from, room));
-      boolean ended = end < to;
-      from = ended ? end + 1 : end;
+      boolean ended = end + unitBytes <= to;
+      from = ended ? end + unitBytes : end;
       if (ended) {
+        isAfterReturn = unit(end) == '\r';
         return Optional.of(line(content.toBytes(), whole));
       }
     }
+    content.raw(buffer, from, to - from); // Half a unit of a file that was cut off.
+    from = to;
     return content.size() == 0 ? Optional.empty() : Optional.of(line(content.toBytes(), whole));
   }
 
-  private RawLine line(Bytes content, boolean whole) {
+  private int unit(int at) {
+    if (unitBytes == 1) {
+      return buffer[at] & 0xFF;
+    }
+    char unit = ByteBuffer.wrap(buffer).getChar(at);
+    return charset.orElseThrow().equals(UTF_16LE) ? Character.reverseBytes(unit) : unit;
+  }
+
+  private RawLine line(Bytes raw, boolean whole) throws IOException {
     lineCount++;
+    if (charset.isEmpty() && !Encodings.isAscii(raw)) {
+      charset = Optional.of(UTF_8);
+      if (Encodings.isWestern(raw)) {
+        lookAhead(this::detectWestern);
+      }
+    }
+    Charset encoding = charset.orElse(UTF_8);
+    Bytes content = encoding.equals(UTF_8) ? raw : decode(raw, encoding);
     return new RawLine(lineCount, lineCount == 1 ? withoutMark(content) : content, whole);
+  }
+
+  /** Invalid UTF-16 gets a byte order mark, so that it can't pass for UTF-8. */
+  private Bytes decode(Bytes raw, Charset encoding) {
+    Bytes mark = unitBytes == 1 ? Bytes.EMPTY : Bytes.wrap("\uFEFF".getBytes(encoding));
+    return Encodings.toUtf8(raw, encoding)
+        .orElseGet(() -> new ByteWriter().raw(mark).raw(raw).toBytes());
+  }
+
+  private void detectWestern(ByteLines rest) throws IOException {
+    for (Optional<RawLine> line = rest.next(); line.isPresent(); line = rest.next()) {
+      if (!Encodings.isWestern(line.get().content())) {
+        return;
+      }
+    }
+    charset = Optional.of(Encodings.WESTERN);
+    detections.add("encoding", Encodings.WESTERN.name());
   }
 
   /**
@@ -99,12 +212,18 @@ public final class ByteLines {
     return marked ? content.slice(BYTE_ORDER_MARK.length, content.length()) : content;
   }
 
-  private boolean fill() throws IOException {
-    if (from < to) {
-      return true;
+  /** Reads until the buffer has this many bytes; returns false if the input ends before. */
+  private boolean fill(int bytes) throws IOException {
+    while (to - from < bytes) {
+      System.arraycopy(buffer, from, buffer, 0, to - from);
+      to -= from;
+      from = 0;
+      int count = in.read(buffer, to);
+      if (count == 0) {
+        return false;
+      }
+      to += count;
     }
-    from = 0;
-    to = Math.max(0, in.read(buffer));
-    return to > 0;
+    return true;
   }
 }

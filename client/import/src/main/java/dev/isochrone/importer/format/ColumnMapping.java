@@ -5,14 +5,19 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Maps the columns of a file to key and document fields. */
 public final class ColumnMapping {
@@ -124,13 +129,53 @@ public final class ColumnMapping {
     return empty;
   }
 
-  FieldDialect dialect() {
-    return dialect;
-  }
-
   /** Returns the key columns by their names in the file, in the table's order. */
   List<String> key() {
     return key;
+  }
+
+  /** Returns the dialect of one column: a timestamp without a time zone needs no such option. */
+  FieldDialect dialect(String column) {
+    return dialect.zone().isEmpty() && view.isLocalTimestamp(column)
+        ? new FieldDialect(
+            dialect.nullWord(),
+            dialect.hasDecimalComma(),
+            Optional.of(ZoneOffset.UTC),
+            dialect.dateOrder())
+        : dialect;
+  }
+
+  boolean isKnown(String column) {
+    return key.contains(column) || ignored.contains(column) || view.isKnown(column);
+  }
+
+  boolean hasKey(List<String> header) {
+    return key.stream().allMatch(name -> isIn(header, name));
+  }
+
+  private boolean isIn(List<String> header, String name) {
+    return header.contains(name) || view.aliasOf(name).filter(header::contains).isPresent();
+  }
+
+  /**
+   * Replaces each unknown name by the only column that differs in case or word breaks alone, unless
+   * the header has that column too.
+   */
+  List<String> respell(List<String> header) {
+    List<String> known = Stream.concat(key.stream(), declared().stream()).distinct().toList();
+    Map<String, List<String>> byFolded =
+        known.stream().collect(Collectors.groupingBy(name -> fold(view.sqlNameOf(name))));
+    List<String> names = new ArrayList<>();
+    for (String name : header) {
+      List<String> alike = byFolded.getOrDefault(fold(name), List.of());
+      names.add(
+          !isKnown(name) && alike.size() == 1 && !isIn(header, alike.get(0)) ? alike.get(0) : name);
+    }
+    return names;
+  }
+
+  private static String fold(String name) {
+    return name.toLowerCase(Locale.ROOT).replace(' ', '_').replace('-', '_');
   }
 
   /** Returns the target of a column of the file. */

@@ -46,25 +46,22 @@ final class CsvFormat implements FieldFormat {
     this.schema = CsvSchema.emptySchema().withColumnSeparator(delimiter);
   }
 
-  /**
-   * Creates the format of a file. If its first line is {@code sep=;}, as Excel writes and reads it,
-   * that line is skipped and its separator is used.
-   */
-  static CsvFormat open(ByteLines lines, char delimiter) throws IOException {
+  /** Consumes a first line such as {@code sep=;}, which Excel reads, and returns its separator. */
+  static Optional<Character> readSeparatorLine(ByteLines lines) throws IOException {
     Optional<RawLine> first = lines.next();
     if (first.isPresent() && first.get().number() == 1) {
       Matcher line = SEPARATOR_LINE.matcher(new String(first.get().content().shared(), UTF_8));
       if (line.matches()) {
-        return new CsvFormat(line.group(1).charAt(0));
+        return Optional.of(line.group(1).charAt(0));
       }
     }
     first.ifPresent(line -> lines.pushBack(List.of(line)));
-    return new CsvFormat(delimiter);
+    return Optional.empty();
   }
 
   @Override
-  public String separatorName() {
-    return delimiter == ',' ? "comma" : "'" + delimiter + "'";
+  public char separator() {
+    return delimiter;
   }
 
   @Override
@@ -83,7 +80,7 @@ final class CsvFormat implements FieldFormat {
       return new Result.Fields(rawLine, cells(rawLine.text()));
     } catch (InvalidLineException e) {
       lines.pushBack(following);
-      return new Result.Invalid(first.toBadLine(e));
+      return new Result.Invalid(first, first.toBadLine(e));
     }
   }
 
@@ -116,7 +113,8 @@ final class CsvFormat implements FieldFormat {
     return open;
   }
 
-  private List<Cell> cells(String record) throws InvalidLineException {
+  @Override
+  public List<Cell> cells(String record) throws InvalidLineException {
     try (CsvParser parser = FACTORY.createParser(record)) {
       parser.setSchema(schema);
       List<Cell> cells = new ArrayList<>();

@@ -19,12 +19,24 @@ import java.util.regex.Pattern;
  * @param nullWord fields with exactly this text are null
  * @param hasDecimalComma whether numbers look like 1.234,50
  * @param zone the time zone of times without an offset from UTC
+ * @param dateOrder the order in dates such as 03/04/2020
  */
 public record FieldDialect(
-    Optional<String> nullWord, boolean hasDecimalComma, Optional<ZoneId> zone) {
+    Optional<String> nullWord,
+    boolean hasDecimalComma,
+    Optional<ZoneId> zone,
+    Optional<DateOrder> dateOrder) {
+  /** The order of day, month and year. */
+  public enum DateOrder {
+    DMY,
+    MDY,
+    YMD
+  }
+
   /** Without settings. */
   public static final FieldDialect PLAIN =
-      new FieldDialect(Optional.empty(), /* hasDecimalComma= */ false, Optional.empty());
+      new FieldDialect(
+          Optional.empty(), /* hasDecimalComma= */ false, Optional.empty(), Optional.empty());
 
   private static final Set<String> NULL_WORDS = Set.of("null", "nil", "none", "na", "n/a", "#n/a");
   private static final Pattern DECIMAL_COMMA =
@@ -88,7 +100,7 @@ public record FieldDialect(
     return offsets.get(0);
   }
 
-  private static InvalidLineException ambiguous(ValueType type, String text, String cause) {
+  static InvalidLineException ambiguous(ValueType type, String text, String cause) {
     return new InvalidLineException(
         String.valueOf(ScalarText.invalid(text, type, cause).getMessage()));
   }

@@ -12,8 +12,10 @@ sealed interface FieldFormat permits TsvFormat, CsvFormat {
   /** Returns the next record, skipping blank lines; empty at the end. */
   Optional<Result> next(ByteLines lines) throws IOException;
 
-  /** Returns the name of the separator, for messages. */
-  String separatorName();
+  /** Splits the text of a record. */
+  List<Cell> cells(String record) throws InvalidLineException;
+
+  char separator();
 
   /** Formats a line of these fields, including its line feed. */
   String line(List<Cell> cells);
@@ -51,6 +53,8 @@ sealed interface FieldFormat permits TsvFormat, CsvFormat {
 
   /** A record, or a line that could not be parsed. */
   sealed interface Result {
+    RawLine raw();
+
     /**
      * The fields of a record.
      *
@@ -63,6 +67,6 @@ sealed interface FieldFormat permits TsvFormat, CsvFormat {
     }
 
     /** A line that could not be split into fields. */
-    record Invalid(ParsedLine.BadLine line) implements Result {}
+    record Invalid(RawLine raw, ParsedLine.BadLine line) implements Result {}
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.importer.format;
 
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -43,6 +44,14 @@ public enum Format {
     String plain =
         isCompressed(name) ? name.substring(0, name.length() - COMPRESSED.length()) : name;
     return Arrays.stream(values()).filter(format -> plain.endsWith("." + format.label)).findAny();
+  }
+
+  /** Tells JSON from separated fields by the first line, after a byte order mark. */
+  public static Format detect(ByteLines lines) throws IOException {
+    boolean isJson = lines.start().matches("(?s)[^!-~]*+(\\[\\s*+|\\[?\\s*+\\{.*)");
+    Format format = isJson ? JSON_LINES : CSV;
+    lines.detections().add("format", format.label);
+    return format;
   }
 
   /** Returns whether the file name ends with {@code .gz}. */

@@ -27,7 +27,9 @@ public final class JsonRowReader implements RowReader {
   private final ColumnMapping mapping;
   private final RowValidator validator;
 
-  public JsonRowReader(ByteLines lines, ColumnMapping mapping, RowValidator validator) {
+  public JsonRowReader(ByteLines lines, ColumnMapping mapping, RowValidator validator)
+      throws IOException {
+    lines.detectLineEnd();
     this.lines = lines;
     this.mapping = mapping;
     this.validator = validator;
@@ -94,6 +96,11 @@ public final class JsonRowReader implements RowReader {
   @Override
   public Optional<ParsedLine> next() throws IOException {
     return JsonRecords.next(lines).map(this::parsed);
+  }
+
+  @Override
+  public void skipTo(long line) throws IOException {
+    lines.skipTo(line, skipped -> {});
   }
 
   private ParsedLine parsed(RawLine line) {

@@ -1,5 +1,7 @@
 package dev.isochrone.importer.format;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.Utf8;
@@ -22,18 +24,13 @@ record RawLine(long number, Bytes content, boolean whole) {
       return Utf8.decode(content.shared(), 0, content.length());
     } catch (FormatException e) {
       throw new InvalidLineException(
-          "not UTF-8; convert the file with `iconv -f " + likelyEncoding() + " -t UTF-8`");
+          "not UTF-8, and damaged or in an unknown encoding; set it with --encoding, such as windows-1252, windows-1250 or Shift_JIS");
     }
   }
 
-  /**
-   * Guesses the encoding: UTF-16 starts with a byte order mark; other files are mostly
-   * Windows-1252.
-   */
-  private String likelyEncoding() {
-    boolean marked =
-        content.length() > 1 && (content.at(0) & content.at(1) & 0xFE) == 0xFE; // FF FE, FE FF
-    return marked ? "UTF-16" : "WINDOWS-1252";
+  /** Returns the text for a message, even if it is not valid. */
+  String shown() {
+    return new String(content.shared(), UTF_8).strip();
   }
 
   /** Returns the number of the line after it. */

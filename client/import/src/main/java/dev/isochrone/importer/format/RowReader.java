@@ -7,4 +7,7 @@ import java.util.Optional;
 public interface RowReader {
   /** Returns the next row or invalid line; empty at the end. */
   Optional<ParsedLine> next() throws IOException;
+
+  /** Skips the rows before this line of the file. */
+  void skipTo(long line) throws IOException;
 }

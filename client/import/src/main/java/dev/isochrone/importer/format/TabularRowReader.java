@@ -6,15 +6,17 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.document.ValueType;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Reads rows from TSV or CSV lines, with a field for each column of the header. */
 public final class TabularRowReader implements RowReader {
-  private static final Pattern DELIMITED = Pattern.compile("[,;|\t]");
+  private static final String SEPARATORS = ",;\t|";
 
   private final ByteLines lines;
   private final FieldFormat format;
@@ -22,7 +24,11 @@ public final class TabularRowReader implements RowReader {
   private final RowValidator validator;
   private final List<String> columns;
   private final List<ColumnMapping.Target> targets;
-  private final boolean isGuarded; // see FormulaGuard
+  private final FileLayout layout;
+  private final List<FieldDialect> dialects;
+  private final Map<Integer, DateColumn> dates = new HashMap<>();
+  private boolean hasSeenAllDates;
+  private boolean mayBeTsv;
 
   /**
    * How the columns of a file are named.
@@ -30,8 +36,9 @@ public final class TabularRowReader implements RowReader {
    * @param columns the names; empty to read them from the first line
    * @param hasHeaderLine whether the first line is a header; it is ignored if {@code columns} is
    *     given
+   * @param line the lines before this one are skipped
    */
-  public record Header(List<String> columns, boolean hasHeaderLine) {
+  public record Header(List<String> columns, boolean hasHeaderLine, long line) {
 
     public Header {
       columns = List.copyOf(columns);
@@ -42,20 +49,25 @@ public final class TabularRowReader implements RowReader {
   }
 
   private TabularRowReader(
-      ByteLines lines,
-      FieldFormat format,
-      ColumnMapping mapping,
-      RowValidator validator,
-      List<String> columns,
-      boolean isGuarded)
+      ByteLines lines, FileLayout layout, ColumnMapping mapping, RowValidator validator)
       throws ConversionException {
-    this.isGuarded = isGuarded;
     this.lines = lines;
-    this.format = format;
+    this.layout = layout;
+    this.format = layout.format();
     this.mapping = mapping;
     this.validator = validator;
-    this.columns = columns;
+    this.columns = mapping.respell(layout.names());
     this.targets = targets(mapping, columns);
+    this.dialects = columns.stream().map(mapping::dialect).toList();
+    for (int i = 0; i < columns.size(); i++) {
+      if (type(i) == ValueType.DATE || type(i) == ValueType.TIMESTAMP) {
+        dates.put(
+            i, new DateColumn(columns.get(i), dialects.get(i).dateOrder(), lines.detections()));
+      }
+      if (!columns.get(i).equals(layout.names().get(i))) {
+        lines.detections().add("columns", layout.names().get(i), columns.get(i));
+      }
+    }
   }
 
   /** Reads rows of TSV. If {@code escaped} is false, backslashes are read literally. */
@@ -66,54 +78,103 @@ public final class TabularRowReader implements RowReader {
       ColumnMapping mapping,
       RowValidator validator)
       throws ConversionException, IOException {
-    return open(lines, new TsvFormat(escaped), header, mapping, validator);
+    // TSV allows carriage returns within fields, as `paste` leaves them.
+    if (lines.start().split("\t", -1).length != header.columns().size() && !lines.hasSecondLine()) {
+      lines.detectLineEnd();
+    }
+    List<FieldFormat> formats = new ArrayList<>(List.of(new TsvFormat(escaped)));
+    formats.addAll(csvFormats(SEPARATORS));
+    return open(lines, formats, header, mapping, validator);
   }
 
-  /** Reads rows of CSV, possibly with another separator. */
-  public static RowReader csv(
-      ByteLines lines, char delimiter, Header header, ColumnMapping mapping, RowValidator validator)
-      throws ConversionException, IOException {
-    return open(lines, CsvFormat.open(lines, delimiter), header, mapping, validator);
-  }
-
-  private static RowReader open(
+  /** Reads rows of CSV. Without a delimiter, it is detected. */
+  public static TabularRowReader csv(
       ByteLines lines,
-      FieldFormat format,
+      Optional<Character> delimiter,
       Header header,
       ColumnMapping mapping,
       RowValidator validator)
       throws ConversionException, IOException {
-    List<String> named = header.hasHeaderLine() ? named(format, format.next(lines)) : List.of();
-    int marked = FormulaGuard.findMark(named, mapping.key());
-    boolean isGuarded = marked >= 0;
-    if (isGuarded) {
-      named.replaceAll(FormulaGuard::remove);
-      named.set(marked, named.get(marked).substring(1));
-    }
-    List<String> columns = header.columns().isEmpty() ? named : header.columns();
-    return new TabularRowReader(lines, format, mapping, validator, columns, isGuarded);
+    lines.detectLineEnd();
+    Optional<Character> given = CsvFormat.readSeparatorLine(lines).or(() -> delimiter);
+    return open(
+        lines,
+        csvFormats(given.map(String::valueOf).orElse(SEPARATORS)),
+        header,
+        mapping,
+        validator);
   }
 
-  private static List<String> named(FieldFormat format, Optional<FieldFormat.Result> header)
-      throws ConversionException {
-    if (header.isEmpty()) {
-      throw new ConversionException("the file is empty; its first line must name the columns");
-    } else if (header.get() instanceof FieldFormat.Result.Invalid invalid) {
-      throw new ConversionException("invalid header: " + invalid.line().message());
+  /** For a file of unknown format with tabs: refuses the lines that TSV would read differently. */
+  public RowReader orTsv() {
+    mayBeTsv = format.separator() == '\t';
+    return this;
+  }
+
+  private static List<FieldFormat> csvFormats(String separators) {
+    return separators.chars().<FieldFormat>mapToObj(c -> new CsvFormat((char) c)).toList();
+  }
+
+  private static TabularRowReader open(
+      ByteLines lines,
+      List<FieldFormat> formats,
+      Header header,
+      ColumnMapping mapping,
+      RowValidator validator)
+      throws ConversionException, IOException {
+    lines.skipTo(header.line(), skipped -> {});
+    FileLayout layout =
+        header.columns().isEmpty()
+            ? FileLayout.find(lines, formats, mapping)
+            : FileLayout.named(lines, formats, header, mapping);
+    if (!layout.format().equals(formats.get(0))) {
+      lines.detections().add("format", Format.CSV.label());
+      lines
+          .detections()
+          .add("separator", String.valueOf(layout.format().separator()).replace("\t", "tab"));
     }
-    List<String> names = new ArrayList<>();
-    for (Cell cell : ((FieldFormat.Result.Fields) header.get()).cells()) {
-      names.add(cell instanceof Cell.Text text ? text.text().strip() : "");
+    if (layout.width() > layout.names().size()) {
+      lines.detections().add("trailing_separator", "ignored");
     }
-    if (names.size() == 1 && DELIMITED.matcher(names.get(0)).find()) {
+    TabularRowReader reader = new TabularRowReader(lines, layout, mapping, validator);
+    for (RawLine line : layout.above()) {
+      reader.skipTitle(line);
+    }
+    return reader;
+  }
+
+  /** Reports a line above the header, or refuses the file if the line could be a row. */
+  private void skipTitle(RawLine line) throws ConversionException {
+    List<String> texts = FileLayout.texts(format, line);
+    long filled = texts.stream().filter(text -> !text.isEmpty()).count();
+    // A spreadsheet pads its title with separators, so a text alone is not taken for a key.
+    boolean isAlone =
+        filled == 1 && columns.size() > 1 && !texts.get(0).isEmpty() && type(0) == ValueType.STRING;
+    if (texts.size() >= columns.size()
+        && !isAlone
+        && IntStream.range(0, columns.size()).allMatch(i -> fitsKey(i, texts.get(i)))) {
+      long next = layout.above().get(layout.above().size() - 1).nextLine();
       throw new ConversionException(
-          "the header contains no "
-              + format.separatorName()
-              + ": "
-              + ScalarText.quote(names.get(0))
-              + "; set the separator with --format or --delimiter");
+          "line "
+              + line.number()
+              + " is above the header, but could be a row: "
+              + ScalarText.quote(line.shown())
+              + "; move it, or skip it with --header-line "
+              + next);
+    } else if (filled > 0 || texts.isEmpty()) {
+      lines.detections().add("skipped_title", "line " + line.number(), line.shown());
     }
-    return names;
+  }
+
+  private boolean fitsKey(int column, String text) {
+    try {
+      return !(targets.get(column) instanceof ColumnMapping.Target.OfKey)
+          || (dates.containsKey(column)
+              ? DateColumn.isLikeDate(text)
+              : !parse(column, text).equals(new Value.Text("")));
+    } catch (InvalidLineException e) {
+      return false;
+    }
   }
 
   private static List<ColumnMapping.Target> targets(ColumnMapping mapping, List<String> columns)
@@ -137,8 +198,7 @@ public final class TabularRowReader implements RowReader {
         throw new ConversionException("column " + column + ": " + e.reason());
       }
     }
-    if (places.stream().filter(ColumnMapping.Target.OfKey.class::isInstance).distinct().count()
-        < mapping.key().size()) {
+    if (!mapping.hasKey(columns)) {
       throw new ConversionException(
           "the key columns "
               + mapping.key()
@@ -155,7 +215,36 @@ public final class TabularRowReader implements RowReader {
     while (record.isPresent() && isEmpty(record.get())) {
       record = format.next(lines);
     }
+    if (!hasSeenAllDates && record.isPresent() && observeDates(record.get())) {
+      lines.lookAhead(this::scanDates);
+      hasSeenAllDates = true;
+    }
     return record.map(this::parsed);
+  }
+
+  @Override
+  public void skipTo(long line) throws IOException {
+    lines.skipTo(line, dates.isEmpty() ? skipped -> {} : this::scanDates);
+  }
+
+  private void scanDates(ByteLines others) throws IOException {
+    for (var record = format.next(others); record.isPresent(); record = format.next(others)) {
+      observeDates(record.get());
+    }
+  }
+
+  /** Returns whether a date of the record depends on other rows. */
+  private boolean observeDates(FieldFormat.Result record) {
+    boolean depends = false;
+    if (record instanceof FieldFormat.Result.Fields line && line.cells().size() == layout.width()) {
+      for (Map.Entry<Integer, DateColumn> column : dates.entrySet()) {
+        if (line.cells().get(column.getKey()) instanceof Cell.Text text
+            && !dialects.get(column.getKey()).isNull(text.text())) {
+          depends |= column.getValue().observe(text.text());
+        }
+      }
+    }
+    return depends;
   }
 
   /**
@@ -180,18 +269,27 @@ public final class TabularRowReader implements RowReader {
   }
 
   private ParsedLine.Row row(FieldFormat.Result.Fields line) throws InvalidLineException {
-    if (line.cells().size() != columns.size()) {
+    if (line.cells().size() != layout.width()) {
       throw new InvalidLineException(
-          (line.cells().size() < columns.size() ? "too few fields: " : "too many fields: ")
+          (line.cells().size() < layout.width() ? "too few fields: " : "too many fields: ")
               + line.cells().size()
               + ", and "
-              + columns.size()
+              + layout.width()
               + " columns");
+    } else if (mayBeTsv && !isSameAsTsv(line)) {
+      throw new InvalidLineException(
+          "TSV and CSV read its quotes or backslashes differently; use --format tsv or --format csv");
+    }
+    for (int i = columns.size(); i < layout.width(); i++) {
+      if (line.cells().get(i) instanceof Cell.Text text && !text.text().isBlank()) {
+        throw new InvalidLineException(
+            "field " + (i + 1) + " has a value, but no name; name the columns with --columns");
+      }
     }
     RowBuilder row = new RowBuilder(mapping);
     for (int i = 0; i < columns.size(); i++) {
       try {
-        put(row, targets.get(i), unguarded(line.cells().get(i)));
+        put(row, i, unguarded(line.cells().get(i)));
       } catch (InvalidLineException e) {
         throw e.inColumn(columns.get(i));
       }
@@ -199,41 +297,61 @@ public final class TabularRowReader implements RowReader {
     return row.build(line.raw(), validator);
   }
 
+  private static boolean isSameAsTsv(FieldFormat.Result.Fields line) {
+    try {
+      return new TsvFormat(/* escaped= */ true).cells(line.raw().text()).equals(line.cells());
+    } catch (InvalidLineException e) {
+      return false;
+    }
+  }
+
   private Cell unguarded(Cell cell) {
-    return isGuarded && cell instanceof Cell.Text text
+    return layout.isGuarded() && cell instanceof Cell.Text text
         ? new Cell.Text(FormulaGuard.remove(text.text()))
         : cell;
   }
 
-  private void put(RowBuilder row, ColumnMapping.Target target, Cell cell)
-      throws InvalidLineException {
+  private void put(RowBuilder row, int column, Cell cell) throws InvalidLineException {
+    ColumnMapping.Target target = targets.get(column);
     if (target instanceof ColumnMapping.Target.OfKey ofKey) {
       if (cell instanceof Cell.Text text) {
-        row.key(ofKey, parse(ValueText.of(ofKey.column().type()), text.text()));
+        row.key(ofKey, parse(column, text.text()));
       }
     } else if (target instanceof ColumnMapping.Target.OfDocument field) {
-      Optional<Value> value = value(field.type().orElse(ValueType.STRING), cell);
+      Optional<Value> value = value(column, cell);
       value.ifPresent(present -> row.field(field.name(), present));
     } else if (target != ColumnMapping.Target.Ignored.IGNORED) {
       throw new AssertionError(target);
     }
   }
 
-  private Value parse(ValueType type, String text) throws InvalidLineException {
-    return ValueText.value(type, mapping.dialect().normalize(type, text));
+  private ValueType type(int column) {
+    if (targets.get(column) instanceof ColumnMapping.Target.OfKey ofKey) {
+      return ValueText.of(ofKey.column().type());
+    }
+    return targets.get(column) instanceof ColumnMapping.Target.OfDocument field
+        ? field.type().orElse(ValueType.STRING)
+        : ValueType.STRING;
   }
 
-  private Optional<Value> value(ValueType type, Cell cell) throws InvalidLineException {
+  private Value parse(int column, String text) throws InvalidLineException {
+    ValueType type = type(column);
+    DateColumn date = dates.get(column);
+    String iso = date == null ? text : date.normalize(type, text);
+    return ValueText.value(type, dialects.get(column).normalize(type, iso));
+  }
+
+  private Optional<Value> value(int column, Cell cell) throws InvalidLineException {
     if (cell == Cell.Null.NULL) {
       return Optional.of(Value.Null.NULL);
     } else if (cell instanceof Cell.Text text) {
       return Optional.of(
-          mapping.dialect().isNull(text.text()) ? Value.Null.NULL : parse(type, text.text()));
+          dialects.get(column).isNull(text.text()) ? Value.Null.NULL : parse(column, text.text()));
     }
     return switch (mapping.empty()) {
       case ABSENT -> Optional.empty();
       case NULL -> Optional.of(Value.Null.NULL);
-      case TEXT -> Optional.of(ValueText.value(type, ""));
+      case TEXT -> Optional.of(ValueText.value(type(column), ""));
     };
   }
 }

@@ -21,8 +21,8 @@ record TsvFormat(boolean escaped) implements FieldFormat {
   private static final String CHARACTERS = "\t\n\r\b\f\u000B\\";
 
   @Override
-  public String separatorName() {
-    return "tab";
+  public char separator() {
+    return '\t';
   }
 
   @Override
@@ -38,11 +38,12 @@ record TsvFormat(boolean escaped) implements FieldFormat {
     try {
       return new Result.Fields(raw, cells(raw.text()));
     } catch (InvalidLineException e) {
-      return new Result.Invalid(raw.toBadLine(e));
+      return new Result.Invalid(raw, raw.toBadLine(e));
     }
   }
 
-  private List<Cell> cells(String text) throws InvalidLineException {
+  @Override
+  public List<Cell> cells(String text) throws InvalidLineException {
     String line = text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
     List<Cell> cells = new ArrayList<>();
     int from = 0;

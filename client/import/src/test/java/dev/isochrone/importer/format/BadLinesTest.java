@@ -87,9 +87,9 @@ class BadLinesTest {
 
     RowReader asItIs =
         TabularRowReader.tsv(
-            new ByteLines(stream("FR\t1\tC:\\data\\t\t5\n")),
+            RoundTripTest.lines(stream("FR\t1\tC:\\data\\t\t5\n")),
             /* escaped= */ false,
-            new TabularRowReader.Header(List.of("country", "id", "name", "people"), false),
+            new TabularRowReader.Header(List.of("country", "id", "name", "people"), false, 1),
             ColumnMapping.of(PLACES, RoundTripTest.NO_OPTIONS),
             new RowValidator(Tables.directory(), PLACES));
     ParsedLine.Row row = (ParsedLine.Row) asItIs.next().orElseThrow();
@@ -177,7 +177,7 @@ class BadLinesTest {
     RowReader source = RoundTripTest.source(Format.CSV, PLACES, file, RoundTripTest.NO_OPTIONS);
     ParsedLine.BadLine bad = (ParsedLine.BadLine) source.next().orElseThrow();
 
-    assertThat(bad.message()).startsWith("line 2: not UTF-8").contains("WINDOWS-1252");
+    assertThat(bad.message()).startsWith("line 2: not UTF-8").contains("--encoding");
     assertThat(bad.content().toHex()).isEqualTo("46522c312ce92c35");
     assertThat(source.next().orElseThrow()).isInstanceOf(ParsedLine.Row.class);
   }
@@ -252,7 +252,7 @@ class BadLinesTest {
   void invalidHeader_isRejected() {
     assertRefused("", "is empty");
     assertRefused("country\tid\tname\tname\n", "another column also has");
-    assertRefused("country\tid\tname\t\n", "has no name");
+    assertRefused("country\tid\t\tname\n", "has no name");
     assertRefused("country\tname\n", "key columns [country, id]");
     assertRefused("id\tname\n", "use --key to select");
   }
@@ -309,16 +309,16 @@ class BadLinesTest {
 
   @Test
   void skipTo_countsLinesOfTheFile() throws Exception {
-    ByteLines lines = new ByteLines(stream("country,id\nFR,1\nFR,2\nFR,3"));
+    ByteLines lines = RoundTripTest.lines(stream("country,id\nFR,1\nFR,2\nFR,3"));
     RowReader source =
         TabularRowReader.csv(
             lines,
-            ',',
+            Optional.empty(),
             RoundTripTest.FIRST_LINE,
             ColumnMapping.of(PLACES, RoundTripTest.NO_OPTIONS),
             new RowValidator(Tables.directory(), PLACES));
 
-    lines.skipTo(3);
+    source.skipTo(3);
 
     assertThat(source.next().orElseThrow().line()).isEqualTo(3);
     assertThat(source.next().orElseThrow().line()).isEqualTo(4);

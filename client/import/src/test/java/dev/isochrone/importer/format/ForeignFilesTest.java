@@ -9,7 +9,6 @@ import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.TableSpec;
 import java.io.ByteArrayInputStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files as spreadsheets, other databases and Windows write them. */
@@ -48,20 +46,8 @@ class ForeignFilesTest {
     assertThat(row.document()).isEqualTo(RoundTripTest.doc("name", ValueText.text("Lyon; |\t2")));
     assertThatThrownBy(() -> csv(file, ','))
         .isInstanceOf(ConversionException.class)
-        .hasMessageStartingWith("the header contains no comma: 'country")
+        .hasMessageStartingWith("found no header with the key columns")
         .hasMessageContaining("--delimiter");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"UTF-16, UTF-16", "UTF-16LE, UTF-16", "WINDOWS-1252, WINDOWS-1252"})
-  void otherEncoding_isRejectedWithCommand(String encoding, String named) {
-    String mark = encoding.equals("UTF-16LE") ? "\uFEFF" : "";
-    byte[] file = (mark + "country,id,né\n").getBytes(Charset.forName(encoding));
-
-    assertThatThrownBy(
-            () -> RoundTripTest.source(Format.CSV, PLACES, file, RoundTripTest.NO_OPTIONS))
-        .isInstanceOf(ConversionException.class)
-        .hasMessageContaining("not UTF-8; convert the file with `iconv -f " + named + " -t UTF-8`");
   }
 
   @Test
@@ -95,7 +81,8 @@ class ForeignFilesTest {
             new FieldDialect(
                 Optional.of("NULL"),
                 /* hasDecimalComma= */ true,
-                Optional.of(ZoneId.of("Europe/Paris"))));
+                Optional.of(ZoneId.of("Europe/Paris")),
+                Optional.empty()));
     String file =
         """
         country\tid\tprice\tat
@@ -249,8 +236,8 @@ class ForeignFilesTest {
 
   private static RowReader csv(String file, char delimiter) throws Exception {
     return TabularRowReader.csv(
-        new ByteLines(new ByteArrayInputStream(file.getBytes(StandardCharsets.UTF_8))),
-        delimiter,
+        RoundTripTest.lines(new ByteArrayInputStream(file.getBytes(StandardCharsets.UTF_8))),
+        Optional.of(delimiter),
         RoundTripTest.FIRST_LINE,
         ColumnMapping.of(PLACES, RoundTripTest.NO_OPTIONS),
         new RowValidator(Tables.directory(), PLACES));

@@ -13,6 +13,8 @@ import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.testing.ForSeeds;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +32,7 @@ class RoundTripTest {
   static final ColumnMapping.Options NO_OPTIONS =
       new ColumnMapping.Options(
           List.of(), Map.of(), Set.of(), ColumnMapping.Empty.ABSENT, FieldDialect.PLAIN);
-  static final TabularRowReader.Header FIRST_LINE = new TabularRowReader.Header(List.of(), true);
+  static final TabularRowReader.Header FIRST_LINE = new TabularRowReader.Header(List.of(), true, 1);
   private static final int ROWS = 20;
 
   private final TableSpec declared = Tables.everyType();
@@ -235,19 +237,23 @@ class RoundTripTest {
     assertThat(nextLine).isEqualTo(1 + file.chars().filter(c -> c == '\n').count());
   }
 
+  static ByteLines lines(InputStream pipe) throws IOException {
+    return new ByteLines(new ForkableInput(pipe, Optional.empty()), Optional.empty());
+  }
+
   static RowReader source(Format format, TableSpec table, String file) throws Exception {
     return source(format, table, file.getBytes(StandardCharsets.UTF_8), NO_OPTIONS);
   }
 
   static RowReader source(
       Format format, TableSpec table, byte[] file, ColumnMapping.Options options) throws Exception {
-    ByteLines lines = new ByteLines(new ByteArrayInputStream(file));
+    ByteLines lines = lines(new ByteArrayInputStream(file));
     ColumnMapping mapping = ColumnMapping.of(table, options);
     RowValidator validator = new RowValidator(Tables.directory(), table);
     TabularRowReader.Header header = FIRST_LINE;
     return switch (format) {
       case TSV -> TabularRowReader.tsv(lines, /* escaped= */ true, header, mapping, validator);
-      case CSV -> TabularRowReader.csv(lines, ',', header, mapping, validator);
+      case CSV -> TabularRowReader.csv(lines, Optional.empty(), header, mapping, validator);
       case JSON_LINES -> new JsonRowReader(lines, mapping, validator);
     };
   }

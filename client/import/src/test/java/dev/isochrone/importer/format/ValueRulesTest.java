@@ -70,7 +70,7 @@ class ValueRulesTest {
           "1-2-3-4-5",
           "2026-11-22",
           "2026-02-30",
-          "22.11.2026",
+          "10.11.2026",
           "2026-11-22 00:00:00",
           "2026-11-22T08:00:00Z",
           "2026-11-22 08:00:00 UTC",
@@ -121,7 +121,7 @@ class ValueRulesTest {
         "TIMESTAMP | 2026-11-22T08:00:00.123456789Z | it is finer than microseconds",
         "TIMESTAMP | 2026-11-22 08:00:00 | it lacks its offset from UTC; set one with --time-zone",
         "DATE | 2026-02-30 | there is no such date",
-        "DATE | 11/22/2026 | write year, month and day, such as 2026-11-22",
+        "DATE | 46348 | write year, month and day, such as 2026-11-22",
         "DOUBLE | 12,5 | for a decimal comma use --decimal-comma",
         "INT64 | NULL | if it means null, use --null NULL",
       })
