@@ -14,8 +14,7 @@ many_issues() {
   return $bad
 }
 
-scenario() {
-  local gitea=("${unprivileged[@]}" env HOME="$PWD" gitea -w "$PWD" -c "$PWD/app.ini")
+configure() {
   cat > app.ini <<INI
 [database]
 DB_TYPE = postgres
@@ -33,12 +32,25 @@ INSTALL_LOCK = true
 [cron.update_checker]
 ENABLED = false
 INI
+}
+
+first_start() {
+  gitea=("${unprivileged[@]}" env HOME="$PWD" gitea -w "$PWD" -c "$PWD/app.ini")
+  configure
   need "migrate" "${gitea[@]}" migrate
   need "create a user" "${gitea[@]}" admin user create --admin --username ann --password first-day-1 --email ann@example.org
   need "start" serve "${gitea[@]}" web
   need "create a repository" api user/repos -d '{"name": "tea", "description": "Äpfel and tea", "auto_init": true}'
+}
+
+scenario() {
+  first_start
   check "eight issues at once" many_issues
   check "their numbers" is '8|8' sql 'SELECT count(*), max("index") FROM issue'
+  use_repository
+}
+
+use_repository() {
   check "comment" api repos/ann/tea/issues/1/comments -d '{"body": "Brewed"}'
   check "close" api repos/ann/tea/issues/1 -X PATCH -d '{"state": "closed"}'
   check "list" says '"comments":1' api 'repos/ann/tea/issues?state=closed'

@@ -30,7 +30,7 @@ record SchemaDump(List<Step> steps) {
    */
   private static final Pattern TOKEN =
       Pattern.compile(
-          "'[^']*'|\"[^\"]*\"|(\\$\\w*\\$)(?s:.*?)\\1|(?<remark>^(--|\\\\).*)|(?<end>;\n(?![ )]|END))",
+          "'[^']*'|\"[^\"]*\"|(\\$\\w*\\$)(?s:.*?)\\1|(?<remark>^(--|\\\\).*)|(?<end>;\n(?!\n?[ )]|END))",
           Pattern.MULTILINE | Pattern.UNIX_LINES);
 
   private static final Pattern HEADING =

@@ -24,7 +24,7 @@ import org.postgresql.util.ServerErrorMessage;
 final class SchemaRestore {
   private static final Pattern OPTIONAL =
       Pattern.compile(
-          "CREATE (INDEX|STATISTICS|EXTENSION) |COMMENT |GRANT |ALTER (INDEX|STATISTICS) |ALTER TABLE .* CLUSTER ON \\S+$");
+          "CREATE (INDEX|STATISTICS|EXTENSION) |COMMENT |GRANT |ALTER (INDEX|STATISTICS) |ALTER TABLE .* (CLUSTER ON|SET STORAGE) \\S+$");
   private static final Pattern OWNER = Pattern.compile("ALTER .* OWNER TO (\\w+|\".*\")");
   private static final Pattern MISSING_ROLE = Pattern.compile("(role \".*\") does not exist");
 
@@ -40,12 +40,16 @@ final class SchemaRestore {
             .filter(step -> step.sql().contains(" SECURITY DEFINER"))
             .map(Step::subject)
             .collect(Collectors.toSet());
-    for (Step step : steps) {
-      attempt(target, withLocalSettings(step.sql()))
-          .ifPresent(
-              answer -> findings.add(judge(step, answer, definers.contains(step.subject()))));
-    }
-    return findings;
+    String refused = "";
+for (Step step : steps) {
+  if (step.subject().equals(refused) && OWNER.matcher(step.sql()).matches()) { continue; }
+  Optional<SQLException> answer = attempt(target, withLocalSettings(step.sql()));
+  if (answer.isPresent()) {
+    findings.add(judge(step, answer.get(), definers.contains(step.subject())));
+    if (step.sql().startsWith("CREATE") && !(answer.get() instanceof SQLWarning)) { refused = step.subject(); }
+  }
+}
+return findings;
   }
 
   private static String withLocalSettings(String sql) {
@@ -94,7 +98,7 @@ final class SchemaRestore {
           "First run CREATE ROLE in Isochrone. Roles, their members and their passwords are not copied.");
     } else if (answer instanceof SQLWarning) {
       return Finding.warning(step.subject(), describe(answer), "Check this object after the copy.");
-    } else if (OPTIONAL.matcher(step.sql()).lookingAt() || owner.matches()) {
+    } else if (OPTIONAL.matcher(step.sql()).lookingAt() ) {
       return Finding.warning(
           step.subject(),
           describe(answer),
