@@ -101,6 +101,11 @@
     </dependency>
     <dependency>
       <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-sql-language</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
       <artifactId>isochrone-sql-engine</artifactId>
       <type>test-jar</type>
     </dependency>
