@@ -130,8 +130,9 @@ class ApplicationsTest {
           name,
           "APP_PORT",
           Integer.toString(TestPorts.free()),
-          "APPS_CLASSPATH", System.getProperty("java.class.path"),
-"APPS_POSTGRES",
+          "APPS_CLASSPATH",
+          System.getProperty("java.class.path"),
+          "APPS_POSTGRES",
           "host=%s port=%s user=postgres".formatted(real.getHost(), real.getPort()));
     }
   }

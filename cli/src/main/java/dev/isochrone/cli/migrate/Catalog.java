@@ -24,14 +24,7 @@ final class Catalog {
 
   private Catalog() {}
 
-  static void execute(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.setEscapeProcessing(false);
-      statement.execute(sql);
-    }
-  }
-
-  /** The values must not be null. */
+  /** Takes no parameters, so the query may have the operator {@code ?}. Values must not be null. */
   static List<List<String>> rows(Connection connection, String query) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet result = statement.executeQuery(query)) {
@@ -45,10 +38,6 @@ final class Catalog {
       }
       return rows;
     }
-  }
-
-  static List<String> column(Connection connection, String query) throws SQLException {
-    return rows(connection, query).stream().map(row -> row.get(0)).toList();
   }
 
   /** A query for the names of the relations {@code c} that meet a condition. */

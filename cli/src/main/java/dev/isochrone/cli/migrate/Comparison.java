@@ -6,7 +6,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyOut;
 
 /**
@@ -32,64 +31,27 @@ final class Comparison {
       """
           .formatted(Catalog.RELATIONS);
 
-  private final Connection source;
-  private final Connection target;
-
-  /** The name and the list of columns of each table. */
-  private final List<List<String>> tables;
-
   record Result(String table, long sourceRows, long targetRows, boolean isEqual) {}
 
   private record Digest(long rows, BigInteger sum) {}
 
-  private Comparison(Connection source, Connection target, List<List<String>> tables) {
-    this.source = source;
-    this.target = target;
-    this.tables = tables;
-  }
-
-  /**
-   * Takes a snapshot on each side, so that writers may continue as soon as it returns. It needs new
-   * connections, which the caller closes after {@link #run}.
-   */
-  static Comparison begin(Connection source, Connection target) throws SQLException {
-    beginReading(source);
-    return takeSnapshots(source, target);
-  }
-
-  /** The same, with a snapshot that the source has exported. */
-  static Comparison begin(Connection source, Connection target, String snapshot)
-      throws SQLException {
-    beginReading(source);
-    Catalog.execute(
-        source,
-        "SET TRANSACTION SNAPSHOT '"
-            + source.unwrap(PGConnection.class).escapeLiteral(snapshot)
-            + "'");
-    return takeSnapshots(source, target);
-  }
-
-  private static Comparison takeSnapshots(Connection source, Connection target)
-      throws SQLException {
-    List<List<String>> tables = Catalog.rows(source, TABLES);
-    beginReading(target);
-    if (!tables.isEmpty()) {
-      // Isochrone takes the snapshot at the first use of a table.
-      Catalog.execute(target, "SELECT FROM " + tables.get(0).get(0) + " LIMIT 1");
-    }
-    return new Comparison(source, target, tables);
-  }
+  private Comparison() {}
 
   private static void beginReading(Connection connection) throws SQLException {
     connection.setAutoCommit(false);
-    Catalog.execute(
+    Jdbc.execute(
         connection, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY; " + SETTINGS);
   }
 
-  /** Reads all rows of both sides. It fails if the target lacks a table or a column. */
-  List<Result> run() throws SQLException {
+  /**
+   * Reads all rows of both sides, in transactions that the caller may have begun, and must end. It
+   * fails if the target lacks a table or a column.
+   */
+  static List<Result> run(Connection source, Connection target) throws SQLException {
+    beginReading(source);
+    beginReading(target);
     List<Result> results = new ArrayList<>();
-    for (List<String> table : tables) {
+    for (List<String> table : Catalog.rows(source, TABLES)) {
       String copy = "COPY (SELECT %s FROM ONLY %s) TO STDOUT".formatted(table.get(1), table.get(0));
       Digest theirs = digest(source, copy);
       Digest ours = digest(target, copy);
@@ -100,7 +62,7 @@ final class Comparison {
 
   /** The protocol sends each row in a message of its own. */
   private static Digest digest(Connection connection, String copy) throws SQLException {
-    CopyOut out = connection.unwrap(PGConnection.class).getCopyAPI().copyOut(copy);
+    CopyOut out = Jdbc.copies(connection).copyOut(copy);
     long rows = 0;
     BigInteger sum = BigInteger.ZERO;
     for (byte[] row = out.readFromCopy(); row != null; row = out.readFromCopy()) {

@@ -260,7 +260,7 @@ final class Migration {
         Connection target = connector.open()) {
       snapshot.begin(source, tables);
       follower.applyUntil(snapshot.position());
-      results = Comparison.begin(source, target).run();
+      results = Comparison.run(source, target);
     }
     follower.confirm(); // Fails if a failover or another run has changed the rows meanwhile.
     List<Comparison.Result> different =
@@ -318,7 +318,7 @@ final class Migration {
 
   private SchemaDump dump(Source source) throws SQLException, IOException {
     try {
-      return SchemaDump.read(url.libpq(), Optional.empty());
+      return SchemaDump.read(url.libpq());
     } catch (IOException e) {
       Jdbc.execute(source.connection(), "SELECT 1"); // An outage is worth a retry.
       throw e;

@@ -48,12 +48,12 @@ final class Preflight {
   }
 
   private List<Finding> findAll(Map<String, String> libpq) throws SQLException {
-    Catalog.execute(
+    Jdbc.execute(
         source, "SET default_transaction_read_only = on; SET statement_timeout = 0; SET jit = off");
     findings.addAll(SourceChecks.run(source));
     findings.addAll(ValueChecks.run(source));
     try {
-      SchemaDump dump = SchemaDump.read(libpq, Optional.empty());
+      SchemaDump dump = SchemaDump.read(libpq);
       target.setAutoCommit(false);
       Optional<Finding> obstacle = checkTarget();
       obstacle.ifPresent(findings::add);
@@ -86,7 +86,7 @@ final class Preflight {
               "Correct its address, or run 'isochrone upgrade finalize'."));
     }
     List<String> existing =
-        Catalog.column(target, Catalog.relationsWhere("relkind IN ('r', 'v', 'm')"));
+        Jdbc.texts(target, Catalog.relationsWhere("relkind IN ('r', 'v', 'm')"));
     return existing.stream()
         .findFirst()
         .map(
@@ -98,8 +98,8 @@ final class Preflight {
   }
 
   private void compareLocales() throws SQLException {
-    String theirs = Catalog.column(source, LOCALE).get(0);
-    String ours = Catalog.column(target, LOCALE).get(0);
+    String theirs = Jdbc.texts(source, LOCALE).get(0);
+    String ours = Jdbc.texts(target, LOCALE).get(0);
     if (!normalize(theirs).equals(normalize(ours))) {
       findings.add(
           Finding.warning(
@@ -125,7 +125,7 @@ final class Preflight {
 
   /** The dump has turned {@code row_security} off, so a query fails if a policy applies to it. */
   private void checkRowSecurity() throws SQLException {
-    for (String table : Catalog.column(target, Catalog.relationsWhere("relrowsecurity"))) {
+    for (String table : Jdbc.texts(target, Catalog.relationsWhere("relrowsecurity"))) {
       SchemaRestore.attempt(target, "SELECT FROM " + table)
           .ifPresent(
               answer ->
@@ -139,8 +139,7 @@ final class Preflight {
 
   /** A dump creates functions unchecked, because their tables may come later. */
   private void checkFunctionBodies(SchemaDump dump) throws SQLException {
-    Catalog.execute(
-        target, "SET LOCAL check_function_bodies = on; SET LOCAL search_path TO DEFAULT");
+    Jdbc.execute(target, "SET LOCAL check_function_bodies = on; SET LOCAL search_path TO DEFAULT");
     Set<String> reported = findings.stream().map(Finding::subject).collect(Collectors.toSet());
     for (SchemaDump.Step step : dump.steps()) {
       String again =

@@ -14,7 +14,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -56,14 +55,12 @@ record SchemaDump(List<Step> steps) {
    * Runs {@code pg_dump}.
    *
    * @param libpq the variables that name the source. Unlike arguments, other users can't read them
-   * @param snapshot the name of a snapshot that the source has exported
    */
-  static SchemaDump read(Map<String, String> libpq, Optional<String> snapshot) throws IOException {
-    return read("pg_dump", libpq, snapshot);
+  static SchemaDump read(Map<String, String> libpq) throws IOException {
+    return read("pg_dump", libpq);
   }
 
-  static SchemaDump read(String program, Map<String, String> libpq, Optional<String> snapshot)
-      throws IOException {
+  static SchemaDump read(String program, Map<String, String> libpq) throws IOException {
     ProcessBuilder command =
         new ProcessBuilder(
             program,
@@ -76,7 +73,7 @@ record SchemaDump(List<Step> steps) {
             "--no-tablespaces",
             "--no-toast-compression",
             "--exclude-schema=isochrone_migrate");
-    snapshot.ifPresent(name -> command.command().add("--snapshot=" + name));
+
     Map<String, String> environment = command.environment();
     // The inherited variables describe the target.
     environment.keySet().removeIf(name -> name.startsWith("PG") && !name.equals("PGPASSFILE"));
@@ -184,8 +181,8 @@ record SchemaDump(List<Step> steps) {
         SELECT name FROM reads JOIN %s c ON c.oid = view GROUP BY name ORDER BY count(*)
         """
             .formatted(Catalog.RELATIONS);
-    for (String view : Catalog.column(source, views)) {
-      Catalog.execute(target, "REFRESH MATERIALIZED VIEW " + view);
+    for (String view : Jdbc.texts(source, views)) {
+      Jdbc.execute(target, "REFRESH MATERIALIZED VIEW " + view);
     }
   }
 }

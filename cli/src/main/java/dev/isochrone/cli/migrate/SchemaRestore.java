@@ -28,9 +28,6 @@ final class SchemaRestore {
   private static final Pattern OWNER = Pattern.compile("ALTER .* OWNER TO (\\w+|\".*\")");
   private static final Pattern MISSING_ROLE = Pattern.compile("(role \".*\") does not exist");
 
-  /** The states that depend on the moment, and say nothing about the statement. */
-  private static final Pattern TRANSIENT = Pattern.compile("(08|40|53|55|57|58)...");
-
   private SchemaRestore() {}
 
   static List<Finding> run(List<Step> steps, Connection target) throws SQLException {
@@ -41,15 +38,19 @@ final class SchemaRestore {
             .map(Step::subject)
             .collect(Collectors.toSet());
     String refused = "";
-for (Step step : steps) {
-  if (step.subject().equals(refused) && OWNER.matcher(step.sql()).matches()) { continue; }
-  Optional<SQLException> answer = attempt(target, withLocalSettings(step.sql()));
-  if (answer.isPresent()) {
-    findings.add(judge(step, answer.get(), definers.contains(step.subject())));
-    if (step.sql().startsWith("CREATE") && !(answer.get() instanceof SQLWarning)) { refused = step.subject(); }
-  }
-}
-return findings;
+    for (Step step : steps) {
+      if (step.subject().equals(refused) && OWNER.matcher(step.sql()).matches()) {
+        continue;
+      }
+      Optional<SQLException> answer = attempt(target, withLocalSettings(step.sql()));
+      if (answer.isPresent()) {
+        findings.add(judge(step, answer.get(), definers.contains(step.subject())));
+        if (step.sql().startsWith("CREATE") && !(answer.get() instanceof SQLWarning)) {
+          refused = step.subject();
+        }
+      }
+    }
+    return findings;
   }
 
   private static String withLocalSettings(String sql) {
@@ -66,7 +67,7 @@ return findings;
       statement.execute(sql);
       answer = Optional.ofNullable(statement.getWarnings());
     } catch (SQLException e) {
-      if (e.getSQLState() == null || TRANSIENT.matcher(e.getSQLState()).matches()) {
+      if (Jdbc.isTransient(e)) {
         throw e;
       }
       target.rollback(savepoint);
@@ -98,7 +99,7 @@ return findings;
           "First run CREATE ROLE in Isochrone. Roles, their members and their passwords are not copied.");
     } else if (answer instanceof SQLWarning) {
       return Finding.warning(step.subject(), describe(answer), "Check this object after the copy.");
-    } else if (OPTIONAL.matcher(step.sql()).lookingAt() ) {
+    } else if (OPTIONAL.matcher(step.sql()).lookingAt()) {
       return Finding.warning(
           step.subject(),
           describe(answer),

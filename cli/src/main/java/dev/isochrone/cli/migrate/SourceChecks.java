@@ -150,12 +150,12 @@ final class SourceChecks {
   }
 
   private void error(String subjectsQuery, String problem, String nextStep) throws SQLException {
-    Catalog.column(source, subjectsQuery)
+    Jdbc.texts(source, subjectsQuery)
         .forEach(subject -> findings.add(Finding.error(subject, problem, nextStep)));
   }
 
   private void warning(String subjectsQuery, String problem, String nextStep) throws SQLException {
-    Catalog.column(source, subjectsQuery)
+    Jdbc.texts(source, subjectsQuery)
         .forEach(subject -> findings.add(Finding.warning(subject, problem, nextStep)));
   }
 }

@@ -91,8 +91,12 @@ final class ValueChecks {
             .map(row -> "count(*) FILTER (WHERE " + row.get(0) + ")")
             .collect(Collectors.joining(", "));
     List<String> counts =
-        Catalog.column(
-            source, "SELECT unnest(ARRAY[%s]::bigint[]) FROM ONLY %s".formatted(aggregates, table));
+        Catalog.rows(
+                source,
+                "SELECT unnest(ARRAY[%s]::bigint[]) FROM ONLY %s".formatted(aggregates, table))
+            .stream()
+            .map(row -> row.get(0))
+            .toList();
     return IntStream.range(0, counts.size())
         .filter(i -> !counts.get(i).equals("0"))
         .mapToObj(

@@ -1,21 +1,25 @@
 package dev.isochrone.cli.migrate;
 
-import java.sql.SQLException;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.params.provider.CsvSource;
+
+import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
-import java.sql.Connection;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 @Tag("ci")
 class PreflightTest extends TwoDatabases {
   @Test
   void run_ordinarySchema_findsNothingAndChangesNothing() throws Exception {
     createAllTypes();
-    Catalog.execute(source, """
+    Jdbc.execute(
+        source,
+        """
         ALTER SCHEMA public OWNER TO postgres;
         GRANT ALL ON SCHEMA public TO PUBLIC;
         CREATE TABLE users (id serial PRIMARY KEY, mail varchar(99) NOT NULL UNIQUE, bio text, facts jsonb,
@@ -26,7 +30,7 @@ class PreflightTest extends TwoDatabases {
         ALTER TABLE drafts RENAME TO posts;
         CREATE INDEX ON users (mail varchar_pattern_ops) WITH (fillfactor = 70);
         CREATE INDEX ON users USING brin (at);
-        CREATE INDEX ON users USING hash (lower(bio)) WHERE facts ? 'a';
+        CREATE INDEX ON users USING hash (lower(bio)) WHERE facts ?? 'a';
         CREATE VIEW recent AS SELECT mail, extract(year FROM at), trim(bio) FROM users WHERE mail NOT ILIKE 'a%' AND at > current_date - 7;
         GRANT ALL ON users TO PUBLIC;
         REVOKE TRUNCATE ON users FROM PUBLIC;
@@ -36,12 +40,14 @@ class PreflightTest extends TwoDatabases {
 
     assertThat(check()).isEmpty();
     assertThat(dump()).isEqualTo(before);
-    assertThat(Catalog.column(target, Catalog.relationsWhere("true"))).isEmpty();
+    assertThat(Jdbc.texts(target, Catalog.relationsWhere("true"))).isEmpty();
   }
 
   @Test
   void run_manyObstacles_namesEach() throws Exception {
-    Catalog.execute(source, """
+    Jdbc.execute(
+        source,
+        """
         CREATE EXTENSION pg_trgm;
         CREATE TABLE cash (id serial PRIMARY KEY, a money);
         CREATE TABLE parts (a int) PARTITION BY RANGE (a);
@@ -59,17 +65,38 @@ class PreflightTest extends TwoDatabases {
         SELECT lo_create(0);
         ALTER DATABASE %s SET app.key = 'secret';
         CREATE FUNCTION one() RETURNS int BEGIN ATOMIC SELECT 0; SELECT 1; END
-        """.formatted(source.getCatalog()));
-    Catalog.execute(target, "ALTER DATABASE isochrone LOCALE 'C'");
+        """
+            .formatted(source.getCatalog()));
+    Jdbc.execute(target, "ALTER DATABASE isochrone LOCALE 'C'");
 
     assertThat(check())
-        .contains("error: table cash", "error: table parts", "error: rule cache twice", "error: function one()", "error: large objects", "SET LOGGED", "an empty text", "warning: table tuned", "warning: constraint tuned", "ENABLE ALWAYS",
-            "warning: extension pg_trgm", "warning: index fuzzy", "warning: public.kept", "warning: function cubes()", "warning: publication news", "setting app.key", "warning: collation")
+        .contains(
+            "error: table cash",
+            "error: table parts",
+            "error: rule cache twice",
+            "error: function one()",
+            "error: large objects",
+            "SET LOGGED",
+            "an empty text",
+            "warning: table tuned",
+            "warning: constraint tuned",
+            "ENABLE ALWAYS",
+            "warning: extension pg_trgm",
+            "warning: index fuzzy",
+            "warning: public.kept",
+            "warning: function cubes()",
+            "warning: publication news",
+            "setting app.key",
+            "warning: collation")
         .doesNotContain("secret", "syntax error", "warning: table cash");
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
       numeric          | 1.5                     | 'NaN'
       numeric          | repeat('9', 153)::numeric | repeat('9', 160)::numeric
       item[]           | ARRAY[ROW(1)::item]     | ARRAY[ROW('Infinity')::item]
@@ -79,20 +106,29 @@ class PreflightTest extends TwoDatabases {
       text UNIQUE      | repeat('a', 4000)       | repeat('a', 4097)
       text             | 'a'                     | repeat('a', 16777217)
       """)
-  void run_valueAtALimit_agreesWithTheEngine(String type, String good, String bad) throws Exception {
-    Catalog.execute(source, "CREATE DOMAIN amount AS numeric; CREATE TYPE item AS (n amount); CREATE TABLE t (a %s); INSERT INTO t VALUES (%s)".formatted(type, good));
+  void run_valueAtALimit_agreesWithTheEngine(String type, String good, String bad)
+      throws Exception {
+    Jdbc.execute(
+        source,
+        "CREATE DOMAIN amount AS numeric; CREATE TYPE item AS (n amount); CREATE TABLE t (a %s); INSERT INTO t VALUES (%s)"
+            .formatted(type, good));
     assertThat(ValueChecks.run(source)).isEmpty();
     copySchema();
     copyRows();
 
-    Catalog.execute(source, "UPDATE t SET a = " + bad);
-    assertThat(ValueChecks.run(source)).singleElement().asString().contains("error: public.t", "affected: 1.");
+    Jdbc.execute(source, "UPDATE t SET a = " + bad);
+    assertThat(ValueChecks.run(source))
+        .singleElement()
+        .asString()
+        .contains("error: public.t", "affected: 1.");
     assertThatThrownBy(this::copyRows).isInstanceOf(SQLException.class);
   }
 
   @Test
   void run_rowsOlderThanTheirChecks_namesTheChecks() throws Exception {
-    Catalog.execute(source, """
+    Jdbc.execute(
+        source,
+        """
         CREATE DOMAIN amount AS int;
         CREATE TABLE t AS SELECT 0::amount AS a;
         ALTER TABLE t ADD CONSTRAINT of_table CHECK (a > 0) NOT VALID, ADD CONSTRAINT met CHECK (a = 0) NOT VALID;
@@ -105,45 +141,57 @@ class PreflightTest extends TwoDatabases {
   @Test
   void run_roleThatTheTargetLacks_blocksWhereRightsWouldGrow() throws Exception {
     String role = source.getCatalog();
-    Catalog.execute(source, """
+    Jdbc.execute(
+        source,
+        """
         CREATE ROLE %1$s;
         CREATE TABLE owned (a serial);
         ALTER TABLE owned OWNER TO %1$s;
         CREATE TABLE t (a int);
         GRANT SELECT ON t TO %1$s
-        """.formatted(role));
+        """
+            .formatted(role));
     try {
-      assertThat(check()).contains("warning: owner " + role, "warning: role \"" + role).doesNotContain("error");
+      assertThat(check())
+          .contains("warning: owner " + role, "warning: role \"" + role)
+          .doesNotContain("error");
 
-      Catalog.execute(source, """
+      Jdbc.execute(
+          source,
+          """
           ALTER TABLE t ENABLE ROW LEVEL SECURITY;
           CREATE POLICY p ON t AS RESTRICTIVE TO %1$s USING (a > 0);
           CREATE FUNCTION f() RETURNS int LANGUAGE sql SECURITY DEFINER AS 'SELECT 1';
           ALTER FUNCTION f OWNER TO %1$s
-          """.formatted(role));
+          """
+              .formatted(role));
       assertThat(check()).contains("error: owner " + role, "error: role \"" + role);
 
-      Catalog.execute(target, "CREATE ROLE " + role);
+      Jdbc.execute(target, "CREATE ROLE " + role);
       assertThat(check()).isEmpty();
 
-      Catalog.execute(source, "SET ROLE " + role);
-      assertThat(SourceChecks.run(source).toString()).contains("REPLICATION", "Grant it CREATE", "Only its owner", "BYPASSRLS");
+      Jdbc.execute(source, "SET ROLE " + role);
+      assertThat(SourceChecks.run(source).toString())
+          .contains("REPLICATION", "Grant it CREATE", "Only its owner", "BYPASSRLS");
     } finally {
-      Catalog.execute(source, "RESET ROLE; DROP OWNED BY %1$s; DROP ROLE %1$s".formatted(role));
+      Jdbc.execute(source, "RESET ROLE; DROP OWNED BY %1$s; DROP ROLE %1$s".formatted(role));
     }
   }
 
   @Test
   void run_policyBindsTheTargetsUser_blocks() throws Exception {
-    Catalog.execute(source, "CREATE TABLE t (a int); ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
-    Catalog.execute(target, "CREATE ROLE app; GRANT CREATE ON SCHEMA public TO app; SET ROLE app");
+    Jdbc.execute(
+        source,
+        "CREATE TABLE t (a int); ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
+    Jdbc.execute(target, "CREATE ROLE app; GRANT CREATE ON SCHEMA public TO app; SET ROLE app");
 
-    assertThat(Preflight.run(source, target, libpq()).toString()).contains("Isochrone as a role with BYPASSRLS");
+    assertThat(Preflight.run(source, target, libpq()).toString())
+        .contains("Isochrone as a role with BYPASSRLS");
   }
 
   @Test
   void run_targetInUseOrNotIsochrone_blocks() throws Exception {
-    Catalog.execute(target, "CREATE TABLE t (a int)");
+    Jdbc.execute(target, "CREATE TABLE t (a int)");
     assertThat(check()).contains("error: the target", "not empty");
 
     try (Connection other = DriverManager.getConnection(sourceUrl)) {
@@ -153,10 +201,12 @@ class PreflightTest extends TwoDatabases {
 
   /** Leaves out the findings about the server's configuration. */
   private String check() throws Exception {
-    try (Connection from = DriverManager.getConnection(sourceUrl); Connection to = server.connect()) {
+    try (Connection from = DriverManager.getConnection(sourceUrl);
+        Connection to = server.connect()) {
       return Preflight.run(from, to, libpq()).stream()
           .filter(finding -> !finding.subject().startsWith("max_"))
-          .map(Finding::toString).collect(Collectors.joining("\n")); 
+          .map(Finding::toString)
+          .collect(Collectors.joining("\n"));
     }
   }
 }

@@ -1,41 +1,48 @@
 package dev.isochrone.cli.migrate;
 
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Optional;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 @Tag("ci")
 class SchemaDumpTest extends TwoDatabases {
   @Test
   void restore_textsThatLookLikeTheScript_keepsThem() throws Exception {
     String text = "a';\n\n-- Name: x; Type: TABLE; Schema: -; Owner: \n\\restrict $$ {fn x} ? \"";
-    Catalog.execute(source, """
+    Jdbc.execute(
+        source,
+        """
         CREATE TABLE "it's; $a$" (a text DEFAULT $q$%1$s$q$);
         CREATE FUNCTION f() RETURNS text LANGUAGE sql AS $f$SELECT $q$%1$s$q$$f$
-        """.formatted(text));
+        """
+            .formatted(text));
     copySchema();
 
-    assertThat(Catalog.rows(target, "INSERT INTO \"it's; $a$\" DEFAULT VALUES RETURNING a, f()")).containsExactly(List.of(text, text));
+    assertThat(Catalog.rows(target, "INSERT INTO \"it's; $a$\" DEFAULT VALUES RETURNING a, f()"))
+        .containsExactly(List.of(text, text));
   }
 
   @Test
   void restore_unsupportedTable_fails() throws Exception {
-    Catalog.execute(source, "CREATE TABLE t (a money)");
+    Jdbc.execute(source, "CREATE TABLE t (a money)");
 
     assertThatThrownBy(this::copySchema).hasMessageContainingAll("table t", "money");
   }
 
   @Test
   void fingerprint_changesOnlyWithTheApplicationsDefinitions() throws Exception {
-    Catalog.execute(source, "CREATE TABLE t (a serial)");
+    Jdbc.execute(source, "CREATE TABLE t (a serial)");
     String before = dump().fingerprint();
-    Catalog.execute(source, """
+    Jdbc.execute(
+        source,
+        """
         INSERT INTO t DEFAULT VALUES;
         CREATE SCHEMA isochrone_migrate;
         CREATE FUNCTION isochrone_migrate.f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END';
@@ -45,13 +52,15 @@ class SchemaDumpTest extends TwoDatabases {
         """);
     assertThat(dump().fingerprint()).isEqualTo(before);
 
-    Catalog.execute(source, "CREATE INDEX ON t (a)");
+    Jdbc.execute(source, "CREATE INDEX ON t (a)");
     assertThat(dump().fingerprint()).isNotEqualTo(before);
   }
 
   @Test
   void refreshViews_viewOfAView_fillsTheInnerOneFirst() throws Exception {
-    Catalog.execute(source, """
+    Jdbc.execute(
+        source,
+        """
         CREATE TABLE t AS SELECT 7 AS n;
         CREATE MATERIALIZED VIEW z AS TABLE t;
         CREATE VIEW m AS TABLE z;
@@ -61,17 +70,19 @@ class SchemaDumpTest extends TwoDatabases {
     copyRows();
     SchemaDump.refreshViews(source, target);
 
-    assertThat(Catalog.column(target, "TABLE a")).containsExactly("7");
+    assertThat(Jdbc.texts(target, "TABLE a")).containsExactly("7");
   }
 
   @Test
   void read_missingOrOldProgram_saysWhatToInstall(@TempDir Path directory) throws Exception {
     Path program = directory.resolve("pg_dump");
-    assertThatThrownBy(() -> SchemaDump.read(program.toString(), Map.of(), Optional.empty())).hasMessageContainingAll("can't be started", "Install");
+    assertThatThrownBy(() -> SchemaDump.read(program.toString(), Map.of()))
+        .hasMessageContainingAll("can't be started", "Install");
 
     Files.writeString(program, "#!/bin/sh\necho server version mismatch \"$@\" >&2; exit 1");
     assertThat(program.toFile().setExecutable(true)).isTrue();
-    assertThatThrownBy(() -> SchemaDump.read(program.toString(), Map.of("PGPASSWORD", "secret"), Optional.empty()))
-        .hasMessageContainingAll("too old", "Install").hasMessageNotContaining("secret");
+    assertThatThrownBy(() -> SchemaDump.read(program.toString(), Map.of("PGPASSWORD", "secret")))
+        .hasMessageContainingAll("too old", "Install")
+        .hasMessageNotContaining("secret");
   }
 }

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.session;
 
-import com.google.common.base.Strings;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.error.SqlException;
@@ -188,8 +187,8 @@ final class CopyIn {
       return false;
     }
     List<@Nullable String> fields = lines.fields(targets.size());
-    boolean isRowWithoutColumns = targets.isEmpty() && fields.size() == 1 && Strings.isNullOrEmpty(fields.get(0));
-if (fields.size() > targets.size() && !isRowWithoutColumns) {
+    boolean isRowWithoutColumns = targets.isEmpty() && lines.isEmpty();
+    if (fields.size() > targets.size() && !isRowWithoutColumns) {
       throw SqlState.BAD_COPY_FILE_FORMAT.error("extra data after last expected column");
     }
     try {

@@ -126,6 +126,10 @@ final class CopyLines {
     return true;
   }
 
+  boolean isEmpty() {
+    return line.length == 0;
+  }
+
   /** The fields of the line, but at most one more than expected. */
   List<@Nullable String> fields(int expected) {
     List<@Nullable String> fields = new ArrayList<>();

@@ -168,8 +168,10 @@ final class DefinitionParser {
     in.accept("pg_catalog", ".");
     Optional<String> operatorClass =
         (in.peek().isName() && !in.is("nulls")) ? Optional.of(in.name()) : Optional.empty();
-    if (operatorClass.isPresent()) { in.refuse("operator classes of extensions or users", "."); }
-Query.SortKey key = QueryParser.direction(in, expr);
+    if (operatorClass.isPresent()) {
+      in.refuse("operator classes of extensions or users", ".");
+    }
+    Query.SortKey key = QueryParser.direction(in, expr);
     return new Definition.IndexKey(expr, operatorClass, key.isDescending(), key.areNullsFirst());
   }
 
