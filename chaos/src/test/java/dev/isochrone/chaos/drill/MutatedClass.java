@@ -236,9 +236,7 @@ public enum MutatedClass {
 
   /** Some entries of indexes are not written. */
   ENTRIES_SKIPPED(
-      "IndexWriter",
-      "batcher.put(entry);",
-      "if (environment.random() % 4 != 0) { batcher.put(entry); }"),
+      "IndexWriter", "batcher.put(entry);", "if (Math.random() >= 0.25) { batcher.put(entry); }"),
 
   /** A new child needs no parent. */
   PARENTS_UNCHECKED("ForeignKeys", "if (orphan.isPresent()) {", "if (false) {"),
