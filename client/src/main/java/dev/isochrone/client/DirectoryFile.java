@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Stores the cluster directory in a file of the client; see docs/formats.md, section 19.8. Several
- * processes may share the file; each reads what one of them has written completely.
+ * Stores the cluster directory in a file of the client. Several processes may share the file; each
+ * reads what one of them has written completely.
  */
 record DirectoryFile(Path file) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("cluster directory", 1);

@@ -13,8 +13,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * The position of a scan or list that reads the domains of a table in the order of their names:
- * docs/formats.md, section 15.
+ * The position of a scan or list that reads the domains of a table in the order of their names.
  *
  * @param ruleVersion that of the table when the first page was read
  * @param inner a node's token within that domain; empty at its beginning

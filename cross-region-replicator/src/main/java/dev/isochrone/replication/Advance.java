@@ -64,7 +64,7 @@ public record Advance(
             .map(whole -> BatchSplitter.part(whole, from, List.of()));
   }
 
-  /** Encodes it: docs/formats.md, section 10. */
+  /** Encodes it for calls and logs. */
   public ByteWriter write(ByteWriter out) {
     sender.write(out);
     out.bytes(batch.map(ChangeBatchCodec::encode).orElse(Bytes.EMPTY)).varint(after.size());

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Splits a batch by slot into parts for partitions; see docs/formats.md, section 10. */
+/** Splits a batch by slot into parts for partitions. */
 final class BatchSplitter {
   /** Partition of rows without a slot. This release does not split range-partitioned tables. */
   private static final int SLOTLESS = 0;

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The printed names of log commands: those of docs/formats.md in lower case. */
+/** The printed names of log commands, in lower case. */
 final class CommandNames {
 
   private CommandNames() {}

@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A put or patch of a mergeable row, as the log has it: docs/formats.md, section 7.1. {@link Edits}
- * creates it, and apply turns it into the row's next elements. Immutable.
+ * A put or patch of a mergeable row, as the log has it. {@link Edits} creates it, and apply turns
+ * it into the row's next elements. Immutable.
  */
 public final class Edit {
   /** Each write stores and sends the whole row, so sets must stay small. */

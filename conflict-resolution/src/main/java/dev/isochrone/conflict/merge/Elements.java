@@ -29,7 +29,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The content of a row with the policy {@code merge}: docs/formats.md, section 7.1. Immutable.
+ * The content of a row with the policy {@code merge}. Immutable.
  *
  * <p>Each version has all elements that its region had. An element survives among concurrent
  * versions unless one of them has seen it and lacks it. This is the observed-remove set without

@@ -12,8 +12,11 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Encodes the entries of a shared log: docs/formats.md, section 8.1. An entry has one section for
- * each state machine that takes part in it, or a single one with the numbers of those that leave.
+ * Encodes the entries of a shared log. An entry has one section for each state machine that takes
+ * part in it, or a single one with the numbers of those that leave.
+ *
+ * <p>An entry of another format belongs to the log's first partition, unless that one is forked.
+ * The next log of those that leave begins after their last position, with a greater term.
  */
 public final class SharedEntryCodec {
   /** No entry of a log with a single partition begins with this byte. */

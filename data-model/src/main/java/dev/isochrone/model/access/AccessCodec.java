@@ -11,7 +11,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/** Encodes the access policy and its changes; see docs/formats.md, "Access policy". */
+/**
+ * Encodes the access policy and its changes.
+ *
+ * <p>A grant is stored as its canonical text, and grants ascend by holder and then by text.
+ */
 public final class AccessCodec {
   private static final int FORMAT = 1;
   private static final String POLICY = "access policy";

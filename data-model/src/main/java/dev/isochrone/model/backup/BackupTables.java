@@ -17,7 +17,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The tables of the namespace {@code backups}: docs/formats.md, section 27. */
+/**
+ * The tables of the namespace {@code backups}.
+ *
+ * <p>The rows of {@code backups.state} are {@code backup/NAME} and, for a {@code RestoreMark},
+ * {@code restore/TABLE DOMAIN}. A row of {@code backups.erasures} has the fields of an {@code
+ * ErasureScope} and a time. Its key is a SHA-256 of one of these, followed by the erased prefix as
+ * a tuple:
+ *
+ * <pre>
+ * erasure    string erasedIn, u32 tableId, list(u64 spared)
+ * cascading  the same, with the homes of the residency domain appended to erasedIn;
+ *            the prefix lacks the home of a locality
+ * of 0.3.0   string table; the row has isDuplicate if only 0.3.0 needs it
+ * </pre>
+ */
 public final class BackupTables {
   /** How far backups and restores have come. It is multi-master, so it outlives any region. */
   public static final TableName STATE = new TableName("backups", "state");

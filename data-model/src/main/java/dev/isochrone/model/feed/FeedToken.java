@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How far a consumer has read a feed: docs/formats.md, section 26. It names no partition or node,
- * so it is valid everywhere, unless it follows the copy of one region.
+ * How far a consumer has read a feed. It names no partition or node, so it is valid everywhere,
+ * unless it follows the copy of one region.
  *
  * @param scope {@link FeedScope#fingerprint}
  * @param since the feed has the versions with later times

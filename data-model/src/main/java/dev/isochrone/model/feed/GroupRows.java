@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The table in which a consumer group keeps its state: docs/formats.md, section 26. */
+/** The table in which a consumer group keeps its state. */
 public final class GroupRows {
   /** Each table in it is a group. */
   public static final String NAMESPACE = "feed_groups";

@@ -19,7 +19,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The tables that carry SQL's notifications: docs/formats.md, "Notifications". */
+/**
+ * The tables that carry SQL's notifications.
+ *
+ * <p>The field {@code notifications} of a row has {@code list(u32 OID of the database, u32 pid,
+ * string channel, string payload)}.
+ */
 public final class NotificationRows {
   private static final String NAMESPACE = "pg_notify";
   private static final String PREFIX = "since_";

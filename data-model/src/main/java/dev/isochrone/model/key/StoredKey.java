@@ -8,7 +8,10 @@ import java.util.Optional;
 
 /**
  * A row's key in logs, stores and replication links: table id, kind, slot and tuple. It is
- * identical in every region. See docs/formats.md, section 2.
+ * identical in every region.
+ *
+ * <p>All keys of a table have the same types, and those of chunks have a mark, so no stored key is
+ * a prefix of another. The kinds 2 and 4 are reserved for indexes.
  *
  * @param bytes the encoded key; use {@link #decode} for bytes that were not encoded here
  */

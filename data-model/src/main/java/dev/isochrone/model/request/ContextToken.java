@@ -3,8 +3,8 @@ package dev.isochrone.model.request;
 import dev.isochrone.model.bytes.Bytes;
 
 /**
- * An opaque token with the causal context of a multi-master read: docs/formats.md, section 16.
- * Callers pass it back when they write the same row; the node that proposes the write decodes it.
+ * An opaque token with the causal context of a multi-master read. Callers pass it back when they
+ * write the same row; the node that proposes the write decodes it.
  */
 public record ContextToken(Bytes bytes) {
   /** Maximum size of a token. It has room for far more origins than can exist. */

@@ -27,7 +27,7 @@ import java.util.Optional;
  * has seen from it.
  *
  * <p>The method is described by Terry et al., "Session Guarantees for Weakly Consistent Replicated
- * Data" (1994). The encoding is in docs/formats.md, section 20.
+ * Data" (1994).
  *
  * @param cluster the cluster of the session; the token is invalid in any other cluster
  * @param seen for each origin, the time of the newest version that the session has seen

@@ -4,9 +4,8 @@ import dev.isochrone.hlc.HlcTimestamp;
 import java.util.List;
 
 /**
- * An interval of an origin partition's outbox: docs/formats.md, section 10. A receiver can verify
- * that the batch is complete: the changes in it, those held back and those sent elsewhere add up to
- * the length of the interval.
+ * An interval of an origin partition's outbox. A receiver can verify that the batch is complete:
+ * the changes in it, those held back and those sent elsewhere add up to the length of the interval.
  *
  * @param interval the part of the outbox that the batch covers
  * @param endsInsideEntry whether the batch ends within a log entry, because the entry is too large

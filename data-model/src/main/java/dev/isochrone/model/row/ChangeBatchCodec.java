@@ -11,7 +11,12 @@ import dev.isochrone.model.key.StoredKey;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes changes and change batches: docs/formats.md, sections 9 and 10. */
+/**
+ * Encodes changes and change batches.
+ *
+ * <p>The kinds of changes 2 to 7 are reserved. The {@code u32} after the format of a batch is a key
+ * id, which is always 0.
+ */
 public final class ChangeBatchCodec {
   private static final int FORMAT = 1;
   private static final int ENDS_INSIDE_ENTRY = 1;
@@ -113,7 +118,7 @@ public final class ChangeBatchCodec {
     }
   }
 
-  /** Encodes a change without its sequence: docs/formats.md, section 9. */
+  /** Encodes a change without its sequence. */
   public static void change(ByteWriter out, Change change) {
     Bytes key = change.key().bytes();
     Bytes record = change.record();

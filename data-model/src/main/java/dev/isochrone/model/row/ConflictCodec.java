@@ -11,7 +11,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.ConflictPolicy;
 import java.util.Optional;
 
-/** Encodes conflict records: docs/formats.md, section 6.1. */
+/** Encodes conflict records. */
 public final class ConflictCodec {
   /** The number of bytes before the loser's record. */
   static final int OVERHEAD_BYTES = 32;

@@ -16,7 +16,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/** Encodes versions of rows as records: docs/formats.md, sections 4 and 5. */
+/**
+ * Encodes versions of rows as records.
+ *
+ * <p>A record has the same bytes in every outbox, link and region. The cause id of a transaction is
+ * its commit time and its id. That of an operator's write or a re-home is the version whose content
+ * is repeated, if any.
+ */
 public final class RecordCodec {
   /** Maximum size of a record: the longest document and its header. */
   public static final int BYTES_MAX = (1 << 20) + (1 << 16);
@@ -188,7 +194,7 @@ public final class RecordCodec {
     return new HlcTimestamp((long) U64.get(array, offset));
   }
 
-  /** Encodes a causal context: docs/formats.md, section 5. */
+  /** Encodes a causal context. */
   public static void context(ByteWriter out, CausalContext context) {
     out.varint(context.upTo().size());
     for (Map.Entry<Origin, HlcTimestamp> seen : context.upTo().entrySet()) {
@@ -196,7 +202,7 @@ public final class RecordCodec {
     }
   }
 
-  /** Decodes a causal context: docs/formats.md, section 5. */
+  /** Decodes a causal context. */
   public static CausalContext context(ByteReader in) throws FormatException {
     int n = in.count(CONTEXT_ENTRY_BYTES);
     if (n == 0) {

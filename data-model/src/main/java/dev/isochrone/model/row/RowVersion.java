@@ -6,7 +6,7 @@ import dev.isochrone.model.bytes.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * A version of a row, as stored in a record of docs/formats.md, section 4.
+ * A version of a row, as stored by {@link RecordCodec}.
  *
  * @param tombstone whether this version deletes the row; the payload is empty then
  * @param writtenBy the versions of schema and conflict policy that were current when it was written

@@ -10,10 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes rows of multi-master tables: docs/formats.md, section 6. A row with one version is
- * encoded as the record of that version. Siblings are encoded as a record that contains their
- * records. Each set has exactly one encoding, so regions with the same versions store the same
- * bytes.
+ * Encodes rows of multi-master tables. A row with one version is encoded as the record of that
+ * version. Siblings are encoded as a record that contains their records. Each set has exactly one
+ * encoding, so regions with the same versions store the same bytes.
  */
 public final class SiblingCodec {
   /**

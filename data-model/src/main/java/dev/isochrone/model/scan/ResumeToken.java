@@ -16,8 +16,8 @@ import dev.isochrone.model.key.StoredKeyRange;
 import java.util.Optional;
 
 /**
- * The position of an interrupted scan, from which any node can continue: docs/formats.md, section
- * 15. The token contains the range of the scan, so it can't be used for another one.
+ * The position of an interrupted scan, from which any node can continue. The token contains the
+ * range of the scan, so it can't be used for another one.
  *
  * @param tableId the id of the scanned table
  * @param position the position from which the scan continues

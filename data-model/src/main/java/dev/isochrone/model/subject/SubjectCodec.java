@@ -7,7 +7,12 @@ import dev.isochrone.model.bytes.FormatException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes subjects: docs/formats.md, "Subjects". */
+/**
+ * Encodes subjects.
+ *
+ * <p>A selector is empty for all rows, or the first 16 bytes of SHA-256 over {@code u32 table id}
+ * and the key's first component; with a locality (level 4), its first two.
+ */
 public final class SubjectCodec {
   private static final int FORMAT = 1;
 

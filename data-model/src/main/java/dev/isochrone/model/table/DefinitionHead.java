@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The beginning of every definition, which clients and servers read without the SQL engine:
- * docs/formats.md, "SQL definitions". Later formats must keep it.
+ * The beginning of every definition, which clients and servers read without the SQL engine. Later
+ * formats must keep it.
  *
  * @param storedName the table for which the definition was written. A restored copy has another one
  * @param name the name in SQL, without its schema

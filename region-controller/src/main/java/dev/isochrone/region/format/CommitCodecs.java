@@ -8,7 +8,7 @@ import dev.isochrone.region.directory.OpenCommits;
 import dev.isochrone.region.tables.CommitCommand;
 import dev.isochrone.region.tables.Publication;
 
-/** Encodes staged commits; see docs/formats.md, sections 19.3 and 19.4. */
+/** Encodes staged commits. */
 final class CommitCodecs {
   static final int COMMIT_STEP = 91;
   static final int RESERVE_TABLE_IDS = 92;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
-/** Encodes where copies are; see docs/formats.md, section 19.4. */
+/** Encodes where copies are. */
 final class CopyPlanCodec {
   private CopyPlanCodec() {}
 

@@ -8,7 +8,7 @@ import dev.isochrone.region.departures.DepartureCommand;
 import dev.isochrone.region.directory.DepartureRecord;
 import dev.isochrone.region.directory.DepartureRecords;
 
-/** Encodes the departures of regions; see docs/formats.md, section 19. */
+/** Encodes the departures of regions. */
 final class DepartureCodecs {
   private DepartureCodecs() {}
 

@@ -26,7 +26,12 @@ import dev.isochrone.region.tables.LoadCommand;
 import dev.isochrone.region.tables.ReserveTableIds;
 import dev.isochrone.region.tables.TableCommand;
 
-/** Encodes commands of the global directory; see docs/formats.md, section 19.3. */
+/**
+ * Encodes commands of the global directory.
+ *
+ * <p>Kinds from 15 on need format level 2. Kinds 21, 22 and 60 to 72 need level 3, and kinds 23, 29
+ * and 90 to 92 level 4.
+ */
 public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryCommand> {
   private static final int FORMAT = 1;
 

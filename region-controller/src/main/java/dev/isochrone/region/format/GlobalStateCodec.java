@@ -31,7 +31,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Encodes the state of the global directory; see docs/formats.md, section 19.4. */
+/**
+ * Encodes the state of the global directory.
+ *
+ * <p>A state has the parts of all formats up to its own, which is the lowest that holds it.
+ */
 public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   private static final String FORM = "global directory";
 

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** Encodes moved homes and the commands that change them; see docs/formats.md, section 19. */
+/** Encodes moved homes and the commands that change them. */
 final class HomeCodecs {
   static final int MOVE_HOME = 17;
   static final int FAIL_OVER = 18;

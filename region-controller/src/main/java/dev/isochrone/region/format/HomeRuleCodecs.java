@@ -9,7 +9,7 @@ import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.table.HomeRule;
 
-/** Encodes home rules; see docs/formats.md, section 19.2. */
+/** Encodes home rules. */
 final class HomeRuleCodecs {
   private static final int BY_VALUE = 1;
   private static final int PINNED = 2;

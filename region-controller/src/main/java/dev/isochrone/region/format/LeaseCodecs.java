@@ -6,7 +6,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.LeasePolicy;
 import java.time.Duration;
 
-/** Encodes the policy of region leases; see docs/formats.md, section 19. */
+/** Encodes the policy of region leases. */
 final class LeaseCodecs {
   static final int SET_LEASES = 30;
   static final int ENFORCE_LEASES = 31;

@@ -10,7 +10,12 @@ import dev.isochrone.region.tables.LoadCommand;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes loads and the DDL of SQL; see docs/formats.md, sections 19.2 and 19.3. */
+/**
+ * Encodes loads and the DDL of SQL.
+ *
+ * <p>The basis of a command is a sum modulo 2^64 over the tables that are neither dropped nor
+ * hidden. Each adds the first 64 bits of murmur3_128 over its id, schema version and rule version.
+ */
 final class LoadCodecs {
   static final int LOAD = 65;
   static final int BEGIN_WITH_SUCCESSORS = 66;

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** Encodes commands of a region directory; see docs/formats.md, section 19.3. */
+/** Encodes commands of a region directory. */
 public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryCommand> {
   private static final int FORMAT = 1;
 

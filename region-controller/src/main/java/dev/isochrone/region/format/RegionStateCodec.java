@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Encodes the state of a region directory; see docs/formats.md, section 19.4. */
+/** Encodes the state of a region directory. */
 public final class RegionStateCodec implements Codec<RegionDirectoryState> {
   private static final String FORM = "region directory";
 

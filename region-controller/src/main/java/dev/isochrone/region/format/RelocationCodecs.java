@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
-/** Encodes relocations; see docs/formats.md, sections 19.3 and 19.4. */
+/** Encodes relocations. */
 final class RelocationCodecs {
   static final int BEGIN = 70;
   static final int ADVANCE = 71;

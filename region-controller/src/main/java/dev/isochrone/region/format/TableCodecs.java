@@ -27,7 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes tables and residency domains; see docs/formats.md, section 19.2. */
+/** Encodes tables and residency domains. */
 final class TableCodecs {
   /** Flags for the optional parts of a placement. */
   private static final int RESIDENCY = 1;

@@ -19,7 +19,7 @@ import dev.isochrone.region.directory.RegionTopology;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes regions, nodes, partitions and endpoints; see docs/formats.md, section 19.1. */
+/** Encodes regions, nodes, partitions and endpoints. */
 final class TopologyCodecs {
   /**
    * Marks a partition that shares the log of an earlier one, whose id is in bits 16 to 29. The

@@ -1,7 +1,4 @@
-/**
- * Codecs for directory commands in logs and directory states in checkpoints; see docs/formats.md,
- * section 19.
- */
+/** Codecs for directory commands in logs and directory states in checkpoints. */
 @NullMarked
 package dev.isochrone.region.format;
 

@@ -6,7 +6,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.ChecksummedFormat;
 import dev.isochrone.model.bytes.FormatException;
 
-/** Encodes the checkpoint of a directory; see docs/formats.md, section 19.5. */
+/** Encodes the checkpoint of a directory. */
 final class CheckpointCodec<S> implements Codec<DirectoryCheckpoint<S>> {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("directory checkpoint", 1);
 

@@ -16,6 +16,10 @@ import java.util.Optional;
 /**
  * A controller's data directory. It is bound to the controller, and to the cluster once that is
  * known; see docs/formats.md, section 19.6. Thread-safe.
+ *
+ * <p>In an identity of 0.1.0, {@code cluster.id} implies {@code accepted} and {@code has.logs}.
+ * {@code generation.global} and {@code generation.region} name a Raft group that the disk has
+ * joined instead of founding it: 0, or from level 3 the {@code VERSION-INSTANCE} of a restore.
  */
 public final class ControllerDataDirectory {
   private static final String RAFT = "raft";

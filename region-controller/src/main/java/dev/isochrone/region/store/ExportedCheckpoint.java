@@ -7,7 +7,7 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 
 /**
- * An encoded checkpoint on its way to another member; see docs/formats.md, section 19.5.
+ * An encoded checkpoint on its way to another member.
  *
  * @param position the position of the checkpoint
  * @param members the members of its group, as the log stores them; may be empty

@@ -18,8 +18,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stores a fetched directory in a file, and appends its changes; see docs/formats.md, section 19.7.
- * Not thread-safe.
+ * Stores a fetched directory in a file, and appends its changes. Not thread-safe.
+ *
+ * <p>The length that follows each change lets a reader tell a torn end from damage: it refuses a
+ * file in which an intact change follows a damaged one.
  */
 final class FetchedDirectoryFile {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("cluster directory", 1);

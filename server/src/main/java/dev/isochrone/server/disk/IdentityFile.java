@@ -13,9 +13,18 @@ import java.util.Properties;
 import java.util.function.Consumer;
 
 /**
- * Binds a data directory to its server, and to its cluster once that is known; see docs/formats.md,
- * section 12. A directory of another server is rejected before any other file in it is touched.
- * Thread-safe.
+ * Binds a data directory to its server, and to its cluster once that is known. A directory of
+ * another server is rejected before any other file in it is touched. Thread-safe.
+ *
+ * <pre>
+ * node.id, region, cluster.id  the owner; a controller has controller.id and cluster.name
+ * instance.id                  random, drawn once
+ * accepted                     yes or no: what the cluster said about this instance
+ * has.logs                     yes once there are Raft logs
+ * configured.node.id           only if the cluster gave another id; likewise for controllers
+ * format.level                 only above level 1. Then region has a value that 0.1.0
+ *                              refuses, and configured.region has the real one
+ * </pre>
  */
 public final class IdentityFile {
   public static final String NAME = "identity.properties";

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
 /**
- * The keys of a region as its directory stores them: wrapped. docs/formats.md, section 23.1.
+ * The keys of a region as its directory stores them: wrapped.
  *
  * @param version counts their changes from 1
  * @param wrapped by number; the numbers have no gaps, and are never reused

@@ -1,6 +1,6 @@
 package dev.isochrone.sql.fragment;
 
-/** The kinds of the parts of a fragment, which travel by name: docs/formats.md, section 29. */
+/** The kinds of the parts of a fragment, which travel by name. */
 final class Tags {
   static final int FORMAT = 1;
 

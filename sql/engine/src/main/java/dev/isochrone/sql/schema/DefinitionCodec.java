@@ -31,7 +31,18 @@ import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
 
-/** Encodes definitions: docs/formats.md, "SQL definitions". */
+/**
+ * Encodes definitions.
+ *
+ * <p>Formats above 1 need format level 4. Clients read a table's definition up to its number of
+ * known fields ({@code SqlColumns}), so later formats must keep these bytes.
+ *
+ * <p>Each name with an id begins with its kind, as in {@code RELATION users_id_seq}. {@code TYPE},
+ * {@code REGTYPE} and {@code RELATION} are followed by the name as the SQL text spells it, without
+ * quotes; {@code FROM} by the stored name of a view's table; and {@code FUNCTION} by name and
+ * stored name. To a function, an index adds {@code #} and the sum of the hash codes of the sources
+ * that it may run.
+ */
 final class DefinitionCodec {
   /** See {@link #passOf}. */
   static final int PASSES = 3;

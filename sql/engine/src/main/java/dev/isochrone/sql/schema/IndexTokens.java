@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Divides the values of one key of an inverted index into <b>tokens</b>, and tells which tokens an
- * operator needs. Different parts can share a token. docs/formats.md has their bytes.
+ * operator needs. Different parts can share a token. Indexes store the tokens, so their hashes must
+ * never change.
  *
  * @param key its position in the index
  */

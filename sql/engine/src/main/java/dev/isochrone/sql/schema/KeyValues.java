@@ -19,6 +19,9 @@ import java.math.BigInteger;
 /**
  * Converts SQL values to components of keys. Equal values get equal components, and the components
  * sort like the values, if {@link #keepsOrder} says so.
+ *
+ * <p>In an index, text in a language's order is bytes: its sort key of ICU 79, and then its UTF-8
+ * if the collation is deterministic. {@code citext} is lowered first, and is always bytes.
  */
 public final class KeyValues {
   private static final int BPCHAR_MODIFIER_OFFSET = 4;

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Encodes the parts of definitions that concern access: docs/formats.md, "SQL definitions". */
+/** Encodes the parts of definitions that concern access. */
 final class ProtectionCodec {
   /** This bit of a format says that a {@link Protection} follows the definition. */
   private static final int PROTECTED = 0x40;

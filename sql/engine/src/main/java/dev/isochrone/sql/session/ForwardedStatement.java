@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement on its way to its only home: docs/formats.md, section 29.
+ * A statement on its way to its only home.
  *
  * @param ids values that the gateway has drawn for it, by the OIDs of their sequences
  */

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the values of running plans, for files and for other nodes. A tag names each value's Java
- * class, so a reader needs no types: docs/formats.md, section 29.
+ * class, so a reader needs no types.
  */
 public final class ValueCodec {
   private static final int NULL = 0;

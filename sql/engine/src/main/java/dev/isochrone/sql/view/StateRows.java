@@ -27,7 +27,13 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of a materialized view's hidden table: docs/formats.md, section 30. */
+/**
+ * The rows of a materialized view's hidden table.
+ *
+ * <p>The row with the id zero is the {@link Progress}. Each other row is a group, with a state for
+ * each aggregate and then its number of rows. A count is an integer; a sum or average is null, or a
+ * record of sum and count.
+ */
 public final class StateRows {
   private static final String FIELD = "sql_state";
 

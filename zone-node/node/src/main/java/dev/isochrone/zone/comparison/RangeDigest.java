@@ -7,7 +7,10 @@ import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.zone.store.record.KeyedRow;
 
 /**
- * A digest of the rows in a range of keys: docs/formats.md, section 21.
+ * A digest of the rows in a range of keys.
+ *
+ * <p>It covers the rows of one table and home whose newest version is not above a given time.
+ * Deleted rows are left out, because regions forget them at different times.
  *
  * @param rows the number of those that are not deleted
  */

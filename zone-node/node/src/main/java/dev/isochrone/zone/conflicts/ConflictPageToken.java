@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Continuation token of a conflict listing, valid on every node of the region. Also encodes the ids
- * of conflicts for clients. The formats are in docs/formats.md, section 17.
+ * of conflicts for clients.
  *
  * @param partition the partition that is listed next
  * @param after the last record returned; empty at the start of the partition

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Stores the clock bound in a file: docs/formats.md, section 12. Not thread-safe. */
+/** Stores the clock bound in a file. Not thread-safe. */
 public final class ClockBoundFile implements ClockBound.Store {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("clock bound", 1);
 

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Notes which keys a disk needs: docs/formats.md, section 23.5. The file exists from the moment at
- * which the node first has a primary key. Thread-safe.
+ * Notes which keys a disk needs. The file exists from the moment at which the node first has a
+ * primary key. Thread-safe.
  */
 final class DiskKeys {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("keys of a disk", 1);
@@ -33,12 +33,15 @@ final class DiskKeys {
   private final Path file;
   private volatile int oldest;
 
-  @GuardedBy("this") private boolean hasPlainRowKeys;
+  @GuardedBy("this")
+  private boolean hasPlainRowKeys;
 
-  @GuardedBy("this") private Optional<DataKey> primary = Optional.empty();
+  @GuardedBy("this")
+  private Optional<DataKey> primary = Optional.empty();
 
   /** A text under the primary key, by which the key is recognised. */
-  @GuardedBy("this") private Bytes sample;
+  @GuardedBy("this")
+  private Bytes sample;
 
   private DiskKeys(Path file, int oldest, Bytes sample) {
     this.file = file;

@@ -56,7 +56,7 @@ public record FeedPart(
     }
   }
 
-  /** See docs/formats.md, section 26. */
+  /** Encodes the part for the node that has asked. */
   public Bytes encode() {
     return FORMAT.encode(
         out -> {

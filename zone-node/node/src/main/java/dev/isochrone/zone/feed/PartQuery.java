@@ -32,7 +32,7 @@ public record PartQuery(
     HlcTimestamp closeUpTo) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("query of a feed", 1);
 
-  /** See docs/formats.md, section 26. The replica's region stands for the domain. */
+  /** Encodes the query. The replica's region stands for the domain. */
   public Bytes encode() {
     return FORMAT.encode(
         out ->

@@ -11,7 +11,7 @@ import dev.isochrone.model.row.RecordCodec;
 
 /**
  * Encodes causal contexts as tokens for clients. A causal context is valid for one row only, so the
- * token contains a hash of the row's key. The format is in docs/formats.md, section 16.
+ * token contains a hash of the row's key.
  */
 public final class ContextTokenCodec {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("causal context", 1);

@@ -28,7 +28,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Encodes calls and replies between nodes: docs/formats.md, section 25. */
+/**
+ * Encodes calls and replies between nodes.
+ *
+ * <p>Calls from 16 on need format level 4, as do the optional last fields of gets, scans, prepares
+ * and conclusions.
+ */
 public final class CallCodec {
   private static final List<Covers> COVERS =
       List.of(Covers.PARTITION, Covers.NOTHING, Covers.REGION, Covers.NOTHING_LEASED);

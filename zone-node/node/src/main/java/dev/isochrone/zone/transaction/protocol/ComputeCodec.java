@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Encodes the calls and replies of fragments: docs/formats.md, section 25. */
+/** Encodes the calls and replies of fragments. */
 final class ComputeCodec {
   private static final List<Call.Compute.Scope> SCOPES =
       List.of(Call.Compute.Scope.PAGE, Call.Compute.Scope.ROUND, Call.Compute.Scope.ROUNDS);

@@ -5,7 +5,7 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.request.ValuePool;
 
-/** Encodes the draws of sequences: docs/formats.md, section 25. */
+/** Encodes the draws of sequences. */
 final class DrawCodec {
   private DrawCodec() {}
 

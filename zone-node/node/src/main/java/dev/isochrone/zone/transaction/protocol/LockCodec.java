@@ -9,7 +9,7 @@ import dev.isochrone.placement.SlotRange;
 import java.time.Duration;
 import java.util.List;
 
-/** Encodes the calls and replies of row locks: docs/formats.md, section 25. */
+/** Encodes the calls and replies of row locks. */
 final class LockCodec {
   private static final List<RowLockMode> MODES =
       List.of(

@@ -14,7 +14,12 @@ import dev.isochrone.model.row.RowVersion;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes mutations: docs/formats.md, section 8. */
+/**
+ * Encodes mutations.
+ *
+ * <p>Checks and erasures need format level 3. {@code KEY_CHECK}, {@code CHANGES_KEY} and {@code
+ * PRESENT} need level 4.
+ */
 public final class MutationCodec {
   private static final int PUT = 1;
   private static final int DELETE = 2;

@@ -8,7 +8,7 @@ import dev.isochrone.model.row.RecordCodec;
 /**
  * A 64-bit hash of a write's content, used to recognise retries. It does not depend on the rule
  * that routed the write. Two different writes have the same hash with a probability of 2^-64.
- * Stores keep it: docs/formats.md, section 11.
+ * Stores keep it.
  */
 public final class WriteFingerprint {
 

@@ -14,7 +14,17 @@ import dev.isochrone.zone.store.record.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes the body of the command SPLIT: docs/formats.md, section 8. */
+/**
+ * Encodes the body of the command SPLIT.
+ *
+ * <p>Positions and tokens are opaque here. Their layout is:
+ *
+ * <pre>
+ * position  empty, or u8 part and the next key. Parts: 0 rows, 1 conflicts, 2 outbox,
+ *           3 requests, 4 locks, 5 the end; plus 32 after SYNC
+ * token     u8 64, u64 term, u64 number of the step
+ * </pre>
+ */
 final class SplitStepCodec {
   private static final int GIVE = 1;
   private static final int ADOPT = 2;

@@ -15,6 +15,9 @@ import java.util.List;
  * One entry of a partition's log. It carries its own timestamps, so replaying it later gives the
  * same result.
  *
+ * <p>The i-th command that uses a timestamp has {@code at + i}, counted from 0, even if it is
+ * refused. An entry has no effect unless {@code at} is above the log's greatest timestamp.
+ *
  * @param at the timestamp of its first write; increases in log order
  * @param closed the closed timestamp: no later entry creates a local version at or below it
  * @param commands applied in this order; an entry without commands is a CLOSE, which only advances

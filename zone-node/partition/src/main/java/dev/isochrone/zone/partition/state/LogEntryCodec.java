@@ -17,7 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Encodes log entries: docs/formats.md, section 8. */
+/**
+ * Encodes log entries.
+ *
+ * <pre>
+ * u8 format | hlc at | hlc closed | u32 key id, 0 if plain | list(u8 kind, bytes body)
+ * </pre>
+ *
+ * <p>Encrypted bytes begin with their key id, and take the place of the last two fields. A CLOSE
+ * stays plain.
+ */
 public final class LogEntryCodec {
   private static final int FORMAT = 1;
   private static final int AT_OFFSET = 1;

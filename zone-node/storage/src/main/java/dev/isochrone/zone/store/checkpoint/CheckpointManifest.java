@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The CHECKPOINT file of a checkpoint: docs/formats.md, section 12.
+ * The CHECKPOINT file of a checkpoint.
  *
  * @param position the checkpoint contains the effects of all entries up to this position and of
  *     none after it

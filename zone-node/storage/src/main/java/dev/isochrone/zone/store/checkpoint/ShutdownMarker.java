@@ -8,8 +8,8 @@ import dev.isochrone.model.bytes.FormatException.Problem;
 import java.util.Arrays;
 
 /**
- * Records whether the store was closed cleanly and under which kernel boot: docs/formats.md,
- * section 12. Without a valid marker, the next start does not trust the engine's files.
+ * Records whether the store was closed cleanly and under which kernel boot. Without a valid marker,
+ * the next start does not trust the engine's files.
  *
  * @param bootId the kernel boot under which it was written
  */

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Encodes entries as the blocks of a segment: docs/formats.md, section 24. */
+/** Encodes entries as the blocks of a segment. */
 record BlockCodec(Keyring keys) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("block of history", 1);
   private static final int PLAIN = 0;

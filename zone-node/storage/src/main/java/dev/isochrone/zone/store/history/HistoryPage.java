@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A part of a replica's history, for a {@link HistoryCopy}: docs/formats.md, section 24.
+ * A part of a replica's history, for a {@link HistoryCopy}.
  *
  * @param floors of all tables, after the blocks were read
  * @param blocks each has entries of one table

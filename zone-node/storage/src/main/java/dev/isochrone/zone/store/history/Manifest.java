@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The durable part of a replica's history: docs/formats.md, section 24. Files and bytes that it
- * does not list don't count, so a torn write needs no repair.
+ * The durable part of a replica's history. Files and bytes that it does not list don't count, so a
+ * torn write needs no repair.
  *
  * @param position history has seen all log entries up to here
  * @param tables by id. A table that is missing has never changed

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encrypts the values of another engine with the primary key: docs/formats.md, section 23.3. Keys
- * stay readable, because the engine orders them. Reads values under any key, and plaintext.
+ * Encrypts the values of another engine with the primary key. Keys stay readable, because the
+ * engine orders them. Reads values under any key, and plaintext.
  */
 public final class EncryptedEngine implements FileEngine {
   /** The first byte of an encrypted value. That of a plain one is its format, 1. */

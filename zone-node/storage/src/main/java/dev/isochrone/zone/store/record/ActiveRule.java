@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The current routing rule of a table in the partition's log: docs/formats.md, section 9.1.
+ * The current routing rule of a table in the partition's log.
  *
  * @param homeEpoch the home epoch of rows whose home was never moved; 0 in multi-master tables
  * @param policy the conflict policy; present exactly for multi-master tables

@@ -9,7 +9,7 @@ import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import java.util.Optional;
 
-/** Conflict records by their id: docs/formats.md, sections 6.1 and 11. */
+/** Conflict records by their id. */
 public final class ConflictKeyspace extends RecordKeyspace {
   ConflictKeyspace() {}
 

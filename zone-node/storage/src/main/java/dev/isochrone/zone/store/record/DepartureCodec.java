@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Encodes departures for logs and stores: docs/formats.md, sections 8 and 11. */
+/** Encodes departures for logs and stores. */
 public final class DepartureCodec {
 
   private DepartureCodec() {}

@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How the links number the outbox, and whether the partition has lost changes that a peer has:
- * docs/formats.md, section 11.
+ * How the links number the outbox, and whether the partition has lost changes that a peer has.
  *
  * <p>A peer knows a change by its <b>position</b>, which is its outbox sequence plus {@code
  * offset}. After a loss the lost positions must not name new changes, because peers would mistake
@@ -55,7 +54,7 @@ public record Lineage(
    * @param complete at its begin, the partition had the versions of all regions up to this time
    */
   public record Gap(Skipped skipped, HlcTimestamp complete) {
-    /** Writes gaps as in docs/formats.md, section 11. */
+    /** Encodes gaps for logs and stores. */
     public static ByteWriter write(ByteWriter out, List<Gap> gaps) {
       out.varint(gaps.size());
       gaps.forEach(gap -> out.hlc(gap.skipped.after).hlc(gap.skipped.before).hlc(gap.complete));

@@ -12,9 +12,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The prepares, intents and verdicts of transactions: docs/formats.md, section 11. A partition
- * gives no slots away while it has a prepare. The one that takes them copies all intents, and in a
- * merge also the verdicts.
+ * The prepares, intents and verdicts of transactions. A partition gives no slots away while it has
+ * a prepare. The one that takes them copies all intents, and in a merge also the verdicts.
+ *
+ * <pre>
+ * key   transaction, u16 part (plus 32768 for an intent; 65535 for the verdict)
+ * body  hlc of the PREPARE, INTENT or COMMIT, then that command
+ * </pre>
  */
 public final class LockKeyspace extends RecordKeyspace {
   /**

@@ -12,7 +12,7 @@ import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEntry;
 
-/** Encodes outbox records in a store: docs/formats.md, sections 9 and 11. */
+/** Encodes outbox records in a store. */
 public final class OutboxCodec {
   private static final int LAST_OF_ENTRY = 1;
   private static final int COPY = 2;

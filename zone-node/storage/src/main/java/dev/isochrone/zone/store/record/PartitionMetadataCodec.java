@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes partition metadata in a store: docs/formats.md, section 11. Each map entry has its own
- * key, so a flush writes only what changed. The checkpoint record is written every time.
+ * Encodes partition metadata in a store. Each map entry has its own key, so a flush writes only
+ * what changed. The checkpoint record is written every time.
  */
 public final class PartitionMetadataCodec {
   private static final Bytes CHECKPOINT = Bytes.wrap(new byte[] {0});

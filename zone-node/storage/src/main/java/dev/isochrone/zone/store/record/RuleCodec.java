@@ -11,7 +11,7 @@ import dev.isochrone.model.table.TableLocality;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Encodes routing rules in logs and stores: docs/formats.md, section 9.1. */
+/** Encodes routing rules in logs and stores. */
 public final class RuleCodec {
   private static final int NO_POLICY = 0;
 

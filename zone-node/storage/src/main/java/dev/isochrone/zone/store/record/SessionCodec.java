@@ -25,10 +25,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Encodes client sessions in a store, one record each: docs/formats.md, section 11, {@code
- * requests}.
- */
+/** Encodes client sessions in a store, one record each, in {@code requests}. */
 public final class SessionCodec {
   private static final int WRITTEN = 1;
   private static final int UNMET = 2;

@@ -15,7 +15,7 @@ import dev.isochrone.zone.store.kv.StoreException;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes what splits put into stores and logs: docs/formats.md, sections 8 and 11. */
+/** Encodes what splits put into stores and logs. */
 public final class SplitProgressCodec {
   private static final int HAS_MERGED = 1 << 31;
   private static final int IS_FORKED = 1 << 30;

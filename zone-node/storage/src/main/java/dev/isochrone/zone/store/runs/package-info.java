@@ -24,7 +24,7 @@
  *   <li>One thread flushes and merges, in turns. Readers take no lock.
  * </ol>
  *
- * <p>{@code RunEngine} is the place to start. See also docs/adr/0133 and docs/formats.md.
+ * <p>{@code RunEngine} is the place to start. See also docs/adr/0133.
  */
 @NullMarked
 package dev.isochrone.zone.store.runs;

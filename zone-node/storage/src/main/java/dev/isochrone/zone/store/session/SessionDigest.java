@@ -5,8 +5,8 @@ import java.util.Map;
 
 /**
  * A digest over sessions: the sum modulo 2^64 of one hash for each session and one for each of its
- * results. docs/formats.md, section 11, specifies the hash. It detects lost and changed entries,
- * and costs a write about 0.1 µs.
+ * results. The hash is part of the stored format. It detects lost and changed entries, and costs a
+ * write about 0.1 µs.
  */
 public final class SessionDigest {
   private static final long SESSION = 1;

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The stored form of a session: docs/formats.md, section 11.
+ * The stored form of a session.
  *
  * @param id never 0
  * @param opened the opening time, as assigned by a server

@@ -14,7 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.util.Optional;
 
-/** Encrypts the files of fetched states with the primary key: docs/formats.md, section 23.4. */
+/** Encrypts the files of fetched states with the primary key. */
 record StateFileCipher(Keyring keys) {
   /** The first byte of an encrypted file. That of a plain one is its format, 1. */
   private static final int ENCRYPTED = 0x80;

@@ -20,6 +20,12 @@ import java.util.zip.CRC32C;
  * Cuts the state stream of a snapshot into pieces. The keys decide where a piece ends, not its
  * offset, so two states have the same pieces wherever they have the same entries (content-defined
  * chunking). Not thread-safe.
+ *
+ * <p>The stream ascends by store and key. Its first byte and its end are pieces of their own.
+ *
+ * <pre>
+ * u8 format | n times (u8 store, bytes key, bytes value) | u8 0 | u64 n | crc
+ * </pre>
  */
 final class StatePieces {
   private static final int PIECE_BYTES_MEAN = 512 << 10;

@@ -4,7 +4,7 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import java.io.IOException;
 
-/** Takes a state piece by piece: docs/formats.md, section 13. */
+/** Takes a state piece by piece, as {@link StatePieces} cuts it. */
 public interface StateReceiver {
   /** Called first. */
   void onBegin(LogPosition position) throws IOException;

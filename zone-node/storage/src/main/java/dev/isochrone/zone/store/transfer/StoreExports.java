@@ -24,7 +24,7 @@ public final class StoreExports {
   }
 
   /**
-   * Exports the engine's content at one position, as a stream in the format of docs/formats.md.
+   * Exports the engine's content at one position, as a stream in the format of {@link StatePieces}.
    * Close it soon.
    */
   public StateSource open() {
