@@ -61,12 +61,7 @@ class ReleaseTest {
                 "--port=0");
 
     assertThat(output)
-        .contains(
-            "replication is resumed, and both regions have",
-            "from ap-south  written in ap-south",
-            "New York again: written in eu-west",
-            "New Amsterdam",
-            "its rows are back: written in us-east");
+        .contains("0 round trips between regions", "replayed transactions: 1", "customers  erase");
   }
 
   /** With AOTMode=on the JVM fails instead of ignoring a cache that does not match its jars. */

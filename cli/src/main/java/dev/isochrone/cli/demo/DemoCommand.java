@@ -13,10 +13,9 @@ import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.local.deployment.EmulatedWan;
 import dev.isochrone.local.deployment.LocalDeploymentFile;
 import dev.isochrone.model.Endpoint;
-import dev.isochrone.model.Region;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.NodeEntry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -25,6 +24,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -32,9 +34,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description = {
-      "Starts a cluster of three regions with three nodes each in this process, loads"
-          + " cities of the world, and shows where rows are stored, how stale nearby reads"
-          + " are, a transfer between two regions, a row that follows its user, and the failover of a region.",
+      "Starts a cluster of three regions with three nodes each in this process, and shows in SQL how"
+          + " a shop with ordinary tables becomes local in every region, outlasts cut links and a failover, and erases a customer.",
       "The cluster runs until Ctrl-C, so that you can try other commands in a second" + " terminal."
     },
     footer = {
@@ -42,7 +43,8 @@ import picocli.CommandLine.Option;
       "  isochrone demo --wan eu-west:us-east=80ms,eu-west:ap-south=120ms,us-east:ap-south=190ms"
     })
 public final class DemoCommand extends Subcommand {
-  private static final String LOOPBACK = "127.0.0.1";
+  private static final Logger LOG = LoggerFactory.getLogger(DemoCommand.class);
+  private static final long LYON = 2996944;
 
   /** Nine nodes in one new process are slow on a busy machine; the client repeats its requests. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -50,14 +52,14 @@ public final class DemoCommand extends Subcommand {
   @Option(names = "--exit", description = "Stop after the guided tour.")
   private boolean exit;
 
-  @Option(names = "--short", description = "Leave out the chapters in which money and homes move.")
+  @Option(names = "--short", description = "Leave out the failover and the erasure.")
   private boolean isShort;
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Data directory of the nodes; a later demo can continue with it (default: a"
+          "Data directory of the nodes; a later demo can continue with it, without the tour (default: a"
               + " temporary directory, which is removed).")
   private Optional<Path> dir = Optional.empty();
 
@@ -89,11 +91,11 @@ public final class DemoCommand extends Subcommand {
   @Override
   public Integer call() throws Exception {
     List<City> cities = City.withPopulation(population);
-    if (!DemoTour.canShow(cities)) {
+    if (cities.stream().noneMatch(city -> city.id() == LYON)) {
       throw new InputException(
           "--population "
               + population
-              + " excludes Lyon, which the tour needs; choose a lower number");
+              + " excludes Lyon, which the demo's examples need; choose a lower number");
     }
     if (port == 0) {
       port = FreePorts.baseFor(InProcessCluster.serverCount(DemoTable.regions()));
@@ -107,18 +109,20 @@ public final class DemoCommand extends Subcommand {
       output.printStart(DemoTable.regions(), data);
       InProcessClusterConfig config = config(data);
       Directory plan = InProcessCluster.plan(config);
-      DemoCluster cluster = DemoCluster.start(config, overrides(plan, data, cleanup), cleanup);
+      InProcessCluster cluster = start(config, overrides(plan, data, cleanup), cleanup);
       if (!wan.isEmpty()) {
         output.line(
             "round trips between regions are emulated; 'isochrone region list' shows the"
                 + " measured times");
       }
-      output.awaitLeaders(cluster.hasLeaders());
-      try (Clients clients = Clients.connect(plan)) {
-        cluster.createTables(clients.europe());
-        output.printWarnings(clients.europe().directory());
-        new DemoTour(output, clients)
-            .run(cities, isShort ? Optional.empty() : cluster.controlled());
+      DemoWait.until("no leaders", cluster::hasLeaders);
+      try (IsochroneClient client = connect(plan)) {
+        output.printWarnings(client.directory());
+        if (client.directory().tables().isEmpty()) {
+          new DemoTour(output, cluster, client).run(cities, isShort);
+        } else {
+          output.line("the cluster has the tables of an earlier demo; the tour needs a new --dir");
+        }
       }
       if (!exit) {
         output.printSuggestions(port);
@@ -128,6 +132,25 @@ public final class DemoCommand extends Subcommand {
     } finally {
       cleanup.run();
     }
+  }
+
+  /** Starts the servers, which the cleanup stops. The data of release 0.1.0 has no controllers. */
+  private static InProcessCluster start(
+      InProcessClusterConfig config, InProcessCluster.NodeOverrides overrides, Cleanup cleanup)
+      throws IOException, InterruptedException {
+    BiConsumer<NodeId, Throwable> onFailure =
+        (server, fault) -> LOG.error("{} stopped after an unrecoverable error", server, fault);
+    boolean hasControllers = !InProcessCluster.isIn(config.dir());
+    InProcessCluster cluster =
+        hasControllers
+            ? InProcessCluster.withControllers(config, overrides, onFailure)
+            : InProcessCluster.start(config, overrides, onFailure);
+    cleanup.add(cluster::close);
+    DemoConsoles.serve(cluster, hasControllers);
+    if (hasControllers) {
+      cluster.start(config.regions().keySet());
+    }
+    return cluster;
   }
 
   private InProcessCluster.NodeOverrides overrides(Directory plan, Path data, Cleanup cleanup)
@@ -158,30 +181,13 @@ public final class DemoCommand extends Subcommand {
     }
   }
 
-  /** Clients in two regions, as applications there would have them. */
-  record Clients(IsochroneClient europe, IsochroneClient asia) implements AutoCloseable {
-    static Clients connect(Directory plan) throws RefusedException {
-      return new Clients(near(plan, DemoTable.EU_WEST), near(plan, DemoTable.AP_SOUTH));
-    }
-
-    private static IsochroneClient near(Directory plan, Region region) throws RefusedException {
-      Endpoint first =
-          plan.region(region).stream()
-              .flatMap(entry -> entry.nodes().values().stream())
-              .map(NodeEntry::client)
-              .findFirst()
-              .orElseThrow();
-      return IsochroneClient.connect(
-          ClientConfig.forEndpoints(LOOPBACK + ":" + first.port())
-              .withRegion(region)
-              .withTimeout(TIMEOUT)
-              .withMaxInFlight(DemoTour.IN_FLIGHT));
-    }
-
-    @Override
-    public void close() {
-      europe.close();
-      asia.close();
-    }
+  private static IsochroneClient connect(Directory plan) throws RefusedException {
+    Endpoint first =
+        plan.region(DemoTable.EU_WEST).orElseThrow().nodes().values().iterator().next().client();
+    return IsochroneClient.connect(
+        ClientConfig.forEndpoints(first.host() + ":" + first.port())
+            .withRegion(DemoTable.EU_WEST)
+            .withTimeout(TIMEOUT)
+            .withMaxInFlight(DemoTour.IN_FLIGHT));
   }
 }

@@ -1,24 +1,18 @@
 package dev.isochrone.cli.demo;
 
-import dev.isochrone.cli.output.TextTable;
-import dev.isochrone.cli.row.RowPrinter;
 import dev.isochrone.cli.server.HttpPages;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
-import dev.isochrone.model.request.AnswerHeader;
-import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.zone.config.NodeFile;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** Prints the demo's numbered chapters and call results. */
+/** Prints the demo's numbered chapters, statements and results. */
 final class DemoOutput {
 
   private final PrintWriter out;
@@ -39,17 +33,24 @@ final class DemoOutput {
     out.flush();
   }
 
-  void table(List<String> columns, List<List<String>> rows) {
-    TextTable.of(columns, rows).forEach(this::line);
+  /** Prints statements behind a prompt that names the region of their connection. */
+  void statement(Region region, String sql) {
+    List<String> lines = (sql.endsWith(";") ? sql : sql + ";").lines().toList();
+    prompted(region + ">", lines.get(0));
+    lines.stream().skip(1).forEach(text -> prompted("", text));
   }
 
-  /** Says where a write was made, and under which version. */
-  static String written(WriteAnswer answer) {
-    AnswerHeader header = answer.header();
-    return "written in "
-        + RowPrinter.servedBy(header.served())
-        + "; version "
-        + header.version().map(Object::toString).orElse("none");
+  /** Names the command that does what the demo does next. */
+  void command(String arguments) {
+    prompted("$", "isochrone " + arguments);
+  }
+
+  void result(String text) {
+    prompted("", "| " + text);
+  }
+
+  private void prompted(String prompt, String text) {
+    line("%9s %s".formatted(prompt, text));
   }
 
   void printStart(SortedMap<Region, List<Zone>> regions, Path data) {
@@ -71,29 +72,17 @@ final class DemoOutput {
     directory.warnings().forEach(warning -> line("warning: " + warning));
   }
 
-  void awaitLeaders(BooleanSupplier hasLeaders) throws InterruptedException {
-    Object unused =
-        DemoWait.until(
-            "no leaders", () -> Optional.of(hasLeaders).filter(BooleanSupplier::getAsBoolean));
-    line("every region has elected a leader");
-  }
-
   void printSuggestions(int port) {
     chapter("Your turn: in a browser, and from a second terminal");
     line(
         HttpPages.url(new Address("127.0.0.1", port + HttpPages.PORT_OFFSET), /* hasTls= */ false)
             + "   the console");
     String endpoints = port == 7400 ? "" : " --endpoints 127.0.0.1:" + port;
-    line("./isochrone get cities FR/2996944" + endpoints);
+    line("psql -h 127.0.0.1 -p " + (port + NodeFile.Sql.PORT_OFFSET) + " isochrone");
+    line("./isochrone sql 'SELECT * FROM cities ORDER BY population DESC LIMIT 5'" + endpoints);
     line("./isochrone get cities FR/2996944 --region ap-south --consistency eventual" + endpoints);
-    line(
-        "./isochrone put cities FR/2996944 '{\"name\": \"Lyon\", \"population\": 522251}'"
-            + endpoints);
-    line("./isochrone where cities FR/2996944" + endpoints);
     line("./isochrone home move cities FR --to us-east" + endpoints);
     line("./isochrone status" + endpoints);
-    line("./isochrone sql 'SELECT count(*) FROM cities'" + endpoints);
-    line("psql -h 127.0.0.1 -p " + (port + NodeFile.Sql.PORT_OFFSET) + " isochrone");
     out.println();
     out.println("Ctrl-C ends the demo.");
     out.flush();

@@ -7,27 +7,19 @@ import dev.isochrone.model.geography.Continent;
 import dev.isochrone.model.geography.Countries;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ConflictPolicy;
-import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
-import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.Partitioning;
-import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * The regions and tables of the demo: {@code cities}, whose home regions depend on the country,
- * {@code profiles}, which all regions write, {@code shop.carts}, whose rows merge, and {@code
- * trips}, whose rows follow their users.
- */
+/** The regions of the demo, and its table {@code cities}, whose homes depend on the country. */
 public final class DemoTable {
   public static final Region EU_WEST = new Region("eu-west");
   public static final Region US_EAST = new Region("us-east");
@@ -60,7 +52,7 @@ public final class DemoTable {
         TableSpec.Versions.FIRST);
   }
 
-  /** Returns the multi-master table {@code profiles(id)}. */
+  /** Returns the second table in the data of release 0.1.0, whose directory is not stored. */
   static TableSpec profiles() {
     return new TableSpec(
         2,
@@ -70,57 +62,6 @@ public final class DemoTable {
         List.of(),
         TableSpec.Placement.multiMaster(ConflictPolicy.LWW),
         TableSpec.Versions.FIRST);
-  }
-
-  /** Returns the table {@code trips(user)}, whose rows follow their users within seconds. */
-  static TableSpec trips() {
-    FollowUsers quickly =
-        FollowUsers.OFF
-            .with(FollowUsers.Mode.ON)
-            .with(FollowUsers.Unit.PARTITION_KEY)
-            .withPeriod(Duration.ofSeconds(2))
-            .withWritesMin(5)
-            .withCoolDown(Duration.ZERO)
-            .withMovesPerHourMax(3_600);
-    return new TableSpec(
-        3,
-        TableName.parse("trips"),
-        List.of(new KeyColumn("user", KeyType.STRING)),
-        /* partitionKeyColumns= */ 1,
-        List.of(),
-        new TableSpec.Placement(
-                TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(EU_WEST), Partitioning.HASH)
-            .with(quickly),
-        TableSpec.Versions.FIRST);
-  }
-
-  /** Returns the table {@code shop.carts(user)}, whose rows merge by themselves. */
-  static TableSpec carts() {
-    return new TableSpec(
-        5,
-        TableName.parse("shop.carts"),
-        List.of(new KeyColumn("user", KeyType.STRING)),
-        /* partitionKeyColumns= */ 1,
-        List.of(Column.merging("items", MergeType.SET), Column.merging("cents", MergeType.COUNTER)),
-        TableSpec.Placement.multiMaster(ConflictPolicy.MERGE),
-        TableSpec.Versions.FIRST);
-  }
-
-  /** Returns the transactional table {@code accounts(region, owner)}. */
-  static TableSpec accounts() {
-    return new TableSpec(
-            4,
-            TableName.parse("accounts"),
-            List.of(
-                new KeyColumn("region", KeyType.STRING), new KeyColumn("owner", KeyType.STRING)),
-            /* partitionKeyColumns= */ 2,
-            List.of(),
-            new TableSpec.Placement(
-                TableLocality.REGIONAL_BY_ROW,
-                new HomeRule.ByRegionColumn("region"),
-                Partitioning.HASH),
-            TableSpec.Versions.FIRST)
-        .with(TableAttributes.DEFAULT.transactional());
   }
 
   private static SortedMap<String, Region> homes() {

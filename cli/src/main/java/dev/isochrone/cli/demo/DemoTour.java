@@ -1,211 +1,208 @@
 package dev.isochrone.cli.demo;
 
-import dev.isochrone.cli.demo.DemoCommand.Clients;
+import static dev.isochrone.cli.demo.DemoTable.AP_SOUTH;
+import static dev.isochrone.cli.demo.DemoTable.EU_WEST;
+import static dev.isochrone.cli.demo.DemoTable.US_EAST;
+
 import dev.isochrone.cli.output.Terminal;
-import dev.isochrone.cli.row.RowPrinter;
+import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
-import dev.isochrone.diagnosis.StatusResponses;
-import dev.isochrone.diagnosis.StatusResponses.ReplicaReport;
 import dev.isochrone.importer.PutWindow;
-import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.Condition;
-import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
-import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.WriteAnswer;
+import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.TableName;
-import dev.isochrone.wire.cluster.Whereabouts;
+import dev.isochrone.wire.cluster.LinkOrder;
+import dev.isochrone.wire.conflict.LostTransaction;
+import dev.isochrone.wire.failover.FailoverOrder;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import me.tongfei.progressbar.ProgressBar;
 
-/** The steps of the guided demo. It prints only data that it has just read. */
+/** The demo's story: a shop goes from one region to three. It needs a cluster without tables. */
 final class DemoTour {
   /** Number of puts in flight: enough for the leaders to commit in groups. */
   static final int IN_FLIGHT = 512;
 
-  private static final String TABLE = "cities";
-  private static final int LATER_MILLIS = 1_000;
+  private static final String SHOP =
+      """
+      CREATE TABLE products (id serial PRIMARY KEY, name text, price numeric(8,2));
+      CREATE TABLE customers (id serial PRIMARY KEY, name text, city text);
+      CREATE TABLE orders (id serial PRIMARY KEY, product_id int REFERENCES products,
+        customer_id int NOT NULL REFERENCES customers);
+      INSERT INTO products (name, price) VALUES ('tea', 4.50), ('teapot', 29)""";
+  private static final String PRICE = "SELECT price FROM products WHERE id = 1";
 
-  private final DemoOutput output;
-  private final Clients clients;
+  private record Customer(DemoSession session, String id) {
+    static Customer signUp(DemoSession session, String name, String city, String returned)
+        throws SQLException {
+      String insert = "INSERT INTO customers (name, city) VALUES ('%s', '%s') RETURNING %s";
+      return new Customer(session, session.show(insert.formatted(name, city, returned)).get(0));
+    }
 
-  DemoTour(DemoOutput output, Clients clients) {
-    this.output = output;
-    this.clients = clients;
-  }
+    void order() throws SQLException {
+      session.show(
+          "INSERT INTO orders (customer_id, product_id) VALUES (%s, 1) RETURNING id, sql_home"
+              .formatted(id));
+    }
 
-  /** Returns whether the cities include the one that the tour needs. */
-  static boolean canShow(List<City> cities) {
-    return lyon(cities).isPresent();
-  }
-
-  private static Optional<City> lyon(List<City> cities) {
-    return cities.stream()
-        .filter(city -> city.name().equals("Lyon") && city.country().equals("FR"))
-        .findAny();
-  }
-
-  /**
-   * Shows all chapters.
-   *
-   * @param cluster empty to leave out those that need controllers
-   */
-  void run(List<City> cities, Optional<InProcessCluster> cluster)
-      throws IOException, RefusedException, InterruptedException {
-    load(cities);
-    City lyon = lyon(cities).orElseThrow();
-    String key = KeyText.format(lyon.key());
-    showLocation(key);
-    readAtHome(key);
-    readNearby(key);
-    writeFromAsia(key, lyon);
-    new ConflictDemo(output, clients).run();
-    if (cluster.isPresent()) {
-      new ConflictDemo(output, clients).showCart();
-      new TransferDemo(output, clients.europe()).run();
-      new FollowDemo(output, clients).run();
-      new FailoverDemo(output, clients, cluster.get()).run();
+    String ordersQuery() {
+      return "SELECT id FROM orders WHERE customer_id = " + id + " ORDER BY id";
     }
   }
 
-  private void load(List<City> cities) throws RefusedException, InterruptedException {
-    Table table = clients.europe().table(TABLE);
+  private final DemoOutput output;
+  private final InProcessCluster cluster;
+  private final IsochroneClient client;
+
+  DemoTour(DemoOutput output, InProcessCluster cluster, IsochroneClient client) {
+    this.output = output;
+    this.cluster = cluster;
+    this.client = client;
+  }
+
+  void run(List<City> cities, boolean isShort)
+      throws IOException, SQLException, RefusedException, InterruptedException {
+    try (DemoSession europe = new DemoSession(output, cluster, EU_WEST);
+        DemoSession america = new DemoSession(output, cluster, US_EAST);
+        DemoSession asia = new DemoSession(output, cluster, AP_SOUTH)) {
+      output.chapter("A shop with ordinary tables, which live in the region that creates them");
+      europe.show(SHOP);
+      Customer ada = Customer.signUp(europe, "Ada", "Lyon", "id");
+      america.explain(PRICE, "Ran");
+
+      followAdvice(europe);
+
+      output.chapter(
+          "The same statements are local in every region; a hidden column has each row's home");
+      america.explain(PRICE, "Ran");
+      Customer bob = Customer.signUp(america, "Bob", "Boston", "id, sql_home");
+      Customer mira = Customer.signUp(asia, "Mira", "Mumbai", "id, sql_home");
+      europe.awaitCopies("SELECT id FROM customers WHERE id = " + mira.id());
+
+      cutLinks(ada, bob, mira);
+      if (!isShort) {
+        // Either region can be the heir, which must lack only Bob's next order.
+        europe.awaitCopies(bob.ordersQuery());
+        asia.awaitCopies(bob.ordersQuery());
+        failOver(bob, europe);
+        erase(ada);
+      }
+      load(cities, europe);
+    }
+  }
+
+  private void followAdvice(DemoSession session) throws SQLException {
+    output.chapter("Spread the shop over all regions, as 'isochrone locality advise' proposes");
+    List<String> advice =
+        session.show("SELECT statement, reason FROM isochrone_locality_advice ORDER BY step");
+    session.show(String.join("\n", advice));
+  }
+
+  private void cutLinks(Customer ada, Customer bob, Customer mira)
+      throws SQLException, RefusedException, InterruptedException {
+    DemoSession europe = ada.session();
+    DemoSession america = bob.session();
+    output.chapter("The links of us-east are cut, and every region goes on");
+    output.line("first, a table without homes: every region writes it, and the last write wins");
+    europe.show("CREATE TABLE banners (id int PRIMARY KEY, text text) WITH (policy = 'lww')");
+    setPaused(/* isPaused= */ true);
+    output.line("with this setting, a statement fails if it needs another region");
+    for (Customer customer : List.of(ada, bob, mira)) {
+      customer.session().show("SET isochrone.regions = 'local'");
+      customer.order();
+    }
+    output.line("a copy answers for the other side, and states its age");
+    europe.show("SET isochrone.consistency = 'snapshot'");
+    europe.explain("SELECT count(*) FROM orders", "Age");
+    europe.show("RESET ALL");
+
+    output.chapter("Both sides write the same banner; the write that loses is kept");
+    europe.show("INSERT INTO banners VALUES (1, 'Tea week')");
+    america.show("INSERT INTO banners VALUES (1, 'Free shipping')");
+    setPaused(/* isPaused= */ false);
+    europe.showWhenFound("SELECT value, region FROM isochrone_conflicts('banners')");
+    europe.show("SELECT text FROM banners");
+  }
+
+  private void failOver(Customer bob, DemoSession europe)
+      throws IOException, SQLException, RefusedException, InterruptedException {
+    output.chapter("us-east crashes before Bob's second order has left it, and is failed over");
+    setPaused(/* isPaused= */ true);
+    bob.order();
+    cluster.kill(US_EAST);
+    output.command("region failover us-east --isolated");
+    FailoverPreview unused = client.failovers().failOver(FailoverOrder.of(US_EAST).isolated());
+    client
+        .failovers()
+        .awaitCut(US_EAST, Duration.ofMinutes(1), output::result)
+        .ifPresent(output::result);
+    europe.show(
+        "SELECT name, home_region('customers', sql_home) FROM customers WHERE id = " + bob.id());
+    output.line("Bob orders again; ids jump after a failover, so that none repeats");
+    new Customer(europe, bob.id()).order();
+    europe.show(bob.ordersQuery());
+
+    output.chapter("us-east returns with the missing order");
+    cluster.start(List.of(US_EAST));
+    setPaused(/* isPaused= */ false);
+    output.command("region failback us-east");
+    List<TableName> unusedTables = client.failovers().failBack(US_EAST);
+    output.command("lost replay --all");
+    LostTransaction.Settled replayed =
+        client.lostTransactions().settleAll(Settlement.REPLAY, /* isPartial= */ false);
+    output.result("replayed transactions: " + replayed.count());
+    replayed.skipped().values().forEach(output::result);
+    europe.show(bob.ordersQuery());
+  }
+
+  private void erase(Customer ada) throws SQLException {
+    output.chapter("Ada is erased in all regions, with her orders and their history");
+    ada.session().show("SELECT * FROM erase('customers', %s)".formatted(ada.id()));
+    ada.session().show("SELECT name, sql_home FROM customers ORDER BY name");
+  }
+
+  private void load(List<City> cities, DemoSession session)
+      throws SQLException, RefusedException, InterruptedException {
     output.chapter(
-        String.format(
-            Locale.ROOT,
-            "Loading %,d cities (GeoNames, CC BY 4.0) into %s(country, id); the country selects"
-                + " the home region",
-            cities.size(),
-            table.name()));
+        "More rows to try: cities (GeoNames, CC BY 4.0), whose countries select their homes");
+    TableName name = client.schema().createTable(DemoTable.cities()).name();
+    Set<NodeId> unused =
+        client.schema().awaitPropagation(directory -> directory.tables().containsKey(name));
+    Table table = client.table(name.toString());
     try (ProgressBar bar = Terminal.progressBar("   cities", cities.size()).showSpeed().build()) {
       PutWindow.putAll(
           cities.size(),
           IN_FLIGHT,
           i -> put(table, cities.get(i)).whenComplete((answer, failure) -> bar.step()));
     }
-    output.line(
-        "each row is stored on disk by a majority of its home region's zones; other regions"
-            + " receive copies");
-    Map<Region, SortedMap<Region, Long>> copies = awaitCopies(cities.size());
-    List<String> columns = new ArrayList<>(List.of("copy in"));
-    copies.keySet().forEach(home -> columns.add("home " + home));
-    columns.add("rows");
-    output.table(columns, rows(copies));
+    session.show("SELECT count(*) AS cities, sum(population) AS people FROM cities");
   }
 
   private static CompletableFuture<WriteAnswer> put(Table table, City city) {
     return table.putAsync(new KeyForm.Typed(city.key()), city.document(), Condition.None.NONE);
   }
 
-  private static List<List<String>> rows(Map<Region, SortedMap<Region, Long>> copies) {
-    List<List<String>> rows = new ArrayList<>();
-    copies.forEach(
-        (region, byHome) -> {
-          List<String> row = new ArrayList<>(List.of(region.name()));
-          copies
-              .keySet()
-              .forEach(
-                  home ->
-                      row.add(String.format(Locale.ROOT, "%,d", byHome.getOrDefault(home, 0L))));
-          row.add(String.format(Locale.ROOT, "%,d", total(byHome)));
-          rows.add(row);
-        });
-    return rows;
-  }
-
-  /** Waits until the copies in all regions have all rows. */
-  private Map<Region, SortedMap<Region, Long>> awaitCopies(long expected)
-      throws InterruptedException {
-    return DemoWait.until(
-        "not all regions received all rows",
-        () -> {
-          Map<Region, SortedMap<Region, Long>> copies = copies(clients.europe());
-          boolean isComplete =
-              copies.size() == DemoTable.regions().size()
-                  && copies.values().stream().allMatch(byHome -> total(byHome) == expected);
-          return isComplete ? Optional.of(copies) : Optional.empty();
-        });
-  }
-
-  /** Returns the live rows by home region of each region's copy, as counted by its leaders. */
-  private static Map<Region, SortedMap<Region, Long>> copies(IsochroneClient client) {
-    TableName table = DemoTable.cities().name();
-    SortedMap<Region, SortedMap<Region, Long>> copies = new TreeMap<>();
-    for (ReplicaReport leader : StatusResponses.requestIfPermitted(client).leaders()) {
-      SortedMap<Region, Long> byHome =
-          copies.computeIfAbsent(leader.node().region(), region -> new TreeMap<>());
-      leader.replica().rows().stream()
-          .filter(count -> count.table().equals(table))
-          .forEach(count -> byHome.merge(count.origin(), count.live(), Long::sum));
+  /** Pauses or resumes the replication from and to us-east. */
+  private void setPaused(boolean isPaused) throws RefusedException, InterruptedException {
+    for (Region other : List.of(EU_WEST, AP_SOUTH)) {
+      for (LinkOrder order :
+          List.of(
+              new LinkOrder(US_EAST, other, isPaused), new LinkOrder(other, US_EAST, isPaused))) {
+        DemoWait.until(
+            order.from() + " elected no leader", () -> !client.setLinkPaused(order).isEmpty());
+      }
     }
-    return copies;
-  }
-
-  private static long total(SortedMap<Region, Long> byHome) {
-    return byHome.values().stream().mapToLong(Long::longValue).sum();
-  }
-
-  private void showLocation(String key) throws RefusedException {
-    output.chapter("Where is Lyon stored?  isochrone where cities " + key);
-    Whereabouts lyon = clients.europe().table(TABLE).locate(key);
-    output.line("home       " + lyon.home().region() + ", epoch " + lyon.home().epoch());
-    output.line("partition  " + lyon.partition() + ", slot " + lyon.slot().number());
-    output.line(
-        "leader     "
-            + lyon.leader().map(Endpoint::node).map(Object::toString).orElse("not known"));
-    output.line(
-        "copies in  "
-            + lyon.copies().stream()
-                .map(copy -> copy.region().name())
-                .collect(Collectors.joining(", ")));
-  }
-
-  private void readAtHome(String key) throws RefusedException {
-    output.chapter(
-        "Strong read from the home region: a majority of eu-west first confirms the leader");
-    print(clients.europe().table(TABLE).get(key, Consistency.STRONG));
-  }
-
-  private void readNearby(String key) throws RefusedException, InterruptedException {
-    output.chapter("Eventual read in Asia: the copy in ap-south answers and reports its staleness");
-    print(clients.asia().table(TABLE).get(key, Consistency.EVENTUAL));
-    DemoWait.pause(LATER_MILLIS);
-    output.line("a second later, without a write: idle notices keep the copy fresh");
-    print(clients.asia().table(TABLE).get(key, Consistency.EVENTUAL));
-  }
-
-  private void writeFromAsia(String key, City lyon) throws RefusedException {
-    output.chapter("Write from Asia: any node forwards the write to the row's home region");
-    WriteAnswer written = clients.asia().table(TABLE).put(key, lyon.document());
-    output.line(DemoOutput.written(written));
-    output.line("acknowledged after a majority of its zones had stored it on disk");
-  }
-
-  private void print(ReadAnswer answer) {
-    AnswerHeader header = answer.header();
-    output.line(answer.document().map(DocumentJson::text).orElse("no such row"));
-    output.line(
-        "served by  "
-            + RowPrinter.servedBy(header.served())
-            + "; version "
-            + header.version().map(Object::toString).orElse("none")
-            + "; staleness "
-            + header.staleness().map(age -> age.toMillis() + " ms").orElse("unknown"));
+    output.line("replication from and to us-east is " + (isPaused ? "paused" : "resumed"));
   }
 }

@@ -1,6 +1,5 @@
 package dev.isochrone.cli.demo;
 
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -9,31 +8,25 @@ final class DemoWait {
   private static final int SECONDS_MAX = 60;
   private static final int POLL_MILLIS = 50;
 
-  /** Looks for a result. */
-  interface Attempt<T, E extends Exception> {
-    Optional<T> run() throws E;
+  interface Check<E extends Exception> {
+    boolean holds() throws E;
   }
 
   private DemoWait() {}
 
   /**
-   * Repeats the attempt until it has a result.
+   * Repeats the check until it holds.
    *
-   * @param failure says what is wrong if it has none after a minute
+   * @param failure says what is wrong if it does not hold after a minute
    */
-  static <T, E extends Exception> T until(String failure, Attempt<T, E> attempt)
+  static <E extends Exception> void until(String failure, Check<E> check)
       throws E, InterruptedException {
     for (int i = 0; i * POLL_MILLIS < SECONDS_MAX * 1_000; i++) {
-      Optional<T> result = attempt.run();
-      if (result.isPresent()) {
-        return result.get();
+      if (check.holds()) {
+        return;
       }
-      pause(POLL_MILLIS);
+      boolean unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
     throw new IllegalStateException(failure + " within " + SECONDS_MAX + " s");
-  }
-
-  static void pause(long millis) throws InterruptedException {
-    boolean unused = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
   }
 }

@@ -1,6 +1,4 @@
-/**
- * {@code isochrone demo}: three regions in one JVM, cities of the world as rows, and a guided tour.
- */
+/** {@code isochrone demo}: three regions in one JVM, and a guided tour in SQL. */
 @NullMarked
 package dev.isochrone.cli.demo;
 
