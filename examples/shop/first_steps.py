@@ -2,13 +2,9 @@
 
 import psycopg
 
-REGION = "eu-central"
 EMAIL = "clara@example.org"
 
 with psycopg.connect(autocommit=True) as database:
-    database.execute(
-        "INSERT INTO customers (region, email, name) VALUES (%s, %s, %s) ON CONFLICT (region, email) DO NOTHING",
-        (REGION, EMAIL, "Clara"),
-    )
-    for (name,) in database.execute("SELECT name FROM customers WHERE region = %s AND email = %s", (REGION, EMAIL)):
-        print(f"{EMAIL} is {name}, at home in {REGION}")
+    database.execute("INSERT INTO customers (email, name) VALUES (%s, %s) ON CONFLICT (email) DO NOTHING", (EMAIL, "Clara"))
+    for name, home in database.execute("SELECT name, sql_home FROM customers WHERE email = %s", (EMAIL,)):
+        print(f"{EMAIL} is {name}, at home in {home}")

@@ -1,33 +1,26 @@
--- Personal data stays in the domain of its home: eu or us.
+-- A customer lives in the region where she registers, and her data stays in its domain: eu or us.
 CREATE TABLE customers (
-  region text,
-  id     uuid DEFAULT gen_random_uuid(),
-  email  text NOT NULL,
-  name   text NOT NULL,
-  PRIMARY KEY (region, id),
-  UNIQUE (region, email)
-) WITH (home_column = 'region', partition_key = 'region, id', residency = 'by-home:eu,us');
+  id    bigserial PRIMARY KEY,
+  email text NOT NULL UNIQUE,
+  name  text NOT NULL
+) WITH (locality = 'by-row', residency = 'by-home:eu,us');
 
--- The orders of one customer share a partition.
 CREATE TABLE orders (
-  region   text,
-  customer uuid,
-  id       uuid DEFAULT gen_random_uuid(),
+  id       bigserial PRIMARY KEY,
+  customer bigint NOT NULL REFERENCES customers,
   item     text NOT NULL,
-  quantity integer NOT NULL CHECK (quantity > 0),
-  PRIMARY KEY (region, customer, id),
-  FOREIGN KEY (region, customer) REFERENCES customers
-) WITH (home_column = 'region', partition_key = 'region, customer', residency = 'by-home:eu,us');
+  quantity integer NOT NULL CHECK (quantity > 0)
+) WITH (home_of = 'customer');
+
+CREATE INDEX ON orders (customer);
 
 -- An outbox with one confirmation for each order.
 CREATE TABLE mails (
-  region text,
-  id     uuid DEFAULT gen_random_uuid(),
-  text   text NOT NULL,
-  PRIMARY KEY (region, id)
-) WITH (home_column = 'region', partition_key = 'region, id', residency = 'by-home:eu,us');
+  id   bigint PRIMARY KEY REFERENCES orders,
+  text text NOT NULL
+) WITH (home_of = 'id');
 
--- The warehouse knows no person, so every region has a copy.
+-- The other tables name no person, so every region has a copy.
 CREATE TABLE stock (
   item   text PRIMARY KEY,
   price  numeric(8, 2) NOT NULL,
@@ -35,7 +28,7 @@ CREATE TABLE stock (
 ) WITH (home = 'us-east');
 
 CREATE TABLE sales (
-  id    uuid PRIMARY KEY DEFAULT gen_random_uuid(),
+  id    bigserial PRIMARY KEY,
   item  text NOT NULL,
   total numeric(10, 2) NOT NULL
 ) WITH (home = 'us-east');

@@ -5,53 +5,41 @@ import static shop.Database.prepare;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.UUID;
 
-/** Customers, each at home in one region. */
+/** Customers, each at home in the region of their registration. */
 record Customers(Database database) {
-  record Customer(UUID id, String name) {}
+  record Customer(long id, String name, String home) {}
 
-  String register(String home, String email, String name) throws SQLException {
+  String register(String email, String name) throws SQLException {
     return database.transact(
         sql -> {
-          prepare(
-                  sql,
-                  "INSERT INTO customers (region, email, name) VALUES (?, ?, ?)",
-                  home,
-                  email,
-                  name)
-              .execute();
-          return "registered " + name + " in " + home;
+          prepare(sql, "INSERT INTO customers (email, name) VALUES (?, ?)", email, name).execute();
+          return "registered " + name;
         });
   }
 
-  String describe(String home, String email) throws SQLException {
+  String describe(String email) throws SQLException {
     return database.transact(
         sql -> {
-          Customer customer = find(sql, home, email);
+          Customer customer = find(sql, email);
           try (ResultSet count =
-              prepare(
-                      sql,
-                      "SELECT count(*) FROM orders WHERE region = ? AND customer = ?",
-                      home,
-                      customer.id())
+              prepare(sql, "SELECT count(*) FROM orders WHERE customer = ?", customer.id())
                   .executeQuery()) {
             count.next();
             return "%s is %s, at home in %s, with %s orders"
-                .formatted(email, customer.name(), home, count.getLong(1));
+                .formatted(email, customer.name(), customer.home(), count.getLong(1));
           }
         });
   }
 
-  /** The index is kept at each row's home, so the look-up names it. */
-  static Customer find(Connection sql, String home, String email) throws SQLException {
-    try (ResultSet row =
-        prepare(sql, "SELECT id, name FROM customers WHERE region = ? AND email = ?", home, email)
-            .executeQuery()) {
+  /** Searches the connection's domain. It reads the hidden column sql_home only to show it. */
+  static Customer find(Connection sql, String email) throws SQLException {
+    String query = "SELECT id, name, sql_home FROM customers WHERE email = ?";
+    try (ResultSet row = prepare(sql, query, email).executeQuery()) {
       if (!row.next()) {
-        throw new IllegalArgumentException(email + " is no customer in " + home);
+        throw new IllegalArgumentException(email + " is no customer here");
       }
-      return new Customer(row.getObject("id", UUID.class), row.getString("name"));
+      return new Customer(row.getLong("id"), row.getString("name"), row.getString("sql_home"));
     }
   }
 }

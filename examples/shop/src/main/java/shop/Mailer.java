@@ -10,15 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 
 /** Follows the feed of orders, and writes one confirmation for each. */
 record Mailer(IsochroneClient client) {
   private static final String GROUP = "mailer";
 
-  record Order(String region, UUID customer, UUID id, String item, long quantity) {}
+  /** Outside SQL, a row's key begins with its home. */
+  record Order(String sql_home, long id, String item, long quantity) {}
 
-  record Mail(String region, UUID id, String text) {}
+  record Mail(String sql_home, long id, String text) {}
 
   /** Confirms the orders that exist now, and returns. A real mailer keeps polling. */
   String confirmOrders() throws RefusedException, InterruptedException {
@@ -55,7 +55,7 @@ record Mailer(IsochroneClient client) {
 
   private static Mail confirm(Order order) {
     return new Mail(
-        order.region(),
+        order.sql_home(),
         order.id(),
         "Thank you for ordering " + order.quantity() + " " + order.item() + ".");
   }

@@ -6,22 +6,15 @@ import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.UUID;
 
 /** Takes an order and lowers the stock in one transaction, also if they are on two continents. */
 record Orders(Database database) {
-  String place(String home, String email, String item, int quantity) throws SQLException {
+  String place(String email, String item, int quantity) throws SQLException {
     return database.transact(
         sql -> {
-          UUID customer = Customers.find(sql, home, email).id();
-          prepare(
-                  sql,
-                  "INSERT INTO orders (region, customer, item, quantity) VALUES (?, ?, ?, ?)",
-                  home,
-                  customer,
-                  item,
-                  quantity)
-              .execute();
+          long customer = Customers.find(sql, email).id();
+          String insert = "INSERT INTO orders (customer, item, quantity) VALUES (?, ?, ?)";
+          prepare(sql, insert, customer, item, quantity).execute();
           BigDecimal total = take(sql, item, quantity);
           prepare(sql, "INSERT INTO sales (item, total) VALUES (?, ?)", item, total).execute();
           return "ordered " + quantity + " " + item + " for " + total;

@@ -13,9 +13,9 @@ import java.util.List;
 public final class Shop {
   private static final String USAGE =
       """
-      Usage: shop REGION register HOME EMAIL NAME
-             shop REGION find     HOME EMAIL
-             shop REGION order    HOME EMAIL ITEM QUANTITY
+      Usage: shop REGION register EMAIL NAME
+             shop REGION find     EMAIL
+             shop REGION order    EMAIL ITEM QUANTITY
              shop REGION cart     CART [ITEM]
              shop REGION mail""";
 
@@ -39,12 +39,10 @@ public final class Shop {
     try (IsochroneClient client = Database.connect(new Region(words.get(0)))) {
       Database database = new Database(client);
       return switch (words.get(1) + "/" + rest.size()) {
-        case "register/3" ->
-            new Customers(database).register(rest.get(0), rest.get(1), rest.get(2));
-        case "find/2" -> new Customers(database).describe(rest.get(0), rest.get(1));
-        case "order/4" ->
-            new Orders(database)
-                .place(rest.get(0), rest.get(1), rest.get(2), Integer.parseInt(rest.get(3)));
+        case "register/2" -> new Customers(database).register(rest.get(0), rest.get(1));
+        case "find/1" -> new Customers(database).describe(rest.get(0));
+        case "order/3" ->
+            new Orders(database).place(rest.get(0), rest.get(1), Integer.parseInt(rest.get(2)));
         case "cart/1" -> new Carts(client).describe(rest.get(0));
         case "cart/2" -> new Carts(client).add(rest.get(0), rest.get(1));
         case "mail/0" -> new Mailer(client).confirmOrders();
