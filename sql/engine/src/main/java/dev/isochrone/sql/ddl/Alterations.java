@@ -284,7 +284,10 @@ final class Alterations {
       return List.of(step((edit, current) -> Constraints.addCheck(edit, current, check, isValid)));
     } else if (constraint instanceof Constraint.ForeignKey key) {
       return List.of(
-          step((edit, current) -> Constraints.addForeignKey(edit, current, key, isValid)));
+          step(
+              (edit, current) ->
+                  Constraints.noteRemoteParents(
+                      edit, Constraints.addForeignKey(edit, current, key, isValid))));
     }
     Constraint.Key key = (Constraint.Key) constraint;
     List<Consumer<Edit>> steps = new ArrayList<>();

@@ -57,7 +57,7 @@ final class Constraints {
             condition.text(/* isPretty= */ false)));
   }
 
-  static void addForeignKey(
+  static Reference addForeignKey(
       Edit edit, Table child, Constraint.ForeignKey written, boolean isValid) {
     Table parent = edit.table(written.parent());
     String name =
@@ -95,6 +95,7 @@ final class Constraints {
     checkTypes(reference);
     checkRegions(edit, reference);
     edit.add(child, key);
+    return reference;
   }
 
   /** Turns a unique index into a constraint, without work on its entries. */
@@ -209,10 +210,14 @@ final class Constraints {
 
   private static void checkRegions(Edit edit, Reference reference) {
     Residencies.check(reference);
-    if (!hasSameHome(reference)) {
-      if (Border.divides(reference.child().spec())) {
-        DomainLog.checkIsOn(edit.store());
-      }
+    if (!hasSameHome(reference) && Border.divides(reference.child().spec())) {
+      DomainLog.checkIsOn(edit.store());
+    }
+  }
+
+  /** Gives a notice if the checks of a new foreign key can need another region. */
+  static void noteRemoteParents(Edit edit, Reference reference) {
+    if (!hasSameHome(reference) && !reference.givesHome() && !reference.parent().isGlobal()) {
       edit.notice(
           "foreign key \"%s\" refers to rows with other homes, so writes cross regions"
               .formatted(reference.key().name()));

@@ -10,6 +10,7 @@ import dev.isochrone.sql.bind.Queries;
 import dev.isochrone.sql.bind.Residency;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Result;
+import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
@@ -101,7 +102,12 @@ final class NewTables {
     MultiMasterTables.declare(edit, table, options);
     for (Constraint constraint : create.constraints()) {
       if (constraint instanceof Constraint.ForeignKey foreign) {
-        Constraints.addForeignKey(edit, edit.current(table), foreign, /* isValid= */ true);
+        Reference reference =
+            Constraints.addForeignKey(edit, edit.current(table), foreign, /* isValid= */ true);
+        // The table gets its locality later, so only the option tells which key gives the homes.
+        if (!foreign.columns().equals(options.names("home_of"))) {
+          Constraints.noteRemoteParents(edit, reference);
+        }
       }
     }
   }

@@ -62,6 +62,19 @@ class DefinitionsTest {
         .contains("t_mail_key", "cross regions");
   }
 
+  @Test
+  void foreignKey_withLocalities_warnsOnlyOfParentsInOtherHomes() {
+    session.run("CREATE TABLE products (id int PRIMARY KEY) WITH (locality = 'global')");
+    session.run("CREATE TABLE users (id int PRIMARY KEY) WITH (locality = 'by-row')");
+    session.run(
+        """
+        CREATE TABLE orders (id int PRIMARY KEY, product int REFERENCES products,
+          buyer int REFERENCES users, seller int REFERENCES users) WITH (home_of = 'buyer')
+        """);
+
+    assertThat(session.notices()).singleElement().asString().contains("orders_seller_fkey");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
