@@ -76,8 +76,14 @@ final class CutOver {
         throw Jdbc.retry("the source has run DDL since the comparison");
       }
       source.setFence(Source.Fence.MOVED);
-    } finally {
-      source.endPause();
+    } catch (SQLException | InputException | InterruptedException | RuntimeException e) {
+      try {
+        source.endPause();
+      } catch (SQLException lost) {
+        progress.print("warning", "the source may refuse writes until a run reaches it again");
+        e.addSuppressed(lost);
+      }
+      throw e;
     }
     long millis = progress.elapsed().minus(start).toMillis();
     progress.print(

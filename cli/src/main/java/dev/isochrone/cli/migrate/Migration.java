@@ -98,7 +98,12 @@ final class Migration {
         source.endPause();
         return goal == Goal.ABANDON ? abandon(source) : attempt(source);
       } catch (SQLException e) {
-        if (!hasConnected) {
+        if (!hasConnected || !Jdbc.isTransient(e)) {
+          if (hasSeenMigration) {
+            progress.print(
+                "stopped",
+                "the slot may still keep WAL at the source. Remove the cause and run again, or run with --abandon");
+          }
           throw e;
         }
         progress.awaitRetry(e);

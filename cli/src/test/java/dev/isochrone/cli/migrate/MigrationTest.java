@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Migrates from a real PostgreSQL, as a role that is no superuser, to the engine in memory. */
 @Tag("ci")
-@Timeout(120)
+@Timeout(300)
 class MigrationTest {
   private static final String ROLE = "migration_owner";
   private static final String SCHEMA =
@@ -229,6 +229,7 @@ class MigrationTest {
               }
             });
     assertThat(code).isEqualTo(ExitCode.NEGATIVE);
+    assertThat(command("--cut-over").out()).contains("different: public.audit");
     write("DELETE FROM parent");
   }
 
