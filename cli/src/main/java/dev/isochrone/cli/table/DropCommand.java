@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
     name = "drop",
     description = {
       "Drops a table and its rows in all regions.",
-      "A table with history is kept for its window: 'isochrone table undrop' brings it back."
+      "A table with history is kept for its window: 'isochrone table undrop' brings it back.",
+      "Drop a table of SQL with DROP TABLE; --purge --id then frees its space."
     },
     footer = "  isochrone table drop cities --yes")
 final class DropCommand extends ClientCommand {

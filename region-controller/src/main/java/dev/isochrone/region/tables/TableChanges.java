@@ -186,7 +186,7 @@ record TableChanges(GlobalDirectoryState state) {
         && !table.get().isHidden()) {
       return table.get().dropped().isPresent()
           ? CommandResult.done(new DroppedTables(state).purge(table.get()))
-          : new CommandResult<>(state, SqlTables.checkNoDefinition(table.get(), "DROP"));
+          : new CommandResult<>(state, refuseDropOutsideSql(table.get()));
     } else if (table.isPresent()) {
       return new TableChanges(
               new DroppedTables(state)
@@ -200,6 +200,15 @@ record TableChanges(GlobalDirectoryState state) {
     }
     boolean existed = id >= 1 && id < state.numbers().table();
     return existed ? CommandResult.done(state) : noSuchTable(name, id);
+  }
+
+  private static Optional<Refusal> refuseDropOutsideSql(TableSpec table) {
+    return SqlTables.checkNoDefinition(
+        table,
+        table.attributes().hasHistory()
+            ? "DROP in SQL. To free its space at once, then run 'isochrone table drop %s --purge --id %s'"
+                .formatted(table.name(), table.id())
+            : "DROP in SQL");
   }
 
   private CommandResult<GlobalDirectoryState> withTable(TableSpec table, IdCounters idCounters) {
