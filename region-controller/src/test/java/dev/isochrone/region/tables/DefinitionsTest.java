@@ -246,7 +246,10 @@ class DefinitionsTest {
   void commandsOutsideSql_thatWouldBypassADefinition_areRefused() {
     TableSpec users = directory.table("users");
     int id = users.id();
-    directory.assertRefused(new TableCommand.DropTable(USERS, id), NOT_SUPPORTED, "table drop " + USERS + " --purge --id " + id);
+    directory.assertRefused(
+        new TableCommand.DropTable(USERS, id),
+        NOT_SUPPORTED,
+        "table drop " + USERS + " --purge --id " + id);
     directory.assertRefused(
         new TableCommand.KeepDropped(USERS, id, HlcTimestamp.MIN), NOT_SUPPORTED, "use DROP");
     directory.assertRefused(
