@@ -44,6 +44,16 @@ class PagesTest {
     assertThat(problems).isEmpty();
   }
 
+  @Test
+  void index_linksToEveryPage() throws IOException {
+    String index = Files.readString(Pages.repository().resolve("docs/README.md"));
+
+    assertThat(Pages.all())
+        .extracting(page -> Path.of("docs").relativize(Path.of(page.path())).toString())
+        .filteredOn(link -> !index.contains("](" + link + ")"))
+        .containsExactlyInAnyOrder("../README.md", "README.md");
+  }
+
   /** The page must contain the exit codes and descriptions of {@code isochrone --help}. */
   @Test
   void exitCodes_onPage_matchHelp() throws IOException {
