@@ -82,7 +82,10 @@ final class Follower {
         apply(decoder.decode(bytes), copied);
       }
       if (progress.isDue()) {
-        progress.following(source, target.checkpoint().position());
+        progress.lag(
+            copied.size() < tables.size() ? "preparing" : "following",
+            source,
+            target.checkpoint().position());
       }
     }
     commit(goal);

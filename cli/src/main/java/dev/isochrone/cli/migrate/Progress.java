@@ -103,7 +103,7 @@ final class Progress {
   /**
    * The lag is the age, by the source's clock, of the oldest commit that is read but not applied.
    */
-  void following(Source source, long position) throws SQLException, InputException {
+  void lag(String phase, Source source, long position) throws SQLException, InputException {
     Source.Slot slot = watchSlot(source);
     Instant now =
         Jdbc.query(
@@ -115,7 +115,7 @@ final class Progress {
     long bytes = Math.max(0, slot.end() - position);
     long kept = slot.end() - slot.oldest();
     print(
-        "following",
+        phase,
         "%s changes, lag %s ms and %s KiB; the slot keeps %s MiB"
             .formatted(changes, millis, bytes >> 10, kept >> 20),
         Map.of("changes", changes, "lag_millis", millis, "lag_bytes", bytes, "slot_bytes", kept));
