@@ -199,12 +199,12 @@ class PreflightTest extends TwoDatabases {
     }
   }
 
-  /** Leaves out the findings about the server's configuration. */
+  /** Leaves out the findings about the server's configuration and version. */
   private String check() throws Exception {
     try (Connection from = DriverManager.getConnection(sourceUrl);
         Connection to = server.connect()) {
       return Preflight.run(from, to, libpq()).stream()
-          .filter(finding -> !finding.subject().startsWith("max_"))
+          .filter(finding -> !finding.subject().matches("max_.*|privilege MAINTAIN"))
           .map(Finding::toString)
           .collect(Collectors.joining("\n"));
     }

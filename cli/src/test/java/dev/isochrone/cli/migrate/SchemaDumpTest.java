@@ -30,6 +30,19 @@ class SchemaDumpTest extends TwoDatabases {
   }
 
   @Test
+  void restore_grantOfPostgres17_keepsTheOtherPrivileges() throws Exception {
+    Jdbc.execute(target, "CREATE TABLE t (a int); CREATE ROLE app");
+    target.setAutoCommit(false);
+    var grant = new SchemaDump.Step("ACL", "t", "GRANT SELECT,MAINTAIN,UPDATE ON TABLE t TO app");
+
+    assertThat(new SchemaDump(List.of(grant)).restore(target))
+        .extracting(Finding::subject)
+        .containsExactly("privilege MAINTAIN");
+    assertThat(Jdbc.hasRows(target, "SELECT 1 WHERE has_table_privilege('app', 't', 'UPDATE')"))
+        .isTrue();
+  }
+
+  @Test
   void restore_unsupportedTable_fails() throws Exception {
     Jdbc.execute(source, "CREATE TABLE t (a money)");
 
