@@ -1,5 +1,6 @@
 package dev.isochrone.cli.server;
 
+import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.isochrone.client.Access;
@@ -27,6 +28,9 @@ final class DevUser {
   static final String VARIABLE = "ISOCHRONE_PASSWORD";
   private static final int PASSWORD_BYTES = 16;
 
+/** Generous, because all code runs for the first time, often on a busy machine. */
+private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
   private DevUser() {}
 
   /**
@@ -39,7 +43,7 @@ final class DevUser {
   static String setUp(ClientConfig config, Path file)
       throws IOException, InterruptedException, RefusedException {
     String given = System.getenv().getOrDefault(VARIABLE, "");
-    try (IsochroneClient client = IsochroneClient.connect(config)) {
+    try (IsochroneClient client = IsochroneClient.connect(config.withTimeout(TIMEOUT))) {
       Access access = client.access();
       PolicyListing policy = access.policy();
       List<Access.Change> changes = new ArrayList<>();
@@ -71,7 +75,9 @@ final class DevUser {
     }
   }
 
-  private static String generate(Path file) throws IOException {
+  /** Keeps the password of a start that was killed, because its user may still be created. */
+private static String generate(Path file) throws IOException {
+if (Files.exists(file)) { return Files.readString(file).strip(); }
     byte[] random = new byte[PASSWORD_BYTES];
     new SecureRandom().nextBytes(random);
     String password = HexFormat.of().formatHex(random);

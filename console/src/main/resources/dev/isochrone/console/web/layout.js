@@ -35,10 +35,9 @@ function spread(spots, distance) {
   return moved;
 }
 
-/** Puts the spots on a ring, in their order around their middle. @param {Spot[]} spots @param {Box} frame @returns {Spot[]} */
+/** Puts the spots on a ring, clockwise from west to east. @param {Spot[]} spots @param {Box} frame @returns {Spot[]} */
 function ring(spots, frame) {
-  const [x, y] = [0, 1].map((axis) => spots.reduce((sum, spot) => sum + spot[axis], 0) / spots.length);
-  const ordered = [...spots].sort((a, b) => Math.atan2(a[1] - y, a[0] - x) - Math.atan2(b[1] - y, b[0] - x));
+  const ordered = [...spots].sort((a, b) => a[0] - b[0]);
   return spots
     .map((spot) => ((ordered.indexOf(spot) + 0.5) / spots.length) * 2 * Math.PI)
     .map((angle) => [frame.x - 440 * Math.cos(angle), frame.y - 250 * Math.sin(angle)]);
