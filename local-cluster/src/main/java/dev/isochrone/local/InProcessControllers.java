@@ -16,6 +16,7 @@ import dev.isochrone.region.config.RegionControllerConfig;
 import dev.isochrone.region.grpc.ClusterInitializer;
 import dev.isochrone.region.load.BalanceConfig;
 import dev.isochrone.region.load.ScaleConfig;
+import dev.isochrone.server.GrowingPause;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
@@ -123,6 +124,7 @@ final class InProcessControllers {
       throws IOException, InterruptedException, RefusedException {
     Optional<Credentials> tls = Credentials.openIfAny(files);
     TimeLimit deadline = TimeLimit.in(START_MAX, Ticker.system());
+    GrowingPause pause = new GrowingPause(RETRY_INTERVAL);
     try (Channels channels = Channels.open(ChannelConfig.DEFAULT, Ticker.system(), tls)) {
       ClusterInitializer initializer =
           new ClusterInitializer(
@@ -132,8 +134,7 @@ final class InProcessControllers {
         if (refused.refusal().kind() == RefusalKind.NEVER || deadline.isExpired()) {
           throw refused.refusal().asException();
         }
-        boolean unused =
-            new CountDownLatch(1).await(RETRY_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        boolean unused = new CountDownLatch(1).await(pause.nextNanos(), TimeUnit.NANOSECONDS);
       }
     }
   }

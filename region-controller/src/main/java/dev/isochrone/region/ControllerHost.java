@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,6 +41,9 @@ import java.util.function.Supplier;
 final class ControllerHost implements AutoCloseable {
   /** A step only writes small files, but the disk may hang. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration START_PAUSE = Duration.ofMillis(10);
+  private static final Duration START_TIME = Duration.ofSeconds(3);
 
   /** Periodic work. The controller stops if it fails. */
   @FunctionalInterface
@@ -131,20 +135,30 @@ final class ControllerHost implements AutoCloseable {
 
   /** Runs the step on this thread once in every reconcile interval. */
   void repeat(ScheduledExecutorService thread, Step step) {
+    var unused = schedule(thread, step, config.reconcileInterval());
+  }
+
+  /** Runs the step on this thread in quick rounds, for the first seconds only. */
+  void repeatAtStart(ScheduledExecutorService thread, Step step) {
+    Future<?> rounds = schedule(thread, step, START_PAUSE);
     var unused =
-        thread.scheduleWithFixedDelay(
-            () -> {
-              try {
-                step.run();
-              } catch (IOException | RefusedException | RuntimeException | Error e) {
-                if (!closing.isDone()) {
-                  onFailure.accept(e);
-                }
-              }
-            },
-            0,
-            config.reconcileInterval().toMillis(),
-            TimeUnit.MILLISECONDS);
+        ticks.schedule(() -> rounds.cancel(false), START_TIME.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private Future<?> schedule(ScheduledExecutorService thread, Step step, Duration pause) {
+    return thread.scheduleWithFixedDelay(
+        () -> {
+          try {
+            step.run();
+          } catch (IOException | RefusedException | RuntimeException | Error e) {
+            if (!closing.isDone()) {
+              onFailure.accept(e);
+            }
+          }
+        },
+        0,
+        pause.toMillis(),
+        TimeUnit.MILLISECONDS);
   }
 
   @Override

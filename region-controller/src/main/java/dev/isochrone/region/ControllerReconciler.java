@@ -186,6 +186,15 @@ final class ControllerReconciler {
     }
   }
 
+  /** Starts the next step if a new cluster waits for this region to place its partitions. */
+  void advanceFounding() {
+    if (regionDirectory.isLeader()
+        && step.isDone()
+        && globalDirectory.state().unplacedRegions().contains(region)) {
+      reconcileRegion();
+    }
+  }
+
   private void reconcileRegion() {
     GlobalDirectoryState global = globalDirectory.state();
     boolean isPublished =

@@ -275,6 +275,7 @@ public final class RegionController implements AutoCloseable {
             nodes,
             host.roster);
     host.repeat(host.votersThread, voters::reconcile);
+    host.repeatAtStart(host.upkeepThread, reconciler::advanceFounding);
     host.repeat(
         host.upkeepThread,
         () -> {

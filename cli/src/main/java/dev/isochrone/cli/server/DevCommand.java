@@ -162,7 +162,7 @@ public final class DevCommand extends Subcommand {
 
   private static void requireFree(int port) throws InputException {
     try {
-      new ServerSocket(port, 1, InetAddress.getByName(LOOPBACK)).close();
+      new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
     } catch (IOException | IllegalArgumentException e) {
       throw new InputException(
           "can't listen on port %s (%s); stop the process that uses it, or choose another --port"

@@ -1,6 +1,5 @@
 package dev.isochrone.cli.server;
 
-import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.isochrone.client.Access;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -28,8 +28,8 @@ final class DevUser {
   static final String VARIABLE = "ISOCHRONE_PASSWORD";
   private static final int PASSWORD_BYTES = 16;
 
-/** Generous, because all code runs for the first time, often on a busy machine. */
-private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  /** Generous, because all code runs for the first time, often on a busy machine. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private DevUser() {}
 
@@ -76,8 +76,10 @@ private static final Duration TIMEOUT = Duration.ofMinutes(1);
   }
 
   /** Keeps the password of a start that was killed, because its user may still be created. */
-private static String generate(Path file) throws IOException {
-if (Files.exists(file)) { return Files.readString(file).strip(); }
+  private static String generate(Path file) throws IOException {
+    if (Files.exists(file)) {
+      return Files.readString(file).strip();
+    }
     byte[] random = new byte[PASSWORD_BYTES];
     new SecureRandom().nextBytes(random);
     String password = HexFormat.of().formatHex(random);

@@ -16,14 +16,13 @@ final class ApplySignal {
 
   private ApplySignal() {}
 
-  /**
-   * Gives a started member another signal. If its thread waits for the old signal, it continues
-   * within 100 ms.
-   */
+  /** Gives a started member another signal. It wakes the thread, which may wait for the old one. */
   static void replace(RaftServer.Division member, AwaitForSignal signal) {
     try {
       Object updater = ((Supplier<?>) UPDATER.get(STATE.get(member))).get();
+      AwaitForSignal old = (AwaitForSignal) SIGNAL.get(updater);
       SIGNAL.set(updater, signal);
+      old.signal();
     } catch (IllegalAccessException e) {
       throw new LinkageError("this JVM does not allow changing " + SIGNAL, e);
     }

@@ -45,6 +45,14 @@ class EarlyElectionsTest {
     }
   }
 
+  @Test
+  void election_onlyMember_needsNoTimeout(@TempDir Path directory) throws IOException {
+    try (RatisNodes nodes = new RatisNodes(1, directory, PATIENT, config -> config);
+        RatisGroupHarness harness = new RatisGroupHarness(nodes)) {
+      harness.until("it leads", () -> harness.group(FIRST).isLeader());
+    }
+  }
+
   private static RatisConfig onlyFirstStands(RatisConfig config) {
     return config.listen().id().equals(FIRST)
         ? config

@@ -57,7 +57,7 @@ public final class ReplicasFeature implements NodeFeature {
             replicas,
             node.ticker());
     tasks.every(NodeTasks.TICK, guard::tick, replicas::tick);
-tasks.now(replicas::tick); // The only member of a new log leads it already.
+    tasks.now(replicas::tick); // The only member of a new log leads it already.
     tasks.every(DISK_CHECK_PAUSE, replicas.disk()::check, replicas::checkSafeguards);
     tasks.every(node.config().intervals().close(), replicas::closeTimestamps);
     if (node.controllers().hasControllers()) {
