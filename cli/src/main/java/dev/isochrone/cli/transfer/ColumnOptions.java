@@ -104,7 +104,7 @@ final class ColumnOptions {
 
   @Option(
       names = "--decimal-comma",
-      description = "TSV, CSV: numbers look like 1.234,50 instead of 1234.50.")
+      description = "TSV, CSV: numbers look like 1.234,50 instead of 1234.50 (default: detected).")
   private boolean decimalComma;
 
   @Option(

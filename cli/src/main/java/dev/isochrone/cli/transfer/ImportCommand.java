@@ -165,23 +165,24 @@ public final class ImportCommand extends ClientCommand {
       ColumnMapping mapping = ColumnMapping.of(declared, columns.toOptions());
       ByteLines lines = new ByteLines(input.content(), columns.encoding());
       RowReader rows = rows(form, lines, mapping, validator);
+      if (mapping.hasSerialKey()) {
+        lines
+            .detections()
+            .add(
+                "serial_key",
+                "call setval before you insert rows: docs/import-export.md#generated-ids");
+      }
       try (Reporting reporting = reporting(input);
           Load load = replaces ? client.load(table) : null) {
-        return load == null
-            ? importRows(
-                target,
-                declared.attributes().isTransactional() && !declared.attributes().hasDefinition(),
-                rows,
-                lines.detections(),
-                reporting,
-                Optional.empty())
-            : importRows(
-                concern.applyTo(client.table(load.hiddenTable(table))),
-                /* blocksWait= */ false,
-                rows,
-                lines.detections(),
-                reporting,
-                Optional.of(load));
+        return importRows(
+            load == null ? target : concern.applyTo(client.table(load.hiddenTable(table))),
+            load == null
+                && declared.attributes().isTransactional()
+                && !declared.attributes().hasDefinition(),
+            rows,
+            lines.detections(),
+            reporting,
+            Optional.ofNullable(load));
       }
     }
   }

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * <p>Immutable. Creating a view parses the table's definition, so keep it for many rows.
  */
 public final class ColumnView {
+  private static final int TIME_OID = 1083;
   private static final int TIMESTAMP_OID = 1114;
 
   private final TableSpec stored;
@@ -168,6 +169,15 @@ public final class ColumnView {
   /** Whether the column is SQL's {@code timestamp without time zone}, which is stored as UTC. */
   public boolean isLocalTimestamp(String name) {
     return entry(name).filter(column -> column.typeOid() == TIMESTAMP_OID).isPresent();
+  }
+
+  /** Whether the column is SQL's {@code time}. */
+  public boolean isTimeOfDay(String name) {
+    return entry(name).filter(column -> column.typeOid() == TIME_OID).isPresent();
+  }
+
+  public boolean hasDefault(String name) {
+    return entry(name).filter(SqlColumns.Entry::hasDefault).isPresent();
   }
 
   private Optional<SqlColumns.Entry> entry(String name) {

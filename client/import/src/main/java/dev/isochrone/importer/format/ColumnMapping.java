@@ -4,6 +4,7 @@ import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.KeyColumn;
+import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.TableSpec;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -143,6 +144,26 @@ public final class ColumnMapping {
             Optional.of(ZoneOffset.UTC),
             dialect.dateOrder())
         : dialect;
+  }
+
+  /**
+   * Converts a time of day for SQL's {@code time}, which stores microseconds. Other texts stay as
+   * they are.
+   */
+  String toStored(String column, String text) throws InvalidLineException {
+    return (text.contains(":") && view.isTimeOfDay(column))
+        ? Long.toString(DateColumn.microsOfDay(text))
+        : text;
+  }
+
+  boolean hasGeneratedKey() {
+    return names(table).stream().anyMatch(view::hasDefault);
+  }
+
+  /** Whether a key column is an integer with a default, as a serial is. */
+  public boolean hasSerialKey() {
+    return table.key().stream()
+        .anyMatch(column -> column.type() == KeyType.INT64 && view.hasDefault(column.name()));
   }
 
   boolean isKnown(String column) {

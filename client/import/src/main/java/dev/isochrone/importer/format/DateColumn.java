@@ -1,6 +1,7 @@
 package dev.isochrone.importer.format;
 
 import dev.isochrone.importer.format.FieldDialect.DateOrder;
+import dev.isochrone.model.document.ScalarText;
 import dev.isochrone.model.document.ValueType;
 import java.time.LocalDate;
 import java.time.Month;
@@ -10,6 +11,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,9 +20,14 @@ import java.util.regex.Pattern;
  * column's other dates with the same separator, if all that have only one reading agree.
  */
 final class DateColumn {
+  private static final String CLOCK =
+      "(?<hour>\\d\\d?)(?<rest>:[\\d:.]++)(?:\\h?(?<half>[AaPp])[Mm])?";
   private static final Pattern DATE =
       Pattern.compile(
-          "(\\d{1,4}|[A-Za-z]{3,9})([-./ ]) ?(\\d\\d?|[A-Za-z]{3,9})[.,]?[-./ ](\\d{1,4})(?:(?:T|,? )(\\d\\d?)(:[\\d:.]++)(?: ?([AaPp])[Mm])?(.*))?");
+          "(\\d{1,4}|[A-Za-z]{3,9})([-./ ]) ?(\\d\\d?|[A-Za-z]{3,9})[.,]?[-./ ](\\d{1,4})(?:(?:T|,? )"
+              + CLOCK
+              + "(?<zone>.*))?");
+  private static final Pattern TIME = Pattern.compile(CLOCK);
   private static final Pattern ISO = Pattern.compile("\\d{4}-\\d\\d-\\d\\d(?:.\\d\\d[^AaPp]*)?");
 
   private final String name;
@@ -84,7 +91,9 @@ final class DateColumn {
       detections.add("dates", name, text.strip().substring(0, parts.end(4)) + " is " + date);
       hasExample = true;
     }
-    return parts.group(5) == null ? date.toString() : date + " " + time(parts);
+    return parts.group("hour") == null
+        ? date.toString()
+        : date + " " + time(parts) + parts.group("zone");
   }
 
   private Set<DateOrder> orders(Matcher parts) {
@@ -134,14 +143,27 @@ final class DateColumn {
     return Character.isDigit(part.charAt(0));
   }
 
+  static long microsOfDay(String text) throws InvalidLineException {
+    Matcher parts = TIME.matcher(text.strip());
+    try {
+      return ScalarText.timestamp("1970-01-01T" + (parts.matches() ? time(parts) : "") + "Z");
+    } catch (IllegalArgumentException e) {
+      if (text.strip().matches("24:00(:00)?")) {
+        return TimeUnit.DAYS.toMicros(1);
+      }
+      throw new InvalidLineException(
+          ScalarText.quote(text) + " is not a time of day, such as 14:30:00");
+    }
+  }
+
   private static String time(Matcher parts) throws InvalidLineException {
-    int hour = Integer.parseInt(parts.group(5));
-    if (parts.group(7) != null) {
+    int hour = Integer.parseInt(parts.group("hour"));
+    if (parts.group("half") != null) {
       if (hour < 1 || hour > 12) {
         throw new InvalidLineException("an hour with AM or PM must be from 1 to 12");
       }
-      hour = hour % 12 + (parts.group(7).equalsIgnoreCase("p") ? 12 : 0);
+      hour = hour % 12 + (parts.group("half").equalsIgnoreCase("p") ? 12 : 0);
     }
-    return (hour < 10 ? "0" : "") + hour + parts.group(6) + parts.group(8);
+    return (hour < 10 ? "0" : "") + hour + parts.group("rest");
   }
 }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 public final class Detections {
   private final ObjectNode found = DocumentJson.object();
 
-  synchronized void add(String subject, String value) {
+  public synchronized void add(String subject, String value) {
     found.put(subject, value);
   }
 

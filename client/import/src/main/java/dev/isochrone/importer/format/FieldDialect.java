@@ -42,6 +42,10 @@ public record FieldDialect(
   private static final Pattern DECIMAL_COMMA =
       Pattern.compile("[+-]?([0-9]{1,3}(\\.[0-9]{3})*|[0-9]+)(,[0-9]+)?");
 
+  static boolean isNumber(ValueType type) {
+    return type == ValueType.DOUBLE || type == ValueType.DECIMAL || type == ValueType.INT64;
+  }
+
   boolean isNull(String text) {
     return nullWord.isPresent() && nullWord.get().equals(text);
   }
@@ -49,7 +53,7 @@ public record FieldDialect(
   /** Returns the field in the form that {@link ScalarText} reads. */
   String normalize(ValueType type, String text) throws InvalidLineException {
     String word = text.strip();
-    if (type == ValueType.DOUBLE || type == ValueType.DECIMAL || type == ValueType.INT64) {
+    if (isNumber(type)) {
       return number(type, text, word);
     } else if (type == ValueType.TIMESTAMP && ScalarText.isTimeWithoutOffset(word)) {
       if (zone.isEmpty()) {
@@ -61,13 +65,10 @@ public record FieldDialect(
   }
 
   private String number(ValueType type, String text, String word) throws InvalidLineException {
-    boolean isInDialect = DECIMAL_COMMA.matcher(word).matches();
-    if (hasDecimalComma && isInDialect) {
+    if (hasDecimalComma && DECIMAL_COMMA.matcher(word).matches()) {
       return word.replace(".", "").replace(',', '.');
     } else if (hasDecimalComma && word.indexOf('.') >= 0) {
       throw ambiguous(type, text, "with --decimal-comma, a point separates thousands");
-    } else if (isInDialect && word.indexOf(',') >= 0) {
-      throw ambiguous(type, text, "for a decimal comma use --decimal-comma");
     }
     return notNull(type, text, word);
   }

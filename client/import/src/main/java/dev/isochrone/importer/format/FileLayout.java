@@ -40,7 +40,7 @@ record FileLayout(
         FileLayout layout = of(format, record.get().raw(), mapping, above);
         List<String> columns = mapping.respell(layout.names);
         long known = columns.stream().filter(mapping::isKnown).count();
-        if (mapping.hasKey(columns)) {
+        if (mapping.hasKey(columns) && known >= mostKnown) {
           return layout;
         } else if (known > mostKnown) {
           best = layout;

@@ -76,7 +76,7 @@ public final class ForkableInput implements Closeable {
       throw new IOException(
           "can't copy the input to a temporary file ("
               + e.getMessage()
-              + "); with --date-order and --encoding, no copy is needed",
+              + "); import a file, or give the options that apply: --encoding, --date-order, --decimal-comma, --delimiter",
           e);
     }
   }

@@ -132,7 +132,11 @@ public final class JsonRowReader implements RowReader {
     return row.build(line, validator);
   }
 
-  private void put(RowBuilder row, String name, JsonNode node) throws InvalidLineException {
+  private void put(RowBuilder row, String name, JsonNode given) throws InvalidLineException {
+    JsonNode node =
+        given.isTextual()
+            ? TypedJson.NODES.textNode(mapping.toStored(name, given.asText()))
+            : given;
     Value unusedName = ValueText.text(name); // Checks that the name is well-formed.
     ColumnMapping.Target target = mapping.target(name);
     if (target instanceof ColumnMapping.Target.OfKey ofKey) {

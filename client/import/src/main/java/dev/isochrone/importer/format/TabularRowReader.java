@@ -27,7 +27,8 @@ public final class TabularRowReader implements RowReader {
   private final FileLayout layout;
   private final List<FieldDialect> dialects;
   private final Map<Integer, DateColumn> dates = new HashMap<>();
-  private boolean hasSeenAllDates;
+  private final DecimalMarks marks;
+  private boolean hasSeenAll;
   private boolean mayBeTsv;
 
   /**
@@ -49,10 +50,15 @@ public final class TabularRowReader implements RowReader {
   }
 
   private TabularRowReader(
-      ByteLines lines, FileLayout layout, ColumnMapping mapping, RowValidator validator)
+      ByteLines lines,
+      FileLayout layout,
+      DecimalMarks marks,
+      ColumnMapping mapping,
+      RowValidator validator)
       throws ConversionException {
     this.lines = lines;
     this.layout = layout;
+    this.marks = marks;
     this.format = layout.format();
     this.mapping = mapping;
     this.validator = validator;
@@ -127,7 +133,8 @@ public final class TabularRowReader implements RowReader {
         header.columns().isEmpty()
             ? FileLayout.find(lines, formats, mapping)
             : FileLayout.named(lines, formats, header, mapping);
-    if (!layout.format().equals(formats.get(0))) {
+    boolean isDetected = !layout.format().equals(formats.get(0));
+    if (isDetected) {
       lines.detections().add("format", Format.CSV.label());
       lines
           .detections()
@@ -136,7 +143,10 @@ public final class TabularRowReader implements RowReader {
     if (layout.width() > layout.names().size()) {
       lines.detections().add("trailing_separator", "ignored");
     }
-    TabularRowReader reader = new TabularRowReader(lines, layout, mapping, validator);
+    // Semicolons suggest decimal commas, but a file that 0.3.0 read must keep its numbers.
+    DecimalMarks marks =
+        new DecimalMarks(!isDetected || layout.format().separator() != ';', lines.detections());
+    TabularRowReader reader = new TabularRowReader(lines, layout, marks, mapping, validator);
     for (RawLine line : layout.above()) {
       reader.skipTitle(line);
     }
@@ -204,7 +214,10 @@ public final class TabularRowReader implements RowReader {
               + mapping.key()
               + " are not all in the file, whose columns are "
               + columns
-              + "; use --key to select them, or --columns to name the file's columns");
+              + "; use --key to select them, or --columns to name the file's columns"
+              + (mapping.hasGeneratedKey()
+                  ? ". To let the database generate the keys, use SQL's COPY: docs/import-export.md#generated-ids"
+                  : ""));
     }
     return places;
   }
@@ -215,32 +228,36 @@ public final class TabularRowReader implements RowReader {
     while (record.isPresent() && isEmpty(record.get())) {
       record = format.next(lines);
     }
-    if (!hasSeenAllDates && record.isPresent() && observeDates(record.get())) {
-      lines.lookAhead(this::scanDates);
-      hasSeenAllDates = true;
+    if (!hasSeenAll && record.isPresent() && observe(record.get())) {
+      lines.lookAhead(this::observeAll);
+      hasSeenAll = true;
     }
     return record.map(this::parsed);
   }
 
   @Override
   public void skipTo(long line) throws IOException {
-    lines.skipTo(line, dates.isEmpty() ? skipped -> {} : this::scanDates);
+    lines.skipTo(line, this::observeAll);
   }
 
-  private void scanDates(ByteLines others) throws IOException {
+  private void observeAll(ByteLines others) throws IOException {
     for (var record = format.next(others); record.isPresent(); record = format.next(others)) {
-      observeDates(record.get());
+      observe(record.get());
     }
   }
 
-  /** Returns whether a date of the record depends on other rows. */
-  private boolean observeDates(FieldFormat.Result record) {
+  /** Returns whether a date or number of the record depends on other rows. */
+  private boolean observe(FieldFormat.Result record) {
     boolean depends = false;
     if (record instanceof FieldFormat.Result.Fields line && line.cells().size() == layout.width()) {
-      for (Map.Entry<Integer, DateColumn> column : dates.entrySet()) {
-        if (line.cells().get(column.getKey()) instanceof Cell.Text text
-            && !dialects.get(column.getKey()).isNull(text.text())) {
-          depends |= column.getValue().observe(text.text());
+      for (int i = 0; i < columns.size(); i++) {
+        if (unguarded(line.cells().get(i)) instanceof Cell.Text text
+            && !dialects.get(i).isNull(text.text())) {
+          DateColumn date = dates.get(i);
+          depends |=
+              date != null
+                  ? date.observe(text.text())
+                  : (detectsMark(i) && marks.observe(text.text()));
         }
       }
     }
@@ -334,11 +351,17 @@ public final class TabularRowReader implements RowReader {
         : ValueType.STRING;
   }
 
+  private boolean detectsMark(int column) {
+    return FieldDialect.isNumber(type(column)) && !dialects.get(column).hasDecimalComma();
+  }
+
   private Value parse(int column, String text) throws InvalidLineException {
     ValueType type = type(column);
     DateColumn date = dates.get(column);
-    String iso = date == null ? text : date.normalize(type, text);
-    return ValueText.value(type, dialects.get(column).normalize(type, iso));
+    String plain =
+        date == null ? mapping.toStored(columns.get(column), text) : date.normalize(type, text);
+    plain = detectsMark(column) ? marks.normalize(type, plain) : plain;
+    return ValueText.value(type, dialects.get(column).normalize(type, plain));
   }
 
   private Optional<Value> value(int column, Cell cell) throws InvalidLineException {

@@ -145,6 +145,41 @@ class DetectionTest {
     assertThat(read(sorted)).containsExactly("FR/2");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "; | 12,5 & -0,125 & 1.234,50 & 1\u00A0234,5 | =12.5 & =-0.125 & =1234.50 & =1234.5",
+        "; | 1.234 & 1,234 & 2,5 | =1234 & =1.234 & =2.5",
+        "; | 1.234 & 1,234.5 & −2 & 1,234 | =1.234 & =1234.5 & =-2 & --decimal-comma",
+        "; | 1.000 & 7 | --delimiter & =7",
+        "tab | 1,234 & 2,5 | =1.234 & =2.5",
+        "tab | 2,5 & 1.234 | =2.5 & --decimal-comma",
+        "tab | 1.234 & 2,5 & 1.235 | =1.234 & from its start & =1.235"
+      })
+  void number_isReadIfTheFileShowsOneDecimalMark_fromAnyLine(
+      String separator, String numbers, String results) throws Exception {
+    table = Tables.places(1, "places", new Column("n", ValueType.DECIMAL));
+    format = separator.equals("tab") ? Format.TSV : Format.CSV;
+    String file =
+        ("country;id;n & " + numbers)
+            .replace(" & ", "\nFR;1;")
+            .replace(";", separator.replace("tab", "\t"));
+
+    fromLine = 2;
+    for (String result : results.split(" & ", -1)) {
+      assertThat(read(file).get(0) + "\n")
+          .contains(result.startsWith("=") ? result + "\n" : result);
+      fromLine++;
+    }
+  }
+
+  @Test
+  void valueLikeTheMissingKeysName_isNoHeader() {
+    assertThatThrownBy(() -> read("country,name,day\nID,Country,\n"))
+        .hasMessageContaining("whose columns are [country, name, day]");
+  }
+
   @Test
   void tsv_withReturnsOrSemicolons_isRead() throws Exception {
     format = Format.TSV;

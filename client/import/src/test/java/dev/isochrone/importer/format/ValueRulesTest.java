@@ -54,8 +54,8 @@ class ValueRulesTest {
           "9007199254740993.0",
           "9223372036854775807",
           "9223372036854775808",
-          "12,5",
-          "1.234,5",
+          "1,234",
+          "1.23,5",
           "1_000",
           "NaN",
           "-Infinity",
@@ -122,7 +122,7 @@ class ValueRulesTest {
         "TIMESTAMP | 2026-11-22 08:00:00 | it lacks its offset from UTC; set one with --time-zone",
         "DATE | 2026-02-30 | there is no such date",
         "DATE | 46348 | write year, month and day, such as 2026-11-22",
-        "DOUBLE | 12,5 | for a decimal comma use --decimal-comma",
+        "DOUBLE | 1,234 | it could be a fraction or thousands; use --decimal-comma if commas mark fractions, or else remove them",
         "INT64 | NULL | if it means null, use --null NULL",
       })
   void invalidValue_isExplainedWithColumnAndCause(ValueType type, String text, String cause)
