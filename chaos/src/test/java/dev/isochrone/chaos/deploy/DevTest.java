@@ -68,7 +68,7 @@ class DevTest {
     Path file = dir().resolve("password");
     String random;
     try (DevProcess dev = start("--port=0")) {
-      assertThat(dev.output()).contains("sslmode=require", file.toString());
+      assertThat(dev.output()).contains("sslmode=require", "\npassword  in " + file + "\n");
       random = Files.readString(file).strip();
       assertThat(dev.query(random, "CREATE TABLE t (id serial)", INSERT, COUNT)).isEqualTo("1");
       assertThat(dev.output()).doesNotContain(random);

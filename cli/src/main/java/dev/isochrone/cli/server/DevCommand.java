@@ -106,7 +106,7 @@ public final class DevCommand extends Subcommand {
       cluster.start(config.regions().keySet());
       if (awaitLeaders(cluster, lifetime)) {
         Optional<String> password = setUpUser(cluster, config, data);
-        ServerLifetime.announce(out(), describe(config, password));
+        describe(config, password).forEach(line -> ServerLifetime.announce(out(), line));
       }
       return lifetime.awaitEnd("database", err());
     }
@@ -225,7 +225,7 @@ public final class DevCommand extends Subcommand {
     return Optional.of(DevUser.setUp(client, data.passwordFile()));
   }
 
-  private String describe(InProcessClusterConfig config, Optional<String> password)
+  private List<String> describe(InProcessClusterConfig config, Optional<String> password)
       throws IOException {
     String host = InetAddress.getByName(listen).isAnyLocalAddress() ? LOOPBACK : listen;
     List<String> lines = new ArrayList<>();
@@ -247,6 +247,6 @@ public final class DevCommand extends Subcommand {
                 new Address(host, config.portBase() + HttpPages.PORT_OFFSET), config.tls()));
     lines.add("data      " + dir.toAbsolutePath().normalize());
     lines.add("This database is for development. Ctrl-C stops it, and keeps the data.");
-    return String.join(System.lineSeparator(), lines);
+    return lines;
   }
 }
