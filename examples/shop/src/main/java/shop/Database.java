@@ -8,12 +8,16 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.stream.Collectors;
 
 /** The two ways to the cluster: the Java client, and JDBC to the nodes of the client's region. */
 record Database(IsochroneClient client) {
   /** The port for SQL is this far above the one for clients. */
   private static final int SQL_PORT_OFFSET = 4;
+
+  /** Each command starts a JVM beside six servers, which is slow on a small machine. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final String CONFLICT = "40001";
   private static final int ATTEMPTS_MAX = 5;
@@ -29,7 +33,9 @@ record Database(IsochroneClient client) {
       throw new IllegalArgumentException("load the cluster's settings first: . /tmp/shop/env");
     }
     return IsochroneClient.connect(
-        ClientConfig.forEndpoints(endpoints.split(",", -1)).withRegion(region));
+        ClientConfig.forEndpoints(endpoints.split(",", -1))
+            .withRegion(region)
+            .withTimeout(TIMEOUT));
   }
 
   /** Commits all of the work or nothing, and repeats it after a conflict. */
