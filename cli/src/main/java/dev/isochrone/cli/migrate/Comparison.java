@@ -1,6 +1,7 @@
 package dev.isochrone.cli.migrate;
 
 import com.google.common.hash.Hashing;
+import dev.isochrone.cli.command.InputException;
 import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,65 +10,101 @@ import java.util.List;
 import org.postgresql.copy.CopyOut;
 
 /**
- * Compares the tables of the source with those of the target, each side at one snapshot.
+ * Compares each table at a snapshot of the source with the target at that snapshot's position.
  *
  * <p>Both sides print their rows with {@code COPY}. A table's digest is the sum of its rows'
  * SHA-256, so neither side sorts, equal rows don't cancel each other, and only one row is in
- * memory.
+ * memory. The source is read first, so its locks and its snapshot never wait for the target.
  */
-final class Comparison {
+record Comparison(Source source, Follower follower, Progress progress) {
   /** With {@code row_security} off, a policy fails the query instead of hiding rows. */
   private static final String SETTINGS =
-      """
-      SET timezone = 'UTC'; SET intervalstyle = postgres; SET bytea_output = hex; SET extra_float_digits = 1;
-      SET row_security = off; SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0
-      """;
-
-  private static final String TABLES =
-      """
-      SELECT name, coalesce(string_agg(quote_ident(attname), ', ' ORDER BY attnum), '')
-      FROM %s c LEFT JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped
-      WHERE relkind = 'r' GROUP BY name ORDER BY name
-      """
-          .formatted(Catalog.RELATIONS);
+      "SET timezone = 'UTC'; SET intervalstyle = postgres; SET bytea_output = hex; SET extra_float_digits = 1; SET row_security = off; SET statement_timeout = 0";
 
   record Result(String table, long sourceRows, long targetRows, boolean isEqual) {}
 
-  private record Digest(long rows, BigInteger sum) {}
+  record Digest(long rows, BigInteger sum) {}
 
-  private Comparison() {}
-
-  private static void beginReading(Connection connection) throws SQLException {
-    connection.setAutoCommit(false);
-    Jdbc.execute(
-        connection, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY; " + SETTINGS);
+  /** Runs after each row that is read. */
+  interface RowListener {
+    void onRow(long rows) throws SQLException, InputException;
   }
 
-  /**
-   * Reads all rows of both sides, in transactions that the caller may have begun, and must end. It
-   * fails if the target lacks a table or a column.
-   */
-  static List<Result> run(Connection source, Connection target) throws SQLException {
-    beginReading(source);
-    beginReading(target);
+  /** A table that was truncated after the snapshot gets a new one, with the tables after it. */
+  List<Result> run(SourceUrl url, Jdbc.Connector connector, List<PublishedTable> tables)
+      throws SQLException, InputException, InterruptedException {
     List<Result> results = new ArrayList<>();
-    for (List<String> table : Catalog.rows(source, TABLES)) {
-      String copy = "COPY (SELECT %s FROM ONLY %s) TO STDOUT".formatted(table.get(1), table.get(0));
-      Digest theirs = digest(source, copy);
-      Digest ours = digest(target, copy);
-      results.add(new Result(table.get(0), theirs.rows, ours.rows, theirs.equals(ours)));
+    while (results.size() < tables.size()) {
+      List<Digest> digests;
+      long position;
+      try (SourceSnapshot snapshot = SourceSnapshot.take(url);
+          Connection reader = url.connect()) {
+        position = snapshot.position();
+        digests = readSource(reader, snapshot, tables.subList(results.size(), tables.size()));
+      }
+      follower.applyUntil(position);
+      try (Connection target = connector.open()) {
+        Jdbc.execute(target, "SET isochrone.consistency = strong");
+        for (Digest theirs : digests) {
+          String table = tables.get(results.size()).name();
+          Digest ours =
+              digest(
+                  target,
+                  table,
+                  rows -> {
+                    if (progress.isDue()) {
+                      report(table, rows, "in Isochrone");
+                    }
+                  });
+          results.add(new Result(table, theirs.rows, ours.rows, theirs.equals(ours)));
+        }
+      }
     }
     return results;
   }
 
+  /** Stops before the first table that the snapshot can't read. */
+  private List<Digest> readSource(
+      Connection reader, SourceSnapshot snapshot, List<PublishedTable> tables)
+      throws SQLException, InputException {
+    List<Digest> digests = new ArrayList<>();
+    for (PublishedTable table : tables) {
+      if (!snapshot.tryBegin(reader, table)) {
+        break;
+      }
+      Digest digest =
+          digest(
+              reader,
+              table.name(),
+              rows -> {
+                if (progress.isDue()) {
+                  source.giveWay(table);
+                  report(table.name(), rows, "at the source");
+                }
+              });
+      Jdbc.execute(reader, "COMMIT");
+      digests.add(digest);
+      report(table.name(), digest.rows, "at the source");
+    }
+    return digests;
+  }
+
+  /** Also notices a shutdown of the source, which waits until the slot's reader has left. */
+  private void report(String table, long rows, String side) throws SQLException, InputException {
+    progress.watchSlot(source);
+    progress.print("comparing", "%s, %s rows %s".formatted(table, rows, side));
+  }
+
   /** The protocol sends each row in a message of its own. */
-  private static Digest digest(Connection connection, String copy) throws SQLException {
-    CopyOut out = Jdbc.copies(connection).copyOut(copy);
+  static Digest digest(Connection connection, String table, RowListener listener)
+      throws SQLException, InputException {
+    Jdbc.execute(connection, SETTINGS);
+    CopyOut out = Jdbc.copies(connection).copyOut("COPY (SELECT * FROM " + table + ") TO STDOUT");
     long rows = 0;
     BigInteger sum = BigInteger.ZERO;
     for (byte[] row = out.readFromCopy(); row != null; row = out.readFromCopy()) {
-      rows++;
       sum = sum.add(new BigInteger(Hashing.sha256().hashBytes(row).asBytes()));
+      listener.onRow(++rows);
     }
     return new Digest(rows, sum);
   }

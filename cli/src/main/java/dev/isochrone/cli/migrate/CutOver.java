@@ -2,6 +2,7 @@ package dev.isochrone.cli.migrate;
 
 import com.google.common.collect.Lists;
 import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.command.InterruptHandler;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -9,6 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** Stops the source's writers, and applies their last changes. Only that falls into the pause. */
 final class CutOver {
@@ -18,6 +22,7 @@ final class CutOver {
   private static final Duration ROUND_MAX = Duration.ofSeconds(4);
   private static final Duration WRITER_WAIT_MAX = Duration.ofSeconds(4);
   private static final Duration TARGET_SILENCE_MAX = Duration.ofSeconds(15);
+  private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
 
   private record SequenceValue(String name, long last, boolean isCalled) {}
 
@@ -26,6 +31,9 @@ final class CutOver {
   private final Follower follower;
   private final Progress progress;
   private final Map<String, SequenceValue> copiedSequences = new HashMap<>();
+
+  /** Guarded by this, since the timer and Ctrl-C cancel on their own threads. */
+  private boolean isCancelled;
 
   CutOver(Source source, Target target, Follower follower, Progress progress) {
     this.source = source;
@@ -36,9 +44,9 @@ final class CutOver {
 
   /** Does the work of the pause in advance, until little is left and no long writer is open. */
   void approach() throws SQLException, InputException, InterruptedException {
-    copySequences();
     Duration previous = ROUND_MAX;
     while (true) {
+      copySequences();
       follower.confirm();
       Set<String> writers = awaitWriters();
       Duration round = follower.catchUp();
@@ -55,15 +63,20 @@ final class CutOver {
   }
 
   /**
-   * Closes the source for good. After a failure the source takes writes again.
+   * Closes the source for good. After a failure, Ctrl-C or {@link #PAUSE_MAX}, the source takes
+   * writes again.
    *
    * @param catalogVersion from before the comparison
    */
   void run(String catalogVersion) throws SQLException, InputException, InterruptedException {
     target.setTimeout(TARGET_SILENCE_MAX);
     Duration start = progress.elapsed();
+    InterruptHandler interrupt = InterruptHandler.open(this::cancel, /* secondsMax= */ 0);
+    ScheduledExecutorService timer =
+        Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "migrate-pause"));
     try {
-      source.setFence(Source.Fence.PAUSED);
+      var unused = timer.schedule(this::cancel, PAUSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      setFence(Source.Fence.PAUSED);
       progress.print("pausing", "the source refuses writes");
       Set<String> writers = awaitWriters();
       if (!writers.isEmpty()) {
@@ -75,16 +88,35 @@ final class CutOver {
       if (!source.catalogVersion().equals(catalogVersion)) {
         throw Jdbc.retry("the source has run DDL since the comparison");
       }
-      source.setFence(Source.Fence.MOVED);
-    } catch (SQLException | InputException | InterruptedException | RuntimeException e) {
-      try {
-        source.endPause();
-      } catch (SQLException lost) {
-        progress.print("warning", "the source may refuse writes until a run reaches it again");
-        e.addSuppressed(lost);
-      }
-      throw e;
+      switchOver(start);
+    } finally {
+      timer.shutdownNow();
+      cancel();
+      interrupt.close();
     }
+  }
+
+  /** Opens the source, unless it has moved. */
+  private synchronized void cancel() {
+    isCancelled = true;
+    try {
+      source.endPause();
+    } catch (SQLException e) {
+      progress.print("warning", "the source may refuse writes until a run reaches it again");
+    }
+  }
+
+  private synchronized void setFence(Source.Fence fence) throws SQLException {
+    if (isCancelled) {
+      throw Jdbc.retry(
+          "the pause was interrupted, or took more than " + PAUSE_MAX.toSeconds() + " s");
+    }
+    source.setFence(fence);
+  }
+
+  /** Holds the monitor, so that Ctrl-C can't end the process between the decision and its line. */
+  private synchronized void switchOver(Duration start) throws SQLException {
+    setFence(Source.Fence.MOVED);
     long millis = progress.elapsed().minus(start).toMillis();
     progress.print(
         "switch",

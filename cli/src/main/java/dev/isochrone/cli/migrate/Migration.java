@@ -167,6 +167,9 @@ final class Migration {
       Jdbc.execute(source.connection(), "DROP PUBLICATION IF EXISTS isochrone_migrate");
       if (target.identity().map(Target.Identity::migrationId).equals(source.migrationId())) {
         target.dropProgress();
+      } else if (!target.tables().containsAll(source.fencedTables())) {
+        throw new InputException(
+            "the source has been cut over to another database, or tables were dropped here since");
       }
       progress.print(
           "done", "the source has been cut over and refuses writes. Its slot is removed");
@@ -231,7 +234,7 @@ final class Migration {
       }
       progress.print("copied", "all %s tables".formatted(tables.size()));
       follow(source, target, follower);
-      if (!compare(follower, tables)) {
+      if (!compare(source, follower, tables)) {
         return false;
       }
       CutOver cutOver = new CutOver(source, target, follower, progress);
@@ -256,17 +259,11 @@ final class Migration {
   }
 
   /** Holds the target at a snapshot of the source, whose application goes on writing. */
-  private boolean compare(Follower follower, List<PublishedTable> tables)
+  private boolean compare(Source source, Follower follower, List<PublishedTable> tables)
       throws SQLException, InputException, InterruptedException {
     progress.print("comparing", "all rows, once the source's open transactions have ended");
-    List<Comparison.Result> results;
-    try (SourceSnapshot snapshot = SourceSnapshot.take(url);
-        Connection source = url.connect();
-        Connection target = connector.open()) {
-      snapshot.begin(source, tables);
-      follower.applyUntil(snapshot.position());
-      results = Comparison.run(source, target);
-    }
+    List<Comparison.Result> results =
+        new Comparison(source, follower, progress).run(url, connector, tables);
     follower.confirm(); // Fails if a failover or another run has changed the rows meanwhile.
     List<Comparison.Result> different =
         results.stream().filter(result -> !result.isEqual()).toList();
@@ -285,9 +282,8 @@ final class Migration {
     }
     long rows = results.stream().mapToLong(Comparison.Result::sourceRows).sum();
     progress.print("compared", "all %s rows are equal".formatted(rows), Map.of("rows", rows));
-    try (Connection source = url.connect();
-        Connection target = connector.open()) {
-      SchemaDump.refreshViews(source, target);
+    try (Connection target = connector.open()) {
+      SchemaDump.refreshViews(source.connection(), target);
     }
     return true;
   }

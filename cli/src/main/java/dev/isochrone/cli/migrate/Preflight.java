@@ -50,6 +50,7 @@ final class Preflight {
   private List<Finding> findAll(Map<String, String> libpq) throws SQLException {
     Jdbc.execute(
         source, "SET default_transaction_read_only = on; SET statement_timeout = 0; SET jit = off");
+    Jdbc.execute(target, "SET idle_session_timeout = 0"); // It waits while all tables are read.
     findings.addAll(SourceChecks.run(source));
     findings.addAll(ValueChecks.run(source));
     try {

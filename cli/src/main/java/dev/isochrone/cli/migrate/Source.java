@@ -39,7 +39,7 @@ final class Source implements AutoCloseable {
   private static final String LOCK = "(1769172835, 1835624306)";
 
   private static final String LOCKS =
-      "pg_locks WHERE granted AND database = (SELECT oid FROM pg_database WHERE datname = current_database())";
+      "pg_locks WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database())";
 
   private static final String PUBLISHED =
       "(SELECT prrelid FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE pubname = 'isochrone_migrate')";
@@ -116,7 +116,7 @@ final class Source implements AutoCloseable {
         connection,
         "SELECT pg_terminate_backend(pid) FROM "
             + LOCKS
-            + " AND locktype = 'advisory' AND objsubid = 2 AND (classid, objid) = "
+            + " AND granted AND locktype = 'advisory' AND objsubid = 2 AND (classid, objid) = "
             + LOCK);
   }
 
@@ -236,13 +236,35 @@ final class Source implements AutoCloseable {
     }
   }
 
+  List<String> fencedTables() throws SQLException {
+    return Jdbc.texts(
+        connection,
+        Catalog.relationsWhere(
+            "oid IN (SELECT tgrelid FROM pg_trigger WHERE tgname = 'isochrone_migrate')"));
+  }
+
+  /**
+   * Asks for a retry if a statement such as TRUNCATE waits for a table that this run is reading,
+   * because all other statements on the table wait behind it.
+   */
+  void giveWay(PublishedTable table) throws SQLException {
+    if (Jdbc.hasRows(
+        connection,
+        "SELECT 1 FROM "
+            + LOCKS
+            + " AND NOT granted AND mode = 'AccessExclusiveLock' AND relation = ?",
+        table.oid())) {
+      throw Jdbc.retry("a statement at the source needs " + table.name() + " for itself");
+    }
+  }
+
   /** Describes the open transactions that may have written a table. */
   List<String> writers() throws SQLException {
     return Jdbc.texts(
         connection,
         "SELECT DISTINCT coalesce('transaction ' || virtualtransaction || ' of process ' || pid, ?) FROM "
             + LOCKS
-            + " AND mode IN ('RowExclusiveLock', 'AccessExclusiveLock') AND relation IN "
+            + " AND granted AND mode IN ('RowExclusiveLock', 'AccessExclusiveLock') AND relation IN "
             + PUBLISHED,
         CutOver.PREPARED_WRITER);
   }

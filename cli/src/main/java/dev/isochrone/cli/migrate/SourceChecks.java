@@ -42,6 +42,10 @@ final class SourceChecks {
         """,
         "The migration needs two free replication slots and senders.",
         "Drop unused slots, or raise the setting and restart PostgreSQL.");
+    error(
+        "SELECT name FROM pg_settings WHERE name = 'synchronous_standby_names' AND setting LIKE '%*%'",
+        "Its * also matches the migration, so the application's commits could wait for the whole copy.",
+        "List the standbys by name, and reload PostgreSQL.");
     warning(
         "SELECT name FROM pg_settings WHERE name = 'max_slot_wal_keep_size' AND setting = '-1'",
         "It has no limit, so the slot of an interrupted migration can fill the source's disk.",

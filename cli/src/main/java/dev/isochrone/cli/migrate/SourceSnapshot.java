@@ -2,7 +2,6 @@ package dev.isochrone.cli.migrate;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.LogSequenceNumber;
 
@@ -32,22 +31,18 @@ record SourceSnapshot(Connection exporter, long position, String name) implement
   }
 
   /**
-   * Begins a transaction that reads these tables at the snapshot. Asks for a retry if one has been
+   * Begins a transaction that reads a table at the snapshot. Returns false if the table has been
    * truncated or rewritten since, because PostgreSQL would show it as empty.
    */
-  void begin(Connection reader, List<PublishedTable> tables) throws SQLException {
+  boolean tryBegin(Connection reader, PublishedTable table) throws SQLException {
     Jdbc.execute(
         reader,
         "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT '" + name + "'");
-    for (PublishedTable table : tables) {
-      Jdbc.execute(reader, "LOCK ONLY " + table.name() + " IN ACCESS SHARE MODE");
-      if (!Jdbc.hasRows(
-          reader,
-          "SELECT 1 FROM pg_class WHERE oid = ? AND relfilenode = pg_relation_filenode(oid)",
-          table.oid())) {
-        throw Jdbc.retry(table.name() + " was truncated or rewritten after the snapshot");
-      }
-    }
+    Jdbc.execute(reader, "LOCK ONLY " + table.name() + " IN ACCESS SHARE MODE");
+    return Jdbc.hasRows(
+        reader,
+        "SELECT 1 FROM pg_class WHERE oid = ? AND relfilenode = pg_relation_filenode(oid)",
+        table.oid());
   }
 
   @Override

@@ -28,13 +28,15 @@ final class SourceUrl {
 
   /**
    * Makes the text of values exact and equal on all connections, and turns the role's timeouts off.
+   * Older versions lack the last two.
    */
   private static final String SETTINGS =
       """
       SET TIME ZONE 'UTC'; SET intervalstyle = postgres; SET extra_float_digits = 3; SET bytea_output = hex;
       SET row_security = off; SET statement_timeout = 0; SET lock_timeout = 0; SET idle_in_transaction_session_timeout = 0;
       SET default_transaction_isolation = 'read committed'; SET synchronous_commit = on; SET wal_sender_timeout = 0;
-      SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 4""";
+      SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 4;
+      SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout')""";
 
   private final Map<String, String> libpq = new HashMap<>();
 

@@ -26,10 +26,12 @@ record TableCopy(Source source, Target target, Progress progress) {
     }
     target.commit(target.checkpoint());
     for (int i = first; i < tables.size(); i++) {
-      snapshot.begin(reader, List.of(tables.get(i)));
+      if (!snapshot.tryBegin(reader, tables.get(i))) {
+        throw Jdbc.retry(tables.get(i).name() + " was truncated or rewritten after the snapshot");
+      }
       copy(reader, tables, i);
-      target.commit(new Target.Checkpoint(snapshot.position(), i + 1));
       Jdbc.execute(reader, "COMMIT");
+      target.commit(new Target.Checkpoint(snapshot.position(), i + 1));
     }
   }
 
@@ -49,6 +51,9 @@ record TableCopy(Source source, Target target, Progress progress) {
       }
       writeOnce(table, chunk);
       rows += chunk.size();
+      if (line != null) {
+        source.giveWay(table);
+      }
       if (line == null || progress.isDue()) {
         progress.copying(source, tables, index, rows);
       }
@@ -75,6 +80,7 @@ record TableCopy(Source source, Target target, Progress progress) {
       } catch (SQLException e) {
         progress.awaitRetry(e);
         progress.watchSlot(source);
+        source.giveWay(table);
       }
     }
     throw Jdbc.retry("a failover or another run has changed the progress in Isochrone");

@@ -44,7 +44,7 @@ final class Target implements AutoCloseable {
         opened,
         """
         SET TIME ZONE 'UTC'; SET session_replication_role = replica; SET row_security = off; SET isochrone.consistency = strong;
-        SET default_transaction_isolation = 'read committed'; SET idle_in_transaction_session_timeout = '5min'""");
+        SET default_transaction_isolation = 'read committed'; SET idle_in_transaction_session_timeout = '5min'; SET idle_session_timeout = 0""");
     opened.setAutoCommit(false);
     return opened;
   }
@@ -60,6 +60,12 @@ final class Target implements AutoCloseable {
             : List.of();
     connection.commit();
     return found.stream().findAny();
+  }
+
+  List<String> tables() throws SQLException {
+    List<String> names = Jdbc.texts(connection, Catalog.relationsWhere("relkind = 'r'"));
+    connection.commit();
+    return names;
   }
 
   /** Creates the application's schema and the row of progress, both or neither. */

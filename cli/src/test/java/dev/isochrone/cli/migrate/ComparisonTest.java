@@ -2,6 +2,10 @@ package dev.isochrone.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
+import java.sql.Connection;
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("ci")
 class ComparisonTest extends TwoDatabases {
   @Test
-  void run_allTypesUnderOtherSettings_findsThemEqual() throws Exception {
+  void digest_ofAllTypesUnderOtherSettings_isEqual() throws Exception {
     createAllTypes();
     copySchema();
     copyRows();
@@ -18,7 +22,7 @@ class ComparisonTest extends TwoDatabases {
         source,
         "SET timezone = 'Asia/Tokyo'; SET intervalstyle = sql_standard; SET bytea_output = escape; SET extra_float_digits = 0");
 
-    assertThat(Comparison.run(source, target)).hasSize(6).allMatch(Comparison.Result::isEqual);
+    assertThat(digests(target)).hasSize(6).isEqualTo(digests(source));
   }
 
   @ParameterizedTest
@@ -31,7 +35,7 @@ class ComparisonTest extends TwoDatabases {
         "INSERT INTO t VALUES ('x', 1)",
         "DELETE FROM t"
       })
-  void run_afterAChange_namesOnlyThatTable(String change) throws Exception {
+  void digest_afterAChange_differsOnlyForThatTable(String change) throws Exception {
     Jdbc.execute(
         source,
         "CREATE TABLE t (a text, b numeric); INSERT INTO t VALUES ('x', 1), ('x', 1), (NULL, 2), ('z', 3); CREATE TABLE u AS TABLE t");
@@ -39,9 +43,15 @@ class ComparisonTest extends TwoDatabases {
     copyRows();
     Jdbc.execute(target, change);
 
-    assertThat(Comparison.run(source, target))
-        .filteredOn(result -> !result.isEqual())
-        .extracting(Comparison.Result::table)
-        .containsExactly("public.t");
+    assertThat(Maps.difference(digests(source), digests(target)).entriesDiffering())
+        .containsOnlyKeys("public.t");
+  }
+
+  private Map<String, Comparison.Digest> digests(Connection side) throws Exception {
+    Map<String, Comparison.Digest> digests = new HashMap<>();
+    for (String table : Jdbc.texts(source, Catalog.relationsWhere("relkind = 'r'"))) {
+      digests.put(table, Comparison.digest(side, table, rows -> {}));
+    }
+    return digests;
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.cli.migrate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,11 +14,13 @@ import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.zone.config.NodeFile;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -190,6 +193,127 @@ class MigrationTest {
   }
 
   @Test
+  void pause_endedByCtrlC_reopensTheSource() throws Exception {
+    Process run =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                ExitInPause.class.getName(),
+                from,
+                target.getMetaData().getURL(),
+                target.getMetaData().getUserName())
+            .redirectErrorStream(true)
+            .start();
+    assertThat(run.getInputStream()).asString(UTF_8).contains("pausing: ");
+    assertThat(run.waitFor()).isEqualTo(130);
+    write("DELETE FROM parent");
+  }
+
+  /** Ends its JVM as a signal does. */
+  static final class ExitInPause {
+    private ExitInPause() {}
+
+    public static void main(String[] args) throws Exception {
+      Progress progress =
+          observed(
+              phase -> {
+                if (phase.equals("pausing")) {
+                  Runtime.getRuntime().exit(130);
+                }
+              });
+      new Migration(
+              new SourceUrl(args[0], Map.of()),
+              () -> DriverManager.getConnection(args[1], args[2], ""),
+              progress,
+              Migration.Goal.CUT_OVER)
+          .run();
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void pause_thatHangs_reopensTheSourceAndIsRepeated() throws Exception {
+    AtomicInteger pauses = new AtomicInteger();
+    cutOver(
+        phase -> {
+          if (phase.equals("pausing") && pauses.incrementAndGet() == 1) {
+            await()
+                .atMost(Duration.ofSeconds(40))
+                .ignoreExceptions()
+                .untilAsserted(() -> write("UPDATE parent SET n = 7"));
+          }
+        });
+    assertThat(pauses).hasValue(2);
+    assertMoved();
+  }
+
+  @Test
+  void truncate_ofTheTableBeingCopied_doesNotWaitForTheTarget() throws Exception {
+    AtomicInteger commitsLeft = new AtomicInteger();
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    FutureTask<Long> truncate =
+        new FutureTask<>(() -> Jdbc.execute(source, "SET lock_timeout = '15s'; TRUNCATE audit"));
+    run(
+        Migration.Goal.CUT_OVER,
+        () -> {
+          if (hasFailed.get() && !truncate.isDone()) {
+            throw Jdbc.retry("the target is down");
+          }
+          return failing(commitsLeft, /* isCommitted= */ false).open();
+        },
+        phase -> {
+          if (phase.equals("copying") && !hasFailed.get()) {
+            commitsLeft.set(4); // Three tables end, and then comes the chunk of audit.
+          } else if (phase.equals("retrying") && !hasFailed.getAndSet(true)) {
+            new Thread(truncate, "migration-test").start();
+          }
+        });
+    assertThat(hasFailed).isTrue();
+    truncate.get();
+    assertMoved();
+  }
+
+  @Test
+  void truncate_duringTheComparison_neitherWaitsNorRestartsIt() throws Exception {
+    List<String> phases = new ArrayList<>();
+    cutOver(
+        phase -> {
+          phases.add(phase);
+          if (phase.equals("comparing") && Collections.frequency(phases, phase) == 2) {
+            write(
+                "SET lock_timeout = '15s'; TRUNCATE audit; UPDATE parent SET n = 3 WHERE rank = 1");
+          }
+        });
+    assertThat(phases).doesNotContain("retrying");
+    assertThat(Jdbc.texts(target, "SELECT op FROM audit")).containsExactly("UPDATE");
+    assertMoved();
+  }
+
+  @Test
+  void connections_ignoreStoredIdleTimeouts() throws Exception {
+    String alter = "ALTER DATABASE %s SET idle_session_timeout = '1min'";
+    write(alter.formatted(source.getCatalog()));
+    Jdbc.execute(target, alter.formatted(target.getCatalog()));
+    try (Connection theirs = new SourceUrl(from, Map.of()).connectForReplication();
+        Connection ours = server.connect();
+        Target writer = new Target(() -> ours)) {
+      assertThat(writer.identity()).isEmpty();
+      assertThat(Jdbc.texts(theirs, "SHOW idle_session_timeout")).containsExactly("0");
+      assertThat(Jdbc.texts(ours, "SHOW idle_session_timeout")).containsExactly("0");
+    }
+  }
+
+  @Test
+  void movedSource_withAnEmptyTarget_isNoSuccess() throws Exception {
+    cutOver(phase -> {});
+    Jdbc.execute(target, "CREATE DATABASE other");
+    assertThat(command("--cut-over", "--database", "other").err()).contains("to another database");
+    assertThat(command("--cut-over").code()).isZero();
+  }
+
+  @Test
   void cutOver_besideAFollowingRun_endsBoth() throws Exception {
     Set<String> phases = ConcurrentHashMap.newKeySet();
     FutureTask<ExitCode> follower =
@@ -359,18 +483,20 @@ class MigrationTest {
 
   private ExitCode run(Migration.Goal goal, Jdbc.Connector connector, Observer observer)
       throws Exception {
-    Progress progress =
-        new Progress(
-            line -> {
-              line.toText().forEach(System.out::println);
-              try {
-                observer.on(line.toJson().path("phase").asText());
-              } catch (SQLException e) {
-                throw new AssertionError(e);
-              }
-            },
-            Ticker.system());
-    return new Migration(new SourceUrl(from, Map.of()), connector, progress, goal).run();
+    return new Migration(new SourceUrl(from, Map.of()), connector, observed(observer), goal).run();
+  }
+
+  private static Progress observed(Observer observer) {
+    return new Progress(
+        line -> {
+          line.toText().forEach(System.out::println);
+          try {
+            observer.on(line.toJson().path("phase").asText());
+          } catch (SQLException e) {
+            throw new AssertionError(e);
+          }
+        },
+        Ticker.system());
   }
 
   private Command command(String... options) {
