@@ -186,7 +186,7 @@ final class DemoTour {
           IN_FLIGHT,
           i -> put(table, cities.get(i)).whenComplete((answer, failure) -> bar.step()));
     }
-    session.show("SELECT count(*) AS cities, sum(population) AS people FROM cities");
+    session.show("SELECT count(*), sum(population) FROM cities WHERE country = 'IN'");
   }
 
   private static CompletableFuture<WriteAnswer> put(Table table, City city) {

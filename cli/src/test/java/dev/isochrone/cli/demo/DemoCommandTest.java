@@ -34,7 +34,7 @@ class DemoCommandTest {
             "| replayed transactions: 1",
             "| customers erase 1 | orders erase 1",
             "| name sql_home | Bob us-east | Mira ap-south",
-            "| 1039 ")
+            "| 115 ")
         .containsPattern("Age: \\d+ ms");
 
     Command second = Command.run(arguments);
