@@ -20,6 +20,7 @@ measure() {
   exec 3<"$dir/output"
   read -r url _ <&3
   printed=$(date +%s%3N)
+  [[ $url = postgresql://* ]]
   PGPASSWORD=$ISOCHRONE_PASSWORD psql "$url" -Xq -v ON_ERROR_STOP=1 -o /dev/null -c "CREATE TABLE $2 (id serial PRIMARY KEY, body text)" \
     -c "INSERT INTO $2 (body) VALUES ('a')" -c "SELECT count(*) FROM $2"
   answered=$(date +%s%3N)
@@ -27,6 +28,7 @@ measure() {
   printf '%-5s %-11s URL %5d ms   SQL %5d ms   processor %5d ms\n' "$1" "$2" $((printed - began)) $((answered - began)) "$cpu"
   kill "-$3" "$server"
   wait "$server" 2>/dev/null || true
+  exec 3<&- # discards the rest of the output
   server=
 }
 

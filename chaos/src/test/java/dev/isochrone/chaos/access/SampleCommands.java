@@ -123,6 +123,7 @@ final class SampleCommands {
           "feed run",
           "locality advise",
           "logout",
+          "migrate",
           "restore",
           "shell",
           "sql",
