@@ -25,7 +25,7 @@ trap stop EXIT
 
 "${owner[@]}" initdb -D postgres/1 -U postgres -A trust -E UTF8 --locale=C >log
 printf '%s\n' "listen_addresses = '127.0.0.1'" "unix_socket_directories = ''" 'shared_buffers = 512MB' 'max_wal_size = 4GB' \
-  "synchronous_standby_names = 'ANY 1 (*)'" >>postgres/1/postgresql.conf
+  "synchronous_standby_names = 'ANY 1 (walreceiver)'" >>postgres/1/postgresql.conf
 for i in 1 2 3; do
   [ $i = 1 ] || "${owner[@]}" pg_basebackup -h 127.0.0.1 -p 25431 -U postgres -D postgres/$i -R -c fast
   "${owner[@]}" pg_ctl -D postgres/$i -l postgres/$i.log -o "-p 2543$i" start >>log
