@@ -5,7 +5,7 @@
 #   move-pgbench.sh DIR   DIR must not exist; as root, the user nobody must be able to reach it
 #
 #   SCALE=16     100,000 accounts each
-#   RATE=500     transactions of pgbench in a second
+#   RATE=100     transactions of pgbench in a second
 #   HEAP=64m     the heap of the tool
 #   FAULTS=yes   also kills a node during the second copy, and PostgreSQL before the cut-over
 #   LAYOUT       other options for "local up"; the first region is eu-west
@@ -13,7 +13,7 @@ set -euo pipefail
 shopt -s inherit_errexit
 # shellcheck disable=SC2034 # the sourced file reads dir
 dir=${1:?usage: move-pgbench.sh DIR}
-: "${SCALE:=16}" "${RATE:=500}" "${HEAP:=64m}"
+: "${SCALE:=16}" "${RATE:=100}" "${HEAP:=64m}"
 # shellcheck disable=SC2034 # the sourced file reads layout
 read -ra layout <<<"${LAYOUT:-}"
 declare isochrone owner

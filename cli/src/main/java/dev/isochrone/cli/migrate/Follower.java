@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,11 @@ final class Follower {
 
   /** The transaction that the stream is in. Between calls, none of its changes has been read. */
   private Optional<PgOutput.Begin> current = Optional.empty();
+
+  /** By the source's clock, all earlier commits are read, and applied. Unknown at first. */
+  private Optional<Instant> readUntil = Optional.empty();
+
+  private Optional<Instant> appliedUntil = Optional.empty();
 
   /** Reads from the target's checkpoint on, until the caller closes {@code replication}. */
   Follower(
@@ -63,7 +69,10 @@ final class Follower {
   /** Applies all that the source has committed so far, and returns how long that took. */
   Duration catchUp() throws SQLException, InputException, InterruptedException {
     Duration start = progress.elapsed();
+    Instant now = source.now();
     applyUntil(source.markPosition());
+    readUntil = Optional.of(now);
+    appliedUntil = readUntil;
     return progress.elapsed().minus(start);
   }
 
@@ -81,11 +90,12 @@ final class Follower {
       } else {
         apply(decoder.decode(bytes), copied);
       }
-      if (progress.isDue()) {
+      if (progress.isDue() && appliedUntil.isPresent()) {
         progress.lag(
             copied.size() < tables.size() ? "preparing" : "following",
             source,
-            target.checkpoint().position());
+            target.checkpoint().position(),
+            appliedUntil.get());
       }
     }
     commit(goal);
@@ -95,7 +105,8 @@ final class Follower {
       throws SQLException, InputException {
     if (message instanceof PgOutput.Begin begin) {
       current = Optional.of(begin);
-      progress.onPending(begin.commitTime());
+      readUntil = Optional.of(begin.commitTime());
+      appliedUntil = appliedUntil.or(() -> readUntil);
     } else if (message instanceof PgOutput.Change change && copied.contains(change.table())) {
       change.before().ifPresent(row -> batch.add(change.table(), row, -1));
       change.after().ifPresent(row -> batch.add(change.table(), row, 1));
@@ -118,8 +129,7 @@ final class Follower {
   private void commit(long position) throws SQLException, InputException {
     batch.flush(target);
     target.commit(new Target.Checkpoint(position, target.checkpoint().copiedTables()));
-    progress.onApplied();
-    current.ifPresent(next -> progress.onPending(next.commitTime()));
+    appliedUntil = readUntil;
   }
 
   /** Lets the source forget what is applied, once that is in all regions. */

@@ -6,10 +6,8 @@ import dev.isochrone.hlc.Ticker;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -28,7 +26,6 @@ final class Progress {
   private Duration lastLine = Duration.ZERO;
   private long nextWarningBytes = WAL_WARNING_BYTES;
   private long changes;
-  private Optional<Instant> oldestPending = Optional.empty();
 
   Progress(Consumer<CommandOutput> printer, Ticker ticker) {
     this.printer = printer;
@@ -50,14 +47,6 @@ final class Progress {
 
   void onChange() {
     changes++;
-  }
-
-  void onPending(Instant commitTime) {
-    oldestPending = Optional.of(oldestPending.orElse(commitTime));
-  }
-
-  void onApplied() {
-    oldestPending = Optional.empty();
   }
 
   void print(String phase, String message) {
@@ -100,18 +89,11 @@ final class Progress {
             kept));
   }
 
-  /**
-   * The lag is the age, by the source's clock, of the oldest commit that is read but not applied.
-   */
-  void lag(String phase, Source source, long position) throws SQLException, InputException {
+  /** The target has all commits before this position, and before this time of the source. */
+  void lag(String phase, Source source, long position, Instant appliedUntil)
+      throws SQLException, InputException {
     Source.Slot slot = watchSlot(source);
-    Instant now =
-        Jdbc.query(
-                source.connection(),
-                row -> row.getObject(1, OffsetDateTime.class).toInstant(),
-                "SELECT now()")
-            .get(0);
-    long millis = Math.max(0, Duration.between(oldestPending.orElse(now), now).toMillis());
+    long millis = Math.max(0, Duration.between(appliedUntil, source.now()).toMillis());
     long bytes = Math.max(0, slot.end() - position);
     long kept = slot.end() - slot.oldest();
     print(

@@ -2,6 +2,8 @@ package dev.isochrone.cli.migrate;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -213,6 +215,12 @@ final class Source implements AutoCloseable {
    */
   long markPosition() throws SQLException {
     return Long.parseLong(text("SELECT pg_current_wal_insert_lsn() - '0/0', txid_current()"));
+  }
+
+  Instant now() throws SQLException {
+    return Jdbc.query(
+            connection, row -> row.getObject(1, OffsetDateTime.class).toInstant(), "SELECT now()")
+        .get(0);
   }
 
   Fence fence() throws SQLException {

@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -163,6 +164,34 @@ class MigrationTest {
           }
         });
     assertMoved();
+  }
+
+  @Test
+  void lag_betweenTheCommitsOfABacklog_isNotZero() throws Exception {
+    copy();
+    write("INSERT INTO keyless (t) VALUES (repeat('x', 5000000))"); // It fills a batch.
+    write("INSERT INTO keyless (t) VALUES ('last')");
+    AtomicLong nanos = new AtomicLong();
+    List<Long> lags = new ArrayList<>();
+    Progress afterEachMessage =
+        new Progress(
+            line -> {
+              if (line.toJson().path("changes").asLong() == 2) {
+                throw new CancellationException();
+              }
+              line.toJson().findValues("lag_millis").forEach(lag -> lags.add(lag.asLong()));
+            },
+            () -> nanos.addAndGet(Duration.ofMinutes(1).toNanos()));
+    Migration migration =
+        new Migration(
+            new SourceUrl(from, Map.of()),
+            server::connect,
+            afterEachMessage,
+            Migration.Goal.FOLLOW);
+
+    assertThatThrownBy(migration::run).isInstanceOf(CancellationException.class);
+
+    assertThat(lags).isNotEmpty().doesNotContain(0L);
   }
 
   @Test
