@@ -94,8 +94,8 @@ echo "pause, from the last write in PostgreSQL to the first in Isochrone: $pause
 grep -q 'is moving to Isochrone' pgbench.log
 
 for table in pgbench_{accounts,branches,tellers,history}; do
-  theirs=$(digest postgres $table)
-  [ "$theirs" = "$(digest isochrone $table)" ] || { echo "$table differs" >&2 && exit 1; }
+  theirs=$(digest postgres "$table")
+  [ "$theirs" = "$(digest isochrone "$table")" ] || { echo "$table differs" >&2 && exit 1; }
   echo "$table: $(sql postgres -c "SELECT count(*) FROM $table") equal rows"
 done
 [ "$(sql postgres -c 'SELECT count(*) FROM pg_replication_slots')" = 0 ]

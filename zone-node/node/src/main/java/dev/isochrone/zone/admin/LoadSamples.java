@@ -21,12 +21,10 @@ public final class LoadSamples {
   private final NodeStats stats;
   private final Supplier<Requests> sql;
 
-  @GuardedBy("this")
-  private final EvictingQueue<NodeSample> samples =
+  @GuardedBy("this") private final EvictingQueue<NodeSample> samples =
       EvictingQueue.create((int) Duration.ofHours(1).dividedBy(PERIOD));
 
-  @GuardedBy("this")
-  private Counters last;
+  @GuardedBy("this") private Counters last;
 
   /** A number of requests, the sum of their times, and where those with tables have run. */
   public record Requests(long count, long nanos, NodeSample.Statements withTables) {}
