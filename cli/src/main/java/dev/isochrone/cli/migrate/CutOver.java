@@ -136,7 +136,7 @@ final class CutOver {
     return awaited;
   }
 
-  /** Sets only the sequences that have changed, because each takes a change of the directory. */
+  /** Sets the sequences that have changed. */
   private void copySequences() throws SQLException {
     List<String> queries =
         Jdbc.texts(
@@ -151,6 +151,8 @@ final class CutOver {
               row -> new SequenceValue(row.getString(1), row.getLong(2), row.getBoolean(3)),
               String.join(" UNION ALL ", some))) {
         if (!value.equals(copiedSequences.put(value.name(), value))) {
+          // After DDL, setval belongs to the transaction, so all values take one commit.
+          Jdbc.execute(target.transaction(), "ALTER SEQUENCE " + value.name() + " RESTART");
           Jdbc.execute(
               target.transaction(),
               "SELECT setval(?, ?, ?)",
