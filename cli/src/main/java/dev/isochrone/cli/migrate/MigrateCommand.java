@@ -3,7 +3,6 @@ package dev.isochrone.cli.migrate;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.output.CommandOutput;
-import dev.isochrone.cli.sql.SqlConnections;
 import dev.isochrone.cli.sql.SqlPortCommand;
 import dev.isochrone.hlc.Ticker;
 import java.io.IOException;
@@ -48,12 +47,6 @@ public final class MigrateCommand extends SqlPortCommand {
           "The source, as postgresql://USER@HOST/DATABASE. Put its password in PGPASSWORD or ~/.pgpass.")
   private String from = "";
 
-  @Option(
-      names = "--database",
-      paramLabel = "NAME",
-      description = "The empty database in Isochrone (default: isochrone).")
-  private String database = SqlConnections.DEFAULT_DATABASE;
-
   @ArgGroup private Action action = new Action();
 
   @Override
@@ -61,7 +54,7 @@ public final class MigrateCommand extends SqlPortCommand {
     Migration migration =
         new Migration(
             new SourceUrl(from, System.getenv()),
-            () -> connect(database, "isochrone migrate", "-c isochrone.unknown_database=error"),
+            () -> connect("isochrone migrate"),
             new Progress(this::print, Ticker.system()),
             goal());
     try {

@@ -8,7 +8,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** {@code isochrone locality advise}. */
 @Command(
@@ -27,15 +26,9 @@ final class AdviseCommand extends SqlPortCommand {
   private static final String REMOTE =
       "SELECT calls, round_trips, usename, query, reason FROM isochrone_remote_statements ORDER BY round_trips DESC, calls DESC, query";
 
-  @Option(
-      names = "--database",
-      paramLabel = "NAME",
-      description = "The application's database (default: isochrone).")
-  private String database = SqlConnections.DEFAULT_DATABASE;
-
   @Override
   protected ExitCode run() throws InputException {
-    try (Connection connection = connect(database);
+    try (Connection connection = connect("isochrone sql");
         Statement statement = connection.createStatement()) {
       statement.execute("SET isochrone.regions = 'local'");
       CommandOutput result = new CommandOutput();

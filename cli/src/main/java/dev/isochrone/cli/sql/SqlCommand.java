@@ -55,7 +55,7 @@ public final class SqlCommand extends SqlPortCommand {
     if (file.isPresent() && !arguments.isEmpty()) {
       throw new InputException("give either statements or --file");
     }
-    try (Connection connection = connect(SqlConnections.DEFAULT_DATABASE)) {
+    try (Connection connection = connect("isochrone sql")) {
       Script input = new Script(new InputStreamReader(System.in, UTF_8.newDecoder()));
       if (file.isPresent()) {
         try (Reader reader = Files.newBufferedReader(file.get())) {

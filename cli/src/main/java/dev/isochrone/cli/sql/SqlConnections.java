@@ -20,7 +20,7 @@ public final class SqlConnections {
   /** The property that names the database. */
   static final String DATABASE = "PGDBNAME";
 
-  public static final String DEFAULT_DATABASE = "isochrone";
+  static final String DEFAULT_DATABASE = "isochrone";
 
   private SqlConnections() {}
 

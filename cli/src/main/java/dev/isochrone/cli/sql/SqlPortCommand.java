@@ -45,20 +45,28 @@ public abstract class SqlPortCommand extends PrintingCommand {
       description = "Connect to a node of this region (default: the first endpoint that answers).")
   private String region = "";
 
-  Connection connect(String database) throws InputException, SQLException {
-    return connect(database, "isochrone sql", "");
-  }
+  @Option(
+      names = "--database",
+      paramLabel = "NAME",
+      description = "The database in Isochrone (default: isochrone).")
+  private String database = SqlConnections.DEFAULT_DATABASE;
 
-  /** Connects with further options of the server, such as {@code -c name=value}. */
-  protected final Connection connect(String database, String application, String options)
-      throws InputException, SQLException {
+  /** Fails if the database does not exist, where other clients would reach the default one. */
+  protected final Connection connect(String application) throws InputException, SQLException {
     ClientConfig config = endpoints.clientConfig();
     Properties properties = new Properties();
     properties.setProperty(SqlConnections.DATABASE, database);
     properties.setProperty("ApplicationName", application);
     properties.setProperty("tcpKeepAlive", "true");
     properties.setProperty("preferQueryMode", "simple");
-    properties.setProperty("options", "-c statement_timeout=" + timeoutSeconds + "s " + options);
+    properties.setProperty(
+        "options",
+        "-c statement_timeout="
+            + timeoutSeconds
+            + "s"
+            + (database.equals(SqlConnections.DEFAULT_DATABASE)
+                ? ""
+                : " -c isochrone.unknown_database=error"));
     Connection connection = SqlConnections.open(config, findNodes(config), port, properties);
     try (Statement statement = connection.createStatement()) {
       statement.execute("SET TIME ZONE 'UTC'"); // The driver has sent the machine's.

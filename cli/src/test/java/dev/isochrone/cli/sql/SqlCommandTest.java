@@ -62,6 +62,16 @@ class SqlCommandTest {
     }
   }
 
+  @Test
+  void sql_withADatabase_reachesOnlyThatOne() throws IOException {
+    try (TestServer server = TestServer.start()) {
+      assertThat(sql(server, "--database=shop", "SELECT 1").err()).contains("3D000");
+      assertThat(sql(server, "CREATE DATABASE shop").code()).isZero();
+      assertThat(sql(server, "--database=shop", "CREATE TABLE t (k int)").code()).isZero();
+      assertThat(sql(server, "TABLE t").err()).contains("42P01");
+    }
+  }
+
   /** The recipe of docs/import-export.md. */
   @Test
   void sql_copyThroughATemporaryTable_replacesRows(@TempDir Path dir) throws IOException {
