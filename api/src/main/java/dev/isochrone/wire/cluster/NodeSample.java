@@ -41,4 +41,22 @@ public record NodeSample(
   public NodeSample {
     linkBytesPerSecond = Map.copyOf(linkBytesPerSecond);
   }
+
+  /** A sample without counts of statements, as in release 0.3.0. */
+  public NodeSample(
+      long atMillis,
+      double requestsPerSecond,
+      double meanLatencyMillis,
+      Optional<Duration> lag,
+      int diskUsedPermille,
+      Map<Region, Double> linkBytesPerSecond) {
+    this(
+        atMillis,
+        requestsPerSecond,
+        meanLatencyMillis,
+        lag,
+        diskUsedPermille,
+        linkBytesPerSecond,
+        Optional.empty());
+  }
 }
