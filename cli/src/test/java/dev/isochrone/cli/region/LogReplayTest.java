@@ -88,6 +88,8 @@ class LogReplayTest {
       flush();
       done(cluster.run("put carts ann {\"item\":\"tea\"}"));
       eventually(() -> done(cluster.run("get carts ann --region us-east")));
+      // The backup can be restored to moments before the put, too.
+      HlcTimestamp written = context.source().catalog(0).at();
       restart();
       eventually(
           () ->
@@ -97,7 +99,7 @@ class LogReplayTest {
           () ->
               assertThat(
                       writer.runRound(Duration.ofMillis(300), new CountDownLatch(1)).restorable())
-                  .isPresent());
+                  .hasValueSatisfying(moment -> assertThat(moment).isGreaterThan(written)));
     }
 
     done(cluster.run("restore --from DIR/all KEY --table carts --as restored"));
