@@ -132,6 +132,7 @@ class MigrationTest {
   }
 
   @Test
+  @Tag("full")
   void copy_killedOrUnansweredWithinTables_writesEachRowOnce() throws Exception {
     write("INSERT INTO keyless (t) VALUES ('a'), ('a')");
     assertThatThrownBy(() -> cutOver(killAt("copying"))).isInstanceOf(CancellationException.class);
@@ -151,6 +152,7 @@ class MigrationTest {
   }
 
   @Test
+  @Tag("full")
   void cutOver_afterTruncationsAndAHugeTransaction_hasAllRows() throws Exception {
     write("INSERT INTO large SELECT g, g FROM generate_series(1, 7000) g");
     AtomicBoolean isTruncated = new AtomicBoolean();
@@ -167,6 +169,7 @@ class MigrationTest {
   }
 
   @Test
+  @Tag("full")
   void lag_betweenTheCommitsOfABacklog_isNotZero() throws Exception {
     copy();
     write("INSERT INTO keyless (t) VALUES (repeat('x', 5000000))"); // It fills a batch.
@@ -195,6 +198,7 @@ class MigrationTest {
   }
 
   @Test
+  @Tag("full")
   void cutOver_killed_reopensTheSourceOnlyBeforeTheSwitch() throws Exception {
     assertThatThrownBy(() -> cutOver(killAt("pausing"))).isInstanceOf(CancellationException.class);
     assertThatThrownBy(() -> write("DELETE FROM parent")).hasMessageContaining("is moving");
@@ -206,6 +210,7 @@ class MigrationTest {
   }
 
   @Test
+  @Tag("full")
   void cutOver_withAWriterOpenInThePause_reopensAndKeepsItsWrite() throws Exception {
     List<String> phases = new ArrayList<>();
     cutOver(
@@ -222,6 +227,7 @@ class MigrationTest {
   }
 
   @Test
+  @Tag("full")
   void pause_endedByCtrlC_reopensTheSource() throws Exception {
     Process run =
         new ProcessBuilder(
@@ -279,6 +285,7 @@ class MigrationTest {
   }
 
   @Test
+  @Tag("full")
   void truncate_ofTheTableBeingCopied_doesNotWaitForTheTarget() throws Exception {
     AtomicInteger commitsLeft = new AtomicInteger();
     AtomicBoolean hasFailed = new AtomicBoolean();
@@ -343,6 +350,7 @@ class MigrationTest {
   }
 
   @Test
+  @Tag("full")
   void cutOver_besideAFollowingRun_endsBoth() throws Exception {
     Set<String> phases = ConcurrentHashMap.newKeySet();
     FutureTask<ExitCode> follower =
@@ -373,6 +381,7 @@ class MigrationTest {
   }
 
   @Test
+  @Tag("full")
   void cutOver_afterARewriteThatTheStreamLacks_leavesTheSourceOpen() throws Exception {
     ExitCode code =
         cutOver(
