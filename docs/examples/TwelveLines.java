@@ -12,6 +12,7 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -25,7 +26,7 @@ public final class TwelveLines {
   public static void main(String[] arguments) throws Exception {
     String[] endpoints = System.getenv("ISOCHRONE_ENDPOINTS").split(",");
     ClientConfig config = ClientConfig.forEndpoints(endpoints).withRegion(new Region("ap-south"));  // some nodes, and where we are
-    try (IsochroneClient client = IsochroneClient.connect(config)) {
+    try (IsochroneClient client = IsochroneClient.connect(config.withTimeout(Duration.ofMinutes(1)))) {  // new servers on one machine are slow
       Table cities = client.table("cities");
       WriteAnswer put = cities.put(LYON, LYONS);                                    // at its home, eu-west
       ReadAnswer strong = cities.get(LYON);                                         // from there, confirmed by a majority
