@@ -54,6 +54,7 @@ final class HomeChanges implements AutoCloseable {
   private final DrillRun.Params params;
   private final List<Region> regions;
   private final WorkloadGroup workloads;
+  private final StepKills stepKills;
   private final Consumer<CheckResult> checkResults;
   private @Nullable IsochroneClient client;
   private int splits;
@@ -72,10 +73,12 @@ final class HomeChanges implements AutoCloseable {
       DrillRun.Params params,
       List<Region> regions,
       WorkloadGroup workloads,
+      StepKills stepKills,
       Consumer<CheckResult> checkResults) {
     this.params = params;
     this.regions = regions;
     this.workloads = workloads;
+    this.stepKills = stepKills;
     this.checkResults = checkResults;
   }
 
@@ -244,7 +247,7 @@ final class HomeChanges implements AutoCloseable {
             "split " + splits + " begins",
             region,
             operator -> {
-              params.deployment().awaitHealthy(ORDER_MAX);
+              stepKills.awaitRecovery(ORDER_MAX);
               return patiently(() -> Optional.of(operator.partitions().split(region, partition)));
             });
     return split.isEmpty()

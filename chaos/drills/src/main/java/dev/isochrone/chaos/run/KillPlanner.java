@@ -129,6 +129,11 @@ final class KillPlanner {
     return !isSpared && !away.contains(server) && isRunning.test(server);
   }
 
+  /** Returns whether an open step could pass without a kill, because a server is not back yet. */
+  boolean maySpare() {
+    return !isComplete() && !away.isEmpty();
+  }
+
   /** Returns whether every step had its kill. */
   boolean isComplete() {
     return open.isEmpty();

@@ -63,7 +63,7 @@ final class Nemesis implements AutoCloseable {
     this.diskFaults = new DiskFaults(deployment, checkResults);
     this.stepKills = new StepKills(params, regions, recorder, seed, checkResults);
     this.changes = new ClusterChanges(params, observer, workloads, stepKills, checkResults);
-    this.homes = new HomeChanges(params, regions, workloads, checkResults);
+    this.homes = new HomeChanges(params, regions, workloads, stepKills, checkResults);
   }
 
   /** Assigns the roles of a round, and prepares its faults. */

@@ -47,6 +47,9 @@ final class StepKills {
   /** Each ends when its server was started again. */
   private final List<Future<?>> kills = new CopyOnWriteArrayList<>();
 
+  /** See {@link KillPlanner#maySpare}. */
+  private volatile boolean maySpare;
+
   StepKills(
       DrillRun.Params params,
       List<Region> regions,
@@ -83,6 +86,7 @@ final class StepKills {
             () -> {
               while (!planner.isComplete() && !end.isRequested()) {
                 readLogs(logs, planner, threads);
+                maySpare = planner.maySpare();
                 end.sleep(READ_INTERVAL);
               }
               return planner;
@@ -108,6 +112,17 @@ final class StepKills {
   void awaitRestarts() throws IOException, InterruptedException {
     for (Future<?> kill : kills) {
       join(kill);
+    }
+  }
+
+  /** Waits until the cluster is healthy, and the next step would get its kill. */
+  void awaitRecovery(Duration timeout) throws IOException, InterruptedException {
+    TimeLimit deadline = params.deadline(timeout);
+    awaitRestarts(); // A fork can end before them, and the next wait fails if a server is down.
+    deployment.awaitHealthy(timeout);
+    // A node answers before it logs that it serves.
+    while (maySpare && !deadline.isExpired() && !params.stopSignal().isRequested()) {
+      params.stopSignal().sleep(READ_INTERVAL);
     }
   }
 
@@ -161,6 +176,7 @@ final class StepKills {
     try {
       join(reader);
     } finally {
+      maySpare = false;
       threads.shutdown();
       awaitRestarts();
     }

@@ -1,6 +1,6 @@
 drill: split
 about: >-
-  Seven partitions of a region split, one after the other, while clients write, and a leader is killed at every step. No acknowledged write is lost, reads stay linearizable, and every lost conflict has its record.
+  Seven partitions of a region split, one after the other, while clients write, and a node is killed at every step. No acknowledged write is lost, reads stay linearizable, and every lost conflict has its record.
 loads: [registers, inserts, documents]
 calibrate: 5s
 faults:

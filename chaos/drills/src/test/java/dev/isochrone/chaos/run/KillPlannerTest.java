@@ -37,7 +37,9 @@ class KillPlannerTest {
           .singleElement()
           .matches(match -> match.groupCount() == 0 || match.group(1).equals(named));
       assertThat(planner.onLine(actor, line)).contains(new KillPlanner.Kill(actor, step));
+      assertThat(planner.maySpare()).isEqualTo(!planner.isComplete());
       assertThat(planner.onLine(actor, ProductLines.nodeServes())).isEmpty();
+      assertThat(planner.maySpare()).isFalse();
       assertThat(planner.onLine(US, line)).isEmpty();
     }
 
