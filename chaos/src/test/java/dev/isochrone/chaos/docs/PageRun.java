@@ -50,9 +50,10 @@ record PageRun(Page page, Shell shell, UnaryOperator<String> localPaths) {
       Page.Command command, Optional<ExpectedOutput> expected, CharSequence earlierOutput)
       throws IOException {
     String text = localPaths.apply(command.text());
-    Shell.Result[] result = {shell.run(text)};
-    boolean canRepeat = command.isReadOnly() || result[0].code() == ExitCode.LATER.number();
-    if (canRepeat && !matches(command, result[0], expected, earlierOutput)) {
+    Shell.Result first = shell.run(text);
+    Shell.Result[] result = {first};
+    boolean canRepeat = command.isReadOnly() || first.code() == ExitCode.LATER.number();
+    if (canRepeat && !matches(command, first, expected, earlierOutput)) {
       try {
         Awaitility.await()
             .atMost(TIMEOUT)
@@ -68,7 +69,7 @@ record PageRun(Page page, Shell shell, UnaryOperator<String> localPaths) {
     }
     if (!matches(command, result[0], expected, earlierOutput)) {
       fail(
-          "%s:%d: %s%nended with exit code %d, but the page says %d; output:%n%s%n%s",
+          "%s:%d: %s%nended with exit code %d, but the page says %d; output:%n%s%n%s%n%s",
           page.path(),
           command.line(),
           command.text(),
@@ -79,7 +80,8 @@ record PageRun(Page page, Shell shell, UnaryOperator<String> localPaths) {
               .map(
                   expectedOutput ->
                       "expected output:\n" + String.join("\n", expectedOutput.lines()))
-              .orElse(""));
+              .orElse(""),
+          first.code() == result[0].code() ? "" : "the first attempt: " + first);
     }
     return result[0].output();
   }
