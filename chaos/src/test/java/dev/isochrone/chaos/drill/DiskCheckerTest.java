@@ -322,6 +322,7 @@ class DiskCheckerTest {
             new PrintWriter(out, true),
             "debug",
             "log",
+            "--limit=100000",
             deployment.data(node).toString());
     assertThat(code).as("%s", out).isZero();
     return out.toString();
