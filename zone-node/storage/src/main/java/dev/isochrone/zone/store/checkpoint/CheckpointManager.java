@@ -86,6 +86,12 @@ public final class CheckpointManager implements RecoveryPoints {
    */
   private long lastCopyLogBytes;
 
+  /**
+   * Whether that growth is still the estimate from the store's files. Compression and overwrites
+   * can make it far too low, so a full disk does not rely on it. Only the flusher uses it.
+   */
+  private boolean isGrowthEstimated;
+
   /** Index of the last applied entry at that attempt. Only the flusher uses it. */
   private long lastCopyIndex;
 
@@ -116,6 +122,7 @@ public final class CheckpointManager implements RecoveryPoints {
     this.lastCopyIndex = lastCheckpoint.index();
     boolean isNew = recovered.metadata().applied().equals(LogPosition.START);
     this.lastCopyLogBytes = isNew ? 0 : -checkpointFiles.bytesSinceNewest(replica.liveStore());
+    this.isGrowthEstimated = !isNew;
     this.onFailure = onFailure;
   }
 
@@ -221,6 +228,7 @@ public final class CheckpointManager implements RecoveryPoints {
         && metadata.applied().isAfter(lastCheckpoint)
         && hasLogGrown(metadata, logBytes)) {
       lastCopyLogBytes = logBytes;
+      isGrowthEstimated = false;
       lastCopyIndex = metadata.applied().index();
       copy(metadata.applied(), this::verifyInBackground);
     } else if (!failing) {
@@ -267,7 +275,8 @@ public final class CheckpointManager implements RecoveryPoints {
     int parts = isDiskFull ? FULL_DISK_FACTOR : failing ? RETRIES_PER_INTERVAL : 1;
     return logBytes - lastCopyLogBytes
             >= intervalBytes(everyBytes, engine.runStatus().recordBytes()) / parts
-        || metadata.applied().index() - lastCopyIndex >= entriesMax / parts;
+        || metadata.applied().index() - lastCopyIndex >= entriesMax / parts
+        || (isDiskFull && isGrowthEstimated);
   }
 
   /**

@@ -221,6 +221,26 @@ class CheckpointManagerTest extends CheckpointedReplica {
   }
 
   @Test
+  void flushed_onAFullDiskAfterRestart_makesOneCheckpoint() throws IOException {
+    long everyBytes = 1 << 30;
+    CheckpointManager first = open(everyBytes);
+    fill(first, 10);
+    stop(first);
+    CheckpointManager second = open(everyBytes);
+    second.limitLog(CheckpointManager.EVERY_ENTRIES, /* isDiskFull= */ true);
+
+    fill(second, 20);
+    awaitCheckpoint(second, 1);
+    fill(second, 30);
+    second.onFlushed(metadata, 2);
+    stop(second);
+
+    assertThat(root.resolve("checkpoints"))
+        .isDirectoryContaining("glob:**00000000000000000020")
+        .isDirectoryNotContaining("glob:**{new,00000000000000000030}");
+  }
+
+  @Test
   void installed_makesCheckpointOfNewContent() throws IOException {
     CheckpointManager first = open();
     checkpoint(first, 10);
