@@ -335,7 +335,9 @@ class ErasureTest {
     fill();
     sql.run(
         "CREATE MATERIALIZED VIEW names WITH (residency = 'eu') AS SELECT email FROM customers");
-    String place = dir.resolve("eu") + " --key file:" + dir.resolve("key");
+    Path key = dir.resolve("eu.key");
+    var unused = WrappingKeys.createFile(key);
+    String place = dir.resolve("eu") + " --key file:" + key;
     operator
         .cluster
         .run(EU, "backup run --once --domain eu --to " + place, attempt -> {})
