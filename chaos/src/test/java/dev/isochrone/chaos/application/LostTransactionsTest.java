@@ -254,7 +254,7 @@ class LostTransactionsTest {
     sql = cluster.connectSql(EU);
 
     assertThat(sql.rows(count)).containsExactly("1201");
-    run(replay + " --overwrite").requireDone();
+    run(replay + " --overwrite --timeout 60").requireDone();
     assertThat(sql.rows(count)).containsExactly("1201");
   }
 
