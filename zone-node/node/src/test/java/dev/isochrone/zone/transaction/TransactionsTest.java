@@ -74,6 +74,18 @@ class TransactionsTest extends BankFixture {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void commit_replyBeforeTheNextCallLeaves_countsBothAsOneRoundTrip(boolean waives) {
+    Transaction transfer = transfer(banks.eu.begin(waives), ann, chen);
+    put(transfer, banks.account(TwoRegions.ASIA, 1, 0), 7);
+    int ofReads = transfer.roundTrips();
+
+    done(commit(transfer));
+
+    assertThat(transfer.roundTrips()).isEqualTo(ofReads + 2);
+  }
+
+  @ParameterizedTest
   @CsvSource({"3, 4", "4, 2"})
   void commit_freshRowsInFourPartitions_takesTheRoundTripsOfItsLevel(int level, int roundTrips) {
     banks.formatLevel = level;

@@ -159,7 +159,8 @@ record Commit(
     regions.removeIf(region -> canPreparesWait && !plan.in(region).isEmpty());
     TimeLimit limit = calls.attempt(deadline);
     Call await = new Call.AwaitStandbys(read);
-    return Step.all(
+    return trips
+        .together(
             regions.stream()
                 .flatMap(region -> routes.anyPartition(region).stream())
                 .map(
@@ -241,13 +242,16 @@ record Commit(
   /** Returns the latest time of all prepares. */
   private Step<HlcTimestamp> prepareRest(
       CommitPlan plan, List<Call.Prepare> ofPrimary, HlcTimestamp first, HlcTimestamp awaited) {
+    Stream<Step<HlcTimestamp>> primary =
+        Stream.of(plan.primary()).map(partition -> prepare(partition, ofPrimary));
     Stream<Step<HlcTimestamp>> others =
         plan.others().stream()
             .map(other -> prepare(other, plan.prepares(id, locks.owner(), other, awaited)));
     Stream<Step<HlcTimestamp>> standbys =
         plan.intents(id).entrySet().stream()
             .map(intents -> prepare(intents.getKey(), intents.getValue()).map(any -> first));
-    return Step.all(Streams.concat(Stream.of(prepare(plan.primary(), ofPrimary)), others, standbys))
+    return trips
+        .together(Streams.concat(primary, others, standbys))
         .orElse(refusal -> abort(plan.shares().keySet(), refusal))
         .map(times -> times.stream().reduce(first, HlcTimestamp::max));
   }
@@ -329,7 +333,8 @@ record Commit(
     Call decide = conclude(new TransactionCommand.Decide(id, Optional.of(time)));
     List<OriginPartition> all = List.copyOf(plan.shares().keySet());
     Step<Reply> done = Step.done(new Reply.Done(writtenAt));
-    return Step.all(all.stream().map(each -> written.contains(each) ? done : insist(each, decide)))
+    return trips
+        .together(all.stream().map(each -> written.contains(each) ? done : insist(each, decide)))
         .mapRefusal(refusal -> notApplied(refusal.message()))
         .then(replies -> finish(plan, time, all, replies));
   }
@@ -366,7 +371,7 @@ record Commit(
 
   private Step<Transaction.Committed> replicate(Applied applied, WriteConcern concern) {
     List<Version> versions = new ArrayList<>();
-    List<Step<Reply>> waits = new ArrayList<>();
+    List<RoundTrips.Request> waits = new ArrayList<>();
     for (Map.Entry<OriginPartition, HlcTimestamp> written : applied.stamps().entrySet()) {
       CommitPlan.Share share = applied.plan().share(written.getKey());
       Version version =
@@ -375,11 +380,13 @@ record Commit(
       if (!concern.equals(WriteConcern.HOME)) {
         for (Mutation sample : share.samples()) {
           waits.add(
-              send(written.getKey(), new Call.Replicate(sample.key(), version, concern), deadline));
+              new RoundTrips.Request(
+                  written.getKey(), new Call.Replicate(sample.key(), version, concern)));
         }
       }
     }
-    return Step.all(waits.stream())
+    return trips
+        .together(waits.stream().map(each -> send(each.to(), each.call(), deadline)))
         .mapRefusal(Commit::unconfirmed)
         .map(any -> new Transaction.Committed(applied.time(), versions));
   }

@@ -30,7 +30,7 @@ record RegionSurvey(Calls calls, RoundTrips trips) {
   /** The replies for all slots of each region, in this order; none if some are missing. */
   Step<List<List<Reply.Rows>>> ask(List<Origin> regions) {
     TimeLimit deadline = calls.in(TIME_MAX);
-    return Step.all(
+    return trips.together(
         regions.stream()
             .map(
                 region ->

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,9 @@ final class RoundTrips {
   private final Calls calls;
   private final AtomicInteger count = new AtomicInteger();
 
+  /** The round trip of the steps that {@link #together} is starting; else 0. */
+  private final AtomicInteger starting = new AtomicInteger();
+
   private volatile @Nullable ReplyListener listener;
 
   RoundTrips(Calls calls) {
@@ -32,19 +36,31 @@ final class RoundTrips {
     return count.get();
   }
 
-  Step<Reply> send(OriginPartition to, Call call, TimeLimit deadline) {
-    return send(to, call, deadline, count.get() + 1);
+  /**
+   * Starts the steps of a lazy stream, and waits for all. The calls that leave meanwhile count
+   * once, even if one is answered before the next has left.
+   */
+  <T> Step<List<T>> together(Stream<Step<T>> steps) {
+    boolean isOutermost = starting.compareAndSet(0, count.get() + 1);
+    try {
+      return Step.all(steps);
+    } finally {
+      if (isOutermost) {
+        starting.set(0);
+      }
+    }
   }
 
   /** Sends calls that may be repeated together, and returns their replies in this order. */
   Step<List<Reply>> sendAll(List<Request> requests, TimeLimit deadline) {
-    int trip = count.get() + 1;
-    return Step.all(
+    return together(
         requests.stream()
-            .map(request -> send(request.to(), request.call(), calls.attempt(deadline), trip)));
+            .map(request -> send(request.to(), request.call(), calls.attempt(deadline))));
   }
 
-  private Step<Reply> send(OriginPartition to, Call call, TimeLimit deadline, int trip) {
+  Step<Reply> send(OriginPartition to, Call call, TimeLimit deadline) {
+    int shared = starting.get();
+    int trip = shared == 0 ? count.get() + 1 : shared;
     ReplyListener measured = listener;
     Step<Reply> reply =
         measured == null
