@@ -120,7 +120,7 @@ final class Constraints {
     }
     String name = adopt.name().orElse(index.name());
     if (!name.equals(index.name())) {
-      edit.checkFree(table.schema(), name);
+      edit.checkFreeAmongRelations(table.schema(), name);
     }
     checkFree(table, name);
     edit.change(

@@ -162,8 +162,7 @@ final class Edit {
 
   /** Whether a new relation can have this name. If not, it throws, unless {@code maySkip}. */
   boolean isFree(String schema, String name, boolean maySkip) {
-    if (schema().relation(schema, name).isPresent()) {
-      skipIf(maySkip, SqlState.DUPLICATE_TABLE.error("relation \"%s\" already exists", name));
+    if (!isFreeAmongRelations(schema, name, maySkip)) {
       return false;
     } else if (schema().type(schema, name).isPresent()) {
       throw SqlState.DUPLICATE_OBJECT.error("type \"%s\" already exists", name);
@@ -173,6 +172,20 @@ final class Edit {
 
   void checkFree(String schema, String name) {
     Preconditions.checkState(isFree(schema, name, /* maySkip= */ false));
+  }
+
+  /** An index has no row type, so it needs only this. A composite type counts as a relation. */
+  boolean isFreeAmongRelations(String schema, String name, boolean maySkip) {
+    if (schema().relation(schema, name).isPresent()
+        || schema().type(schema, name).filter(UserTypes::isRelation).isPresent()) {
+      skipIf(maySkip, SqlState.DUPLICATE_TABLE.error("relation \"%s\" already exists", name));
+      return false;
+    }
+    return true;
+  }
+
+  void checkFreeAmongRelations(String schema, String name) {
+    Preconditions.checkState(isFreeAmongRelations(schema, name, /* maySkip= */ false));
   }
 
   /** An unused name for a stored table. */

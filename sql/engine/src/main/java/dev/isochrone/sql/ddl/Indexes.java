@@ -51,7 +51,7 @@ final class Indexes {
     List<String> names = ColumnNames.ofIndex(table, shape);
     String name =
         givenName.orElseGet(() -> DefaultNames.ofRelation(edit.schema(), table, names, "idx"));
-    if (edit.isFree(table.schema(), name, create.ifNotExists())) {
+    if (edit.isFreeAmongRelations(table.schema(), name, create.ifNotExists())) {
       List<Integer> orders =
           create.keys().stream()
               .map(
@@ -129,7 +129,7 @@ final class Indexes {
                     key.isPrimary()
                         ? DefaultNames.ofKey(edit.schema(), table, List.of(), "pkey")
                         : DefaultNames.ofKey(edit.schema(), table, key.columns(), "key"));
-    edit.checkFree(table.schema(), name);
+    edit.checkFreeAmongRelations(table.schema(), name);
     Constraints.checkFree(table, name);
     Index.Kind kind = key.isPrimary() ? Index.Kind.PRIMARY : Index.Kind.UNIQUE_CONSTRAINT;
     Part.Indexed part =

@@ -33,6 +33,9 @@ final class Renames {
       schema(edit, edit.namespace(name.name()), newName);
     } else if (kind.isType()) {
       Schema.UserType type = UserTypes.get(edit, kind, name);
+      if (UserTypes.isRelation(type.type())) {
+        edit.checkFreeAmongRelations(type.object().schema(), newName);
+      }
       UserTypes.checkFree(edit, type.object().schema(), newName);
       rename(edit, type.object(), newName, StoredNames.TYPE_PREFIX + newName);
     } else {
@@ -41,12 +44,20 @@ final class Renames {
           kind == Kind.TABLE || kind == Kind.INDEX
               ? edit.resolver().relation(name)
               : edit.relation(kind, name);
-      edit.checkFree(relation.schema(), newName);
+      checkFree(edit, relation, relation.schema(), newName);
       if (relation instanceof Index index) {
         part(edit, index.table(), index.definition(), newName);
         return;
       }
       rename(edit, edit.schema().object(relation.spec().name()).orElseThrow(), newName, newName);
+    }
+  }
+
+  private static void checkFree(Edit edit, Relation relation, String schema, String name) {
+    if (relation instanceof Index) {
+      edit.checkFreeAmongRelations(schema, name);
+    } else {
+      edit.checkFree(schema, name);
     }
   }
 
@@ -81,7 +92,10 @@ final class Renames {
     moved.addAll(edit.schema().dependencies().ownedBy(object));
     moved.stream()
         .flatMap(each -> edit.schema().relationsAround(each.oid()))
-        .forEach(relation -> edit.checkFree(schema, relation.name()));
+        .forEach(relation -> checkFree(edit, relation, schema, relation.name()));
+    if (edit.schema().type(object.oid()).filter(UserTypes::isRelation).isPresent()) {
+      edit.checkFreeAmongRelations(schema, object.name());
+    }
     UserTypes.checkFree(edit, schema, object.name());
     moved.forEach(
         each -> move(edit, each, edit.storedName(schema, each.spec().name().table()), each.name()));
@@ -169,7 +183,7 @@ final class Renames {
             .constraint(rename.name())
             .orElseThrow(() -> Constraints.undefined(table, rename.name()));
     if (part instanceof Part.Indexed) {
-      edit.checkFree(table.schema(), rename.newName());
+      edit.checkFreeAmongRelations(table.schema(), rename.newName());
     }
     part(edit, table, part, rename.newName());
   }

@@ -78,6 +78,11 @@ final class UserTypes {
     return SqlState.UNDEFINED_OBJECT.error("type \"%s\" does not exist", name);
   }
 
+  /** Whether PostgreSQL lists a type in {@code pg_class}. */
+  static boolean isRelation(Type type) {
+    return type.isComposite() && type.domain().isEmpty();
+  }
+
   static void checkFree(Edit edit, String schema, String name) {
     if (edit.schema().type(schema, name).isPresent()
         || edit.schema().relation(schema, name).filter(Table.class::isInstance).isPresent()) {
@@ -88,6 +93,9 @@ final class UserTypes {
   static void create(Edit edit, QualifiedName name, ObjectDefinition.Body body) {
     String schema = edit.namespaceFor(name).name();
     checkFree(edit, schema, name.name());
+    if (body instanceof TypeDefinition type && !type.isDomain()) {
+      edit.checkFreeAmongRelations(schema, name.name());
+    }
     edit.createWithoutRows(
         edit.storedName(schema, StoredNames.TYPE_PREFIX + name.name()), name.name(), body);
   }

@@ -192,6 +192,7 @@ public final class Schema {
         .toList();
   }
 
+  /** Includes the tables that only have a {@link Part} of this name. */
   private Stream<SqlObject> named(String schema, String name) {
     return namespace(schema)
         .map(found -> definitions.named(found.stored(), name))
@@ -452,7 +453,10 @@ public final class Schema {
         && extension(Extension.CITEXT).filter(found -> found.schema().equals(schema)).isPresent()) {
       return Optional.of(Types.CITEXT);
     }
-    return named(schema, name).flatMap(object -> definitions.typeOf(object).stream()).findFirst();
+    return named(schema, name)
+        .filter(object -> object.name().equals(name))
+        .flatMap(object -> definitions.typeOf(object).stream())
+        .findFirst();
   }
 
   /** The same, or its array. A row type has the OID of its relation. */
