@@ -159,7 +159,12 @@ class ScanAcrossPartitionsTest {
         .getHeaderBuilder()
         .setSessionToken(ByteString.copyFrom(Base64.getUrlDecoder().decode(session.token())));
 
-    assertThat(RawGrpcClient.rows(node, inSession)).hasSize(ROWS).doesNotHaveDuplicates();
+    // The scan is refused until the other home, too, has closed the session's last timestamp.
+    var firstAnswer =
+        ThreeRegionCluster.await()
+            .ignoreExceptionsMatching(e -> String.valueOf(e.getMessage()).contains("staler than"))
+            .until(() -> RawGrpcClient.rows(node, inSession), any -> true);
+    assertThat(firstAnswer).hasSize(ROWS).doesNotHaveDuplicates();
     var all = RawGrpcClient.rows(node, RawGrpcClient.scan("cities").setPageRows(4));
     assertThat(all).hasSize(ROWS).doesNotHaveDuplicates();
     assertThat(RawGrpcClient.rows(node, RawGrpcClient.scan("cities").setLimit(ROWS - 5)))
