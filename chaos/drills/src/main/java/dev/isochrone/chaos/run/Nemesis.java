@@ -7,6 +7,7 @@ import dev.isochrone.chaos.scenario.Fault;
 import dev.isochrone.chaos.scenario.FaultEndpoints;
 import dev.isochrone.chaos.scenario.Schedule;
 import dev.isochrone.chaos.scenario.TimedFault;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.local.deployment.ProxyNetwork;
 import dev.isochrone.model.Region;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
  */
 final class Nemesis implements AutoCloseable {
   private static final Duration RESTART_MAX = Duration.ofMinutes(2);
+  private static final Duration STATUS_INTERVAL = Duration.ofMillis(500);
 
   /** Removes a fault. */
   interface FaultRemoval {
@@ -33,6 +35,7 @@ final class Nemesis implements AutoCloseable {
 
   private final DrillRun.Params params;
   private final LocalDeployment deployment;
+  private final ClusterObserver observer;
   private final ClusterRoles roles;
   private final Recorder recorder;
   private final WorkloadGroup workloads;
@@ -57,6 +60,7 @@ final class Nemesis implements AutoCloseable {
       Consumer<CheckResult> checkResults) {
     this.params = params;
     this.deployment = params.deployment();
+    this.observer = observer;
     this.roles = new ClusterRoles(deployment, regions, observer, params.ticker());
     this.recorder = recorder;
     this.workloads = workloads;
@@ -174,6 +178,14 @@ final class Nemesis implements AutoCloseable {
       } catch (IOException e) {
         return; // Checked in the healing phase.
       }
+      // If it takes longer, the drill goes on, and its checks see what follows.
+      var unused =
+          params
+              .stopSignal()
+              .await(
+                  TimeLimit.in(RESTART_MAX, params.ticker()),
+                  STATUS_INTERVAL,
+                  () -> Backlogs.awaited(observer.status()));
     }
   }
 
