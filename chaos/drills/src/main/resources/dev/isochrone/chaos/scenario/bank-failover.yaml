@@ -2,6 +2,7 @@ drill: bank-failover
 about: >-
   Clients move money between regions while one loses a leader, is cut off, and is failed over. Every audit finds the same total, and each transfer is whole in the rows or lost whole.
 loads: [registers, bank]
+cluster: {nodes: [3, 3, 1], partitions: 2}
 calibrate: 5s
 faults:
   - for 16s, use leases of 3s

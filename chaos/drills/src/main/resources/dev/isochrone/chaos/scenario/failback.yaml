@@ -2,6 +2,7 @@ drill: failback
 about: >-
   A region is cut off and failed over, although clients still reach it. What it writes too late is in the conflict log. Then its rows return, and a leader or a controller is killed at every step.
 loads: [registers, inserts]
+cluster: {nodes: [3, 3, 1], partitions: 2}
 calibrate: 5s
 faults:
   - for 10s, cut A from others

@@ -2,6 +2,7 @@ drill: failover-leases
 about: >-
   Regions have leases. One is cut off and failed over, although clients still reach it. It takes no write and serves no strong read after its heir has begun. What it wrote until its lease ended is in the conflict log.
 loads: [registers, inserts]
+cluster: {nodes: [3, 3, 1], partitions: 2}
 calibrate: 5s
 faults:
   - for 13s, use leases of 3s

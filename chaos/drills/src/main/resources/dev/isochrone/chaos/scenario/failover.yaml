@@ -2,6 +2,7 @@ drill: failover
 about: >-
   A region loses its connection to its heir, then to the third region, and dies. It is failed over and returns, and a leader or a controller is killed at every step. The preview named every lost write, and exactly these are in the conflict log.
 loads: [registers, inserts]
+cluster: {nodes: [3, 3, 1], partitions: 2}
 calibrate: 5s
 faults:
   - for 3100ms, cut nodes of A from nodes of B

@@ -2,6 +2,7 @@ drill: ping-pong
 about: >-
   Rows move back and forth while clients write: first over a quick link, then faster than a slow link carries their last writes, and then while a leader or a controller is killed at every step. They have one home at a time, stay linearizable, and no acknowledged write is lost.
 loads: [registers, inserts]
+cluster: {nodes: [3, 3, 1], partitions: 2}
 calibrate: 5s
 faults:
   - for 10s, move rows of A to B, flapping 500ms

@@ -2,6 +2,7 @@ drill: split
 about: >-
   Seven partitions of a region split, one after the other, while clients write, and a node is killed at every step. No acknowledged write is lost, reads stay linearizable, and every lost conflict has its record.
 loads: [registers, inserts, documents]
+cluster: {nodes: [3, 1, 1], partitions: 2}
 calibrate: 5s
 faults:
   - for 7s, kill at every step of a split

@@ -2,6 +2,7 @@ drill: sql-failover
 about: >-
   Clients of JDBC write while the region with their indexes and sequence loses a leader, is cut off, and is failed over. A row is lost only together with its index entries, constraints hold, and no serial is repeated.
 loads: [registers, sql-bank, sql-items]
+cluster: {nodes: [3, 3, 1], partitions: 2}
 calibrate: 5s
 faults:
   - for 16s, use leases of 3s

@@ -69,10 +69,9 @@ class DrillCatalogueTest {
 
   @ParameterizedTest
   @CsvSource({
-    "leader-kill, leader-pause, true",
-    "leader-kill, empty-disk, false",
-    "add-zone, rehome, false",
-    "merge, bank, false"
+    "leader-pause, stale-leader, true",
+    "leader-pause, bank, false",
+    "bank, leader-pause, false"
   })
   void canShareClusterWith_nextDrill_onlyIfTheClusterFits(String first, String next, boolean can) {
     assertThat(
@@ -80,6 +79,20 @@ class DrillCatalogueTest {
                 .orElseThrow()
                 .canShareClusterWith(DrillCatalogue.find(next).orElseThrow()))
         .isEqualTo(can);
+  }
+
+  @Test
+  void canShareClusterWith_ofTheDefaultSize_notAfterASplitOrBeforeALossOfPower() throws IOException {
+    Drill kill = drillWith("kill A");
+
+    assertThat(kill.canShareClusterWith(drillWith("split A"))).isTrue();
+    assertThat(drillWith("split A").canShareClusterWith(kill)).isFalse();
+    assertThat(kill.canShareClusterWith(drillWith("unplug leader of A"))).isFalse();
+  }
+
+  private static Drill drillWith(String fault) throws IOException {
+    String text = "drill: mine\nabout: x\nloads: [bank]\nfaults: ['for 5s, " + fault + "']";
+    return YamlFile.parse(text, Path.of("mine.yaml"), DrillFile.class).toDrill();
   }
 
   @ParameterizedTest
