@@ -88,6 +88,9 @@
                 <arg>-J-Xmx4g</arg>
                 <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
                 <arg>-J-XX:+UseTransparentHugePages</arg>
+                <arg>-J-XX:MaxInlineLevel=6</arg>
+                <arg>-J-XX:FreqInlineSize=100</arg>
+                <arg>-J-XX:InlineSmallCode=700</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

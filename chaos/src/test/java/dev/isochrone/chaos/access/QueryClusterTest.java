@@ -99,6 +99,7 @@ class QueryClusterTest {
   }
 
   @Test
+  @Tag("full")
   void pages_thatEndAmidBatches_giveTheRowsOfTheSnapshot() throws Exception {
     eu.run(
         "CREATE TABLE carts (id int PRIMARY KEY, n int)",

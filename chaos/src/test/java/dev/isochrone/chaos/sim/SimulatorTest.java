@@ -65,6 +65,7 @@ class SimulatorTest {
   }
 
   @Test
+  @Tag("full")
   void run_whileRegionsJoinAndDepart_keepsAllInvariants() {
     SimulationResult.Tally tally = run(Scenario.FIRST_SEED_WITH_STEPS, SEEDS_WITH_STEPS);
 

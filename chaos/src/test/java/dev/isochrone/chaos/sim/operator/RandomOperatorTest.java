@@ -62,6 +62,7 @@ class RandomOperatorTest {
   }
 
   @Test
+  @Tag("full")
   void run_splitsMergesAndMoves_coverMissedForks() {
     SortedMap<String, Integer> counts = new TreeMap<>();
     Set<Action> actions =
