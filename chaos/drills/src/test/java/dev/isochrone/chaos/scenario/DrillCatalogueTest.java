@@ -82,7 +82,8 @@ class DrillCatalogueTest {
   }
 
   @Test
-  void canShareClusterWith_ofTheDefaultSize_notAfterASplitOrBeforeALossOfPower() throws IOException {
+  void canShareClusterWith_ofTheDefaultSize_notAfterASplitOrBeforeALossOfPower()
+      throws IOException {
     Drill kill = drillWith("kill A");
 
     assertThat(kill.canShareClusterWith(drillWith("split A"))).isTrue();

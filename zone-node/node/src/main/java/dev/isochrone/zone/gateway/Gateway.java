@@ -187,6 +187,11 @@ public final class Gateway {
     return Refusal.notLeader(localRegion(), leader(partition).map(NodeEntry::client));
   }
 
+  /** The same for a server that calls the address in the refusal. */
+  public Refusal notLeaderForServers(int partition) {
+    return Refusal.notLeader(localRegion(), leader(partition).map(NodeEntry::internal));
+  }
+
   public Directory directory() {
     return router.directory();
   }

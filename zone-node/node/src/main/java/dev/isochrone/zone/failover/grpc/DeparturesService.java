@@ -13,7 +13,6 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Layout;
-import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.replication.Peer;
 import dev.isochrone.server.Services;
@@ -97,11 +96,7 @@ record DeparturesService(
     FieldPath.of("partition").require(layout.contains(partition), "unknown");
     return replicas
         .findLeader(partition)
-        .orElseThrow(
-            () ->
-                Refusal.notLeader(
-                        region.region(), gateway.leader(partition).map(NodeEntry::internal))
-                    .asException());
+        .orElseThrow(() -> gateway.notLeaderForServers(partition).asException());
   }
 
   private static DepartureFlush read(FlushRequest request) throws RefusedException {

@@ -44,7 +44,8 @@ public final class Cuts {
   private final Verdicts verdicts;
   private final TransactionEnvironment environment;
 
-  @GuardedBy("this") private final Map<Integer, Run> runs = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<Integer, Run> runs = new HashMap<>();
 
   public Cuts(
       Homes homes, LocalReplicas replicas, Verdicts verdicts, TransactionEnvironment environment) {
@@ -58,7 +59,7 @@ public final class Cuts {
     PartitionReplica leader =
         replicas
             .findLeader(partition)
-            .orElseThrow(() -> homes.gateway().notLeader(partition).asException());
+            .orElseThrow(() -> homes.gateway().notLeaderForServers(partition).asException());
     Routes routes = homes.routes();
     Step.require(OwnSlots.checkBegun(leader).or(leader::checkServing));
     PartitionMetadata metadata = leader.metadata();
