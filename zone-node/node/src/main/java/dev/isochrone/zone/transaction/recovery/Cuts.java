@@ -44,8 +44,7 @@ public final class Cuts {
   private final Verdicts verdicts;
   private final TransactionEnvironment environment;
 
-  @GuardedBy("this")
-  private final Map<Integer, Run> runs = new HashMap<>();
+  @GuardedBy("this") private final Map<Integer, Run> runs = new HashMap<>();
 
   public Cuts(
       Homes homes, LocalReplicas replicas, Verdicts verdicts, TransactionEnvironment environment) {
