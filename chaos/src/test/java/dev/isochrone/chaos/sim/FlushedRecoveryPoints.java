@@ -27,7 +27,7 @@ public final class FlushedRecoveryPoints implements RecoveryPoints {
 
   @Override
   public void invalidate() {
-    throw new AssertionError("the simulated disk does not fail");
+    throw new AssertionError("a flush has failed, although the simulated disk never does");
   }
 
   @Override
