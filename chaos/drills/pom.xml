@@ -27,6 +27,10 @@
       <artifactId>isochrone-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-diagnosis</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

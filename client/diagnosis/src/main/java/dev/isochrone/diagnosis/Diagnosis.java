@@ -86,6 +86,7 @@ public final class Diagnosis {
         diagnosis.problems.addAll(ExpiringCertificates.of(responses, region));
       }
     }
+    diagnosis.problems.addAll(Backlogs.of(responses));
     diagnosis.problems.addAll(Majorities.of(responses));
     diagnosis.problems.addAll(StalledWork.of(responses));
     diagnosis.reportRevertedDirectory();

@@ -32,6 +32,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     DEGRADED,
     FETCHING,
     STANDING_STILL,
+    CATCHING_UP,
     DISK_FULL,
     FLUSH_OVERDUE,
     CHECKPOINT_OVERDUE,

@@ -247,6 +247,33 @@ class DiagnosisTest {
   }
 
   @Test
+  void followerFarBehind_isAFailure() {
+    Problem behind = singleProblem(new HealthyCluster().behind(5_000, MINUTE));
+
+    assertThat(behind.kind()).isEqualTo(Kind.CATCHING_UP);
+    assertThat(behind.kind().isFailure()).isTrue();
+    assertThat(behind.says()).contains("eu-west-b is 5000 log entries behind");
+  }
+
+  @Test
+  void followerBehind_byAMomentOrAFewEntries_isNoProblem() {
+    assertThat(new HealthyCluster().behind(5_000, Duration.ofSeconds(1)).problems()).isEmpty();
+    assertThat(new HealthyCluster().behind(20, MINUTE).problems()).isEmpty();
+  }
+
+  @Test
+  void followerFarBehind_forAnotherReason_isNotCatchingUp() {
+    for (HealthyCluster cluster :
+        List.of(
+            new HealthyCluster().fetching("eu-west-b"),
+            new HealthyCluster().missed("eu-west-a", "eu-west-b", MINUTE),
+            new HealthyCluster().standingStill("eu-west-a", "eu-west-b", MINUTE),
+            new HealthyCluster().onlyReplicaOnA())) {
+      assertThat(Backlogs.of(cluster.behind(5_000, MINUTE).responses())).isEmpty();
+    }
+  }
+
+  @Test
   void stuckReplica_isReportedOnce() {
     Problem still =
         singleProblem(

@@ -72,6 +72,8 @@ final class HealthyCluster {
   private LinkState link = LinkState.STREAMING;
   private Optional<Duration> lag = Optional.of(Duration.ofMillis(500));
   private int wrongCopies;
+  private int entriesBehind;
+  private Duration timeBehind = Duration.ZERO;
   private int replicasMax = 3;
   private Optional<Boolean> hasTakenOver = Optional.empty();
   private boolean singleRegionDomain;
@@ -112,6 +114,13 @@ final class HealthyCluster {
   HealthyCluster fetching(String node) {
     contents.put("eu-west-a", new ReplicaStatus.Content(4 << 20, 0, Duration.ZERO));
     contents.put(node, new ReplicaStatus.Content(0, 1 << 20, Duration.ofSeconds(10), true));
+    return this;
+  }
+
+  /** The node eu-west-b has applied less than its leader. */
+  HealthyCluster behind(int entries, Duration time) {
+    entriesBehind = entries;
+    timeBehind = time;
     return this;
   }
 
@@ -241,6 +250,7 @@ final class HealthyCluster {
 
   private ReplicaStatus replica(String node, Region region) {
     boolean isLeader = leaders.contains(node);
+    boolean isBehind = node.equals("eu-west-b");
     return new ReplicaStatus(
         0,
         new ReplicaStatus.Leadership(
@@ -250,8 +260,9 @@ final class HealthyCluster {
             leaderless.getOrDefault(node, Duration.ZERO),
             missedBy.getOrDefault(node, List.of()),
             isLeader && region.equals(EU) ? writesRefused : Optional.empty()),
-        new ReplicaStatus.Progress(7, 100, 90, still.getOrDefault(node, List.of())),
-        HlcTimestamp.of(1, 0),
+        new ReplicaStatus.Progress(
+            7, 10_000 - (isBehind ? entriesBehind : 0), 90, still.getOrDefault(node, List.of())),
+        HlcTimestamp.of((isBehind ? NOW.minus(timeBehind) : NOW).toEpochMilli(), 0),
         new ReplicaStatus.Outbox(9, 8, isLeader ? List.of(link(region)) : List.of()),
         region.equals(EU) ? arrivedInEu : List.of(),
         List.of(),

@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the steps that grant leases and fail regions over, one at a time. A step runs after an entry
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderRounds {
 
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderRounds.class);
   private static final int WAITING_MAX = 4_096;
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
 
@@ -157,6 +160,7 @@ final class LeaderRounds {
       return refuse(
           steps, Refusal.later(RefusalCode.NO_LEADER, "the leader has changed", RETRY_AFTER));
     } else if (ledger == null || !ledgerTerm.equals(term)) {
+      LOG.info("this controller leads the global directory, and counts leases from now");
       ledger = new LeaseLedger(ticker.nanos());
       ledgerTerm = term;
     }

@@ -283,6 +283,10 @@ public final class RegionFailovers {
       round.ledger().withdraw(order);
       return refused(outdated.get());
     } else if (state.leases().isInForce()) {
+      if (!round.ledger().isRevoking()) {
+        LOG.info(
+            "region {} gets no more leases, and is failed over after its last one", order.region());
+      }
       round.ledger().revoke(order);
       Optional<FailoverOrder> fenced = round.ledger().findFenced(state.leases(), round.nowNanos());
       if (!fenced.equals(Optional.of(order))) {

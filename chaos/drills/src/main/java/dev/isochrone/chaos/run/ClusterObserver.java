@@ -1,6 +1,9 @@
 package dev.isochrone.chaos.run;
 
 import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.diagnosis.Backlogs;
+import dev.isochrone.diagnosis.Problem;
+import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
@@ -110,6 +113,16 @@ public final class ClusterObserver implements AutoCloseable {
                                 status,
                                 (one, other) -> one instanceof Outcome.Done<?> ? one : other)));
     return statuses;
+  }
+
+  /** Says what to wait for; empty if all nodes answer and have caught up. */
+  Optional<String> backlog() {
+    SortedMap<NodeId, Outcome<NodeStatus>> statuses = status();
+    return answers(statuses).size() < statuses.size()
+        ? Optional.of("a node does not answer")
+        : Backlogs.of(new StatusResponses(directory(), statuses)).stream()
+            .map(Problem::says)
+            .findFirst();
   }
 
   /** Returns the statuses of the nodes that answered. */

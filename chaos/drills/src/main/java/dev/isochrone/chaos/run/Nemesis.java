@@ -183,9 +183,7 @@ final class Nemesis implements AutoCloseable {
           params
               .stopSignal()
               .await(
-                  TimeLimit.in(RESTART_MAX, params.ticker()),
-                  STATUS_INTERVAL,
-                  () -> Backlogs.awaited(observer.status()));
+                  TimeLimit.in(RESTART_MAX, params.ticker()), STATUS_INTERVAL, observer::backlog);
     }
   }
 
