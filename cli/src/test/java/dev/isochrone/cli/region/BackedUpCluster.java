@@ -119,9 +119,13 @@ final class BackedUpCluster implements AutoCloseable {
   /** Waits until the only backup has all acknowledged writes. */
   void awaitCovered() {
     HlcTimestamp now = now();
+    Path log = dir.resolve("backup.log");
     eventually(
         () ->
             assertThat(client.backups().readState(Coverage.ALL, Coverage::of))
+                .as(
+                    "the backup, which has printed: %s",
+                    Files.exists(log) ? Files.readString(log) : "")
                 .singleElement()
                 .matches(backup -> backup.upTo().isAfter(now)));
   }
