@@ -18,7 +18,7 @@ public final class Backlogs {
   /** Under load a follower is always a little behind, and nodes answer at different times. */
   private static final Duration BEHIND_MAX = Duration.ofSeconds(3);
 
-  /** So few entries are applied at once, however old they are. */
+  /** A smaller backlog is not reported, because applying it takes only a moment. */
   private static final int ENTRIES_BEHIND_MAX = 100;
 
   private Backlogs() {}

@@ -118,11 +118,11 @@ public final class Diagnosis {
             ? START_NODE
             : START_NODE
                 + ". To write its rows meanwhile: isochrone region failover %s. If it is lost for good: %s"
-                    .formatted(region.region(), forget(region.region())));
+                    .formatted(region.region(), forgetCommands(region.region())));
   }
 
   /** A region with transactional or inherited rows must be failed over before it is forgotten. */
-  private String forget(Region region) {
+  private String forgetCommands(Region region) {
     String first =
         new Standbys(directory).of(region).isEmpty()
                 && !new Inheritance(directory, region).canBePassedOn()
@@ -177,7 +177,7 @@ public final class Diagnosis {
           + ". It has the only replica of a partition; if its disk is lost for good, "
           + (directory.regions().size() == 1
               ? "create a new cluster, and import an export"
-              : "stop the region's servers, then: " + forget(region.region()));
+              : "stop the region's servers, then: " + forgetCommands(region.region()));
     }
     String giveUp = "isochrone node " + (stores(region, node) ? "replace " : "remove ") + node;
     return responses.successor(region, node).isPresent()

@@ -225,7 +225,7 @@ public final class RegionFailovers {
     boolean isAboutCut =
         hasOpenCut(state, order) && (order.keepsAll() || !state.departures().pending().isEmpty());
     Outcome<GlobalDirectoryState> tried =
-        isLate(state, request) || isAboutCut
+        hasFailedOverSincePlan(state, request) || isAboutCut
             ? Outcome.done(state)
             : state.apply(command(state, order)).outcome();
     return tried.map(
@@ -239,7 +239,8 @@ public final class RegionFailovers {
                     state));
   }
 
-  private static boolean isLate(GlobalDirectoryState state, FailoverRequest request) {
+  private static boolean hasFailedOverSincePlan(
+      GlobalDirectoryState state, FailoverRequest request) {
     return lastFailover(state, request.order().region())
         > request.plannedAt().orElse(Integer.MAX_VALUE);
   }
@@ -272,7 +273,7 @@ public final class RegionFailovers {
       Round round, FailoverRequest request, FailoverPlan plan) {
     GlobalDirectoryState state = round.state();
     FailoverOrder order = request.order();
-    if (order.keepsAll() && hasOpenCut(state, order) && !isLate(state, request)) {
+    if (order.keepsAll() && hasOpenCut(state, order) && !hasFailedOverSincePlan(state, request)) {
       LOG.warn("the heirs of {} shall keep all that they have", order.region());
       return then(submit(state, command(state, order)), after -> done(plan));
     } else if (plan.stage() == Stage.DONE) {
@@ -351,7 +352,10 @@ public final class RegionFailovers {
             });
   }
 
-  /** Tries the command on a copy, so that it never reaches a log that the first release reads. */
+  /**
+   * Tries the command on a copy first. A refused command must stay out of the log, which the first
+   * release may still read.
+   */
   private CompletableFuture<Outcome<GlobalDirectoryState>> submit(
       GlobalDirectoryState state, GlobalDirectoryCommand command) {
     return then(
