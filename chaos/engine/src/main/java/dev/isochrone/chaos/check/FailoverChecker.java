@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 
 /**
  * Accounts for the writes that a failover lost. {@link #check} compares the conflict records with
@@ -173,7 +174,7 @@ public final class FailoverChecker {
   /**
    * Returns the history that the heir continued. Recorded writes are refused. Reads and failed
    * conditions are left out if they show a recorded write, or if the failed region may have
-   * answered them between its first late write and its fence.
+   * answered them between its first late write and its fence. The version of a {@link HeirRewrite} is hidden.
    *
    * @param history may have rows of other regions, too
    */
@@ -193,7 +194,14 @@ public final class FailoverChecker {
         survivors.add(operation);
       }
     }
-    return new History(history.provenance(), survivors, history.faults());
+    return withoutRewrites(new History(history.provenance(), survivors, history.faults()));
+  }
+
+  private History withoutRewrites(History history) {
+    Set<String> lateKeys = records.stream().map(LateWrite::key).collect(Collectors.toSet());
+    List<Operation> operations = new ArrayList<>();
+    history.byKey().forEach((key, ofKey) -> operations.addAll(lateKeys.contains(key) ? HeirRewrite.hide(ofKey, region.epoch()) : ofKey));
+    return new History(history.provenance(), operations, history.faults());
   }
 
   private boolean isLost(Operation write) {

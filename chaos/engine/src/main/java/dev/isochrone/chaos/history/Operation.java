@@ -31,6 +31,11 @@ public record Operation(
     return new Operation(id, client, key, action, invokedNanos, other);
   }
 
+  /** Returns the same operation with another action. */
+  public Operation withAction(Action other) {
+    return new Operation(id, client, key, other, invokedNanos, outcome);
+  }
+
   /** Returns when the client learned the outcome; empty if it never did. */
   public OptionalLong endedNanos() {
     return endedNanos(outcome);

@@ -12,10 +12,12 @@ import dev.isochrone.chaos.check.linear.SearchLimits;
 import dev.isochrone.chaos.history.FaultEvent;
 import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.history.HybridTime;
+import dev.isochrone.chaos.history.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,6 +137,47 @@ class FailoverCheckerTest {
         .contains(Violation.NOT_LINEARIZABLE);
     assertThat(violations(checkRegister(checker(LATE), lines + "210..220 p1 get s=early v1")))
         .contains(Violation.NOT_LINEARIZABLE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "get s=early v8@2#3, put s=new v9@2#3, true",
+    "get s=early v8@2#3, cas s=new if v8@2#3 v9@2#3, true",
+    "get s=early v8@2#3, cas s=new if v2 v9@2#3, true",
+    "cas s=b if v1 miss v8@2#3, put s=new v9@2#3, true",
+    "cas s=b if v2 miss v8@2#3, put s=new v9@2#3, false",
+    "get s=first v8@2#3, put s=new v9@2#3, false",
+    "get s=late v8@2#3, put s=new v9@2#3, false",
+    "get s deleted v8@2#3, put s=new v9@2#3, false",
+    "get s=early v8@2#3, get s=early v9@2#3, false",
+    "put s=new v9@2#3, get s=early v8@2#3, false"
+  })
+  void survivors_heirRewritesTheRow_mustKeepItsValue(String first, String second, boolean isRight) {
+    String lines =
+        """
+        0..5      p1 put s=first v1
+        6..10     p1 put s=early v2
+        20..30    p1 put s=late v3
+        210..220  p2 %s
+        230..240  p2 %s
+        """.formatted(first, second);
+
+    assertThat(checkRegister(checker(LATE), lines) instanceof Verdict.Passed).isEqualTo(isRight);
+  }
+
+  @Test
+  void survivors_valueGetsASecondVersion_needsALateWrite() {
+    History history =
+        history(
+            """
+            0..10     p1 put s=early v1
+            210..220  p2 get s=early v8@2#3
+            """);
+    Set<Level> strong = Set.of(Level.STRONG);
+
+    assertPassed(StrongReadChecker.check(checker(LATE).survivors(history), strong));
+    assertThat(violations(StrongReadChecker.check(checker().survivors(history), strong)))
+        .containsExactly(Violation.WRITE_TWICE);
   }
 
   private static Verdict checkSet(FailoverChecker checker, String... elements) {
