@@ -23,10 +23,10 @@ import java.util.function.Consumer;
  * Takes the batches of one link to the partitions of a region, as a pure state machine. After each
  * event, its driver takes the parts that are due. It takes an advance whenever it can send one.
  *
- * <p>A round is a batch or a progress query. A partition with rows in a batch gets a part, one at a
- * time. The part begins where the partition's previous one ended, so the partition can find gaps.
- * All other partitions get an {@link Advance}, which can cover many rounds. A round is complete
- * when every partition has reached its end in one of these two ways.
+ * <p>A round is a batch or a progress query. A partition gets one part at a time, with its rows of
+ * the batches that wait. The part begins where the partition's previous one ended, so the partition
+ * can find gaps. All other partitions get an {@link Advance}, which can cover many rounds. A round
+ * is complete when every partition has reached its end in one of these two ways.
  *
  * <pre>
  *   a partition answers   then
@@ -47,6 +47,9 @@ public final class RegionReceiver {
 
   /** The link ends after about five seconds, so that its sender can report the reason. */
   private static final int RETRIES_MAX = 100;
+
+  /** Keeps the part of several batches well below the size of a log entry. */
+  private static final int JOINED_BYTES_MAX = 256 << 10;
 
   private static final Refusal GAP =
       Refusal.of(RefusalCode.NOT_READY, "a partition lacks earlier changes of the link");
@@ -83,6 +86,14 @@ public final class RegionReceiver {
 
     boolean lacksAnswers() {
       return answers.size() < rows.size();
+    }
+
+    /** Whether both batches agree in all that decides how a partition applies their rows. */
+    boolean isAppliedLike(Round other) {
+      ChangeBatch ours = batch.orElseThrow();
+      ChangeBatch theirs = other.batch.orElseThrow();
+      return ours.freeze().equals(theirs.freeze())
+          && ours.interval().isPartOfCopy() == theirs.interval().isPartOfCopy();
     }
   }
 
@@ -146,20 +157,19 @@ public final class RegionReceiver {
   public List<Part> takeParts() {
     List<Part> parts = new ArrayList<>();
     Map<Integer, Long> ends = new HashMap<>();
-    for (Round round : joinable()) {
-      round.rows.forEach(
-          (partition, changes) -> {
-            if (!round.answers.containsKey(partition)
-                && !handingOver.contains(partition)
-                && inFlight.add(partition)) {
-              ChangeBatch part =
-                  BatchSplitter.part(
-                      round.batch.orElseThrow(), ends.getOrDefault(partition, start()), changes);
-              parts.add(
-                  new Part(partition, part, answer -> onPartAnswer(round, partition, answer)));
-            }
-            ends.put(partition, round.to());
-          });
+    List<Round> open = joinable();
+    for (int i = 0; i < open.size(); i++) {
+      Round round = open.get(i);
+      for (int partition : round.rows.keySet()) {
+        if (!round.answers.containsKey(partition)
+            && !handingOver.contains(partition)
+            && inFlight.add(partition)) {
+          parts.add(
+              nextPart(
+                  partition, ends.getOrDefault(partition, start()), open.subList(i, open.size())));
+        }
+        ends.put(partition, round.to());
+      }
     }
     return parts;
   }
@@ -223,12 +233,40 @@ public final class RegionReceiver {
             }));
   }
 
-  private void onPartAnswer(Round round, int partition, Outcome<Inbox.Applied> answer) {
+  /**
+   * Joins the partition's rows of the waiting rounds. With a log entry for each round, a slow
+   * partition would lag by as many commits as the link has credits.
+   */
+  private Part nextPart(int partition, long from, List<Round> waiting) {
+    List<Round> joined = new ArrayList<>();
+    List<Change> changes = new ArrayList<>();
+    long bytes = 0;
+    for (Round round : waiting) {
+      List<Change> rows = round.rows.getOrDefault(partition, List.of());
+      bytes += rows.stream().mapToLong(Change::bytesMax).sum();
+      if (!joined.isEmpty() && (bytes > JOINED_BYTES_MAX || !round.isAppliedLike(joined.get(0)))) {
+        break;
+      }
+      if (!rows.isEmpty()) {
+        joined.add(round);
+        changes.addAll(rows);
+      }
+    }
+    ChangeBatch last = joined.get(joined.size() - 1).batch.orElseThrow();
+    return new Part(
+        partition,
+        BatchSplitter.part(last, from, changes),
+        answer -> onPartAnswer(joined, partition, answer));
+  }
+
+  private void onPartAnswer(List<Round> joined, int partition, Outcome<Inbox.Applied> answer) {
     inFlight.remove(partition);
-    if (rounds.contains(round)) {
-      check(round, answer, /* expectsGap= */ false)
+    Round last = joined.get(joined.size() - 1);
+    if (rounds.contains(last)) {
+      check(last, answer, /* expectsGap= */ false)
           .ifPresentOrElse(
-              applied -> round.answers.put(partition, applied), () -> handingOver.add(partition));
+              applied -> joined.forEach(round -> round.answers.put(partition, applied)),
+              () -> handingOver.add(partition));
       completeRounds();
     }
   }

@@ -9,6 +9,7 @@ import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.Freeze;
 import dev.isochrone.model.row.OriginPartition;
@@ -46,6 +47,8 @@ class RegionInboxTest implements PartitionDelivery {
   private final Map<Integer, Refusal> refusals = new HashMap<>();
   private final List<ChangeBatch> parts = new ArrayList<>();
   private final List<List<Advance>> advances = new ArrayList<>();
+  private Duration commitTime = Duration.ZERO;
+  private boolean isCopying;
 
   @Test
   void propose_idleLinks_shareOneAdvance() {
@@ -73,6 +76,44 @@ class RegionInboxTest implements PartitionDelivery {
     assertThat(answers).allMatch(RegionInboxTest::isApplied);
     assertThat(advances).hasSize(3);
     assertThat(partitions.values()).hasSize(128).allMatch(this::hasAll);
+  }
+
+  @Test
+  void propose_slowPartitions_lagDoesNotGrowWithTheBatches() {
+    commitTime = Duration.ofMillis(100);
+    var answers = IntStream.range(0, 60).mapToObj(i -> write(i % 3)).toList();
+    scheduler.runFor(commitTime.multipliedBy(2));
+
+    assertThat(answers).allMatch(RegionInboxTest::isApplied);
+    assertThat(parts).hasSize(4);
+    assertThat(partitions.values()).hasSize(2).allMatch(this::hasAll);
+  }
+
+  @Test
+  void propose_manyRowsWait_partsStayBounded() {
+    commitTime = Duration.ofMillis(100);
+    var answers = IntStream.range(0, 20).mapToObj(i -> write(1_000)).toList();
+    scheduler.runFor(Duration.ofSeconds(2));
+
+    assertThat(answers).allMatch(RegionInboxTest::isApplied);
+    assertThat(parts)
+        .hasSizeBetween(5, 30)
+        .allMatch(part -> part.changes().stream().mapToInt(Change::bytesMax).sum() <= 256 << 10);
+  }
+
+  @Test
+  void propose_copyEndsAmongWaitingBatches_keepsItsRowsApart() {
+    layout = layout(2, 0);
+    commitTime = Duration.ofMillis(100);
+    for (int i = 0; i < 5; i++) {
+      isCopying = i < 3;
+      var unused = write(1);
+    }
+    scheduler.runFor(Duration.ofSeconds(1));
+
+    assertThat(parts)
+        .extracting(part -> part.changes().size() + " " + part.interval().isPartOfCopy())
+        .containsExactly("1 true", "2 true", "2 false");
   }
 
   @Test
@@ -168,7 +209,9 @@ class RegionInboxTest implements PartitionDelivery {
   public CompletableFuture<Outcome<Inbox.Applied>> deliver(
       int partition, OriginPartition origin, Optional<ChangeBatch> part) {
     parts.add(part.orElseThrow());
-    return apply(partition, part);
+    CompletableFuture<Optional<ChangeBatch>> committed = new CompletableFuture<>();
+    scheduler.executeAfter(commitTime, () -> committed.complete(part));
+    return committed.thenCompose(each -> apply(partition, each));
   }
 
   @Override
@@ -217,7 +260,7 @@ class RegionInboxTest implements PartitionDelivery {
     long to = outbox.announced().sequence();
     return new ChangeBatch(
         new ChangeBatch.Source(sender, 1, 128),
-        ChangeBatch.Interval.complete(from, to),
+        new ChangeBatch.Interval(from, to, 0, 0, isCopying),
         false,
         outbox.announced().closed(),
         0,

@@ -174,7 +174,8 @@ public final class FailoverChecker {
   /**
    * Returns the history that the heir continued. Recorded writes are refused. Reads and failed
    * conditions are left out if they show a recorded write, or if the failed region may have
-   * answered them between its first late write and its fence. The version of a {@link HeirRewrite} is hidden.
+   * answered them between its first late write and its fence. The version of a {@link HeirRewrite}
+   * is hidden.
    *
    * @param history may have rows of other regions, too
    */
@@ -200,7 +201,12 @@ public final class FailoverChecker {
   private History withoutRewrites(History history) {
     Set<String> lateKeys = records.stream().map(LateWrite::key).collect(Collectors.toSet());
     List<Operation> operations = new ArrayList<>();
-    history.byKey().forEach((key, ofKey) -> operations.addAll(lateKeys.contains(key) ? HeirRewrite.hide(ofKey, region.epoch()) : ofKey));
+    history
+        .byKey()
+        .forEach(
+            (key, ofKey) ->
+                operations.addAll(
+                    lateKeys.contains(key) ? HeirRewrite.hide(ofKey, region.epoch()) : ofKey));
     return new History(history.provenance(), operations, history.faults());
   }
 

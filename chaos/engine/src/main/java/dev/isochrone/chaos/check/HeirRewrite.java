@@ -29,7 +29,8 @@ final class HeirRewrite {
             .flatMap(HeirRewrite::answeredVersions)
             .filter(version -> version.homeEpoch() == heirEpoch)
             .min(Comparator.naturalOrder());
-    if (first.isEmpty() || operations.stream().map(Operation::writtenVersion).anyMatch(first::equals)) {
+    if (first.isEmpty()
+        || operations.stream().map(Operation::writtenVersion).anyMatch(first::equals)) {
       return operations;
     }
     return operations.stream().flatMap(each -> without(first.get(), each).stream()).toList();
@@ -46,7 +47,8 @@ final class HeirRewrite {
 
   private static Optional<Operation> without(ObservedVersion rewrite, Operation operation) {
     Answer answer = operation.answer().orElse(null);
-    if (operation.action() instanceof Action.WriteIf write && write.expected().equals(Optional.of(rewrite))) {
+    if (operation.action() instanceof Action.WriteIf write
+        && write.expected().equals(Optional.of(rewrite))) {
       return answer instanceof Answer.ConditionFailed
           ? Optional.empty()
           : Optional.of(operation.withAction(new Action.Write(write.value())));
@@ -55,8 +57,12 @@ final class HeirRewrite {
       return Optional.of(operation);
     }
     Answer hidden =
-        answer instanceof Answer.ReadResult read ? withoutVersions(read) : new Answer.ConditionFailed(Optional.empty());
-    return Optional.of(operation.withOutcome(new OperationOutcome.Ok(operation.endedNanos().orElseThrow(), hidden)));
+        answer instanceof Answer.ReadResult read
+            ? withoutVersions(read)
+            : new Answer.ConditionFailed(Optional.empty());
+    return Optional.of(
+        operation.withOutcome(
+            new OperationOutcome.Ok(operation.endedNanos().orElseThrow(), hidden)));
   }
 
   /** The heir also writes a tombstone for a row that it never had. */

@@ -160,7 +160,8 @@ class FailoverCheckerTest {
         20..30    p1 put s=late v3
         210..220  p2 %s
         230..240  p2 %s
-        """.formatted(first, second);
+        """
+            .formatted(first, second);
 
     assertThat(checkRegister(checker(LATE), lines) instanceof Verdict.Passed).isEqualTo(isRight);
   }
