@@ -140,7 +140,15 @@ final class DrillRunner {
     DrillRun.Params params =
         new DrillRun.Params(
             drillCluster.deployment(), Ticker.system(), view, stopSignal, drillCluster.isOwn());
-    DrillRun.DrillResult result = DrillRun.run(drill, params, seed, build());
+    DrillRun.DrillResult result;
+    try {
+      result = DrillRun.run(drill, params, seed, build());
+    } catch (IOException | RefusedException e) {
+      Path dir = Files.createDirectories(directory(drill.name(), seed));
+      drillCluster.copyLogsTo(dir);
+      view.print(drill.name() + " could not finish; the servers' logs are in " + dir);
+      throw e;
+    }
     leaderships.addAll(result.leaderships());
     Path unused = write(result, drillCluster, view, json);
     return result;
