@@ -62,6 +62,17 @@ public interface Inbox {
           resolved.min(other.resolved));
     }
 
+    /** The same progress, but not beyond the end of a batch. */
+    Applied upTo(ChangeBatch batch) {
+      return new Applied(
+          Math.min(cursor, batch.interval().to()),
+          frontier.min(batch.closed()),
+          greatestCursor,
+          greatestFrontier,
+          hasRestarted,
+          resolved);
+    }
+
     /** Returns a copy that says whether a partition has restarted. */
     public Applied withRestart(boolean restarted) {
       return new Applied(cursor, frontier, greatestCursor, greatestFrontier, restarted, resolved);

@@ -88,7 +88,7 @@ public final class RegionReceiver {
       return answers.size() < rows.size();
     }
 
-    /** Whether both batches agree in all that decides how a partition applies their rows. */
+    /** Whether a partition treats the rows of two batches of one source alike. */
     boolean isAppliedLike(Round other) {
       ChangeBatch ours = batch.orElseThrow();
       ChangeBatch theirs = other.batch.orElseThrow();
@@ -307,10 +307,15 @@ public final class RegionReceiver {
     }
   }
 
+  /** No answer covers a later open round, whose credit the sender would then use too early. */
   private void complete(int count, Outcome<Inbox.Applied> outcome) {
-    List<Round> completed = rounds.subList(0, count);
-    completed.forEach(round -> round.onEnd.accept(outcome));
-    completed.clear();
+    for (int i = 0; i < count; i++) {
+      Round round = rounds.remove(0);
+      round.onEnd.accept(
+          rounds.isEmpty()
+              ? outcome
+              : outcome.map(applied -> round.batch.map(applied::upTo).orElse(applied)));
+    }
   }
 
   /** The sequence that all partitions have reached. */

@@ -49,6 +49,7 @@ class RegionInboxTest implements PartitionDelivery {
   private final List<List<Advance>> advances = new ArrayList<>();
   private Duration commitTime = Duration.ZERO;
   private boolean isCopying;
+  private Freeze freeze = Freeze.NONE;
 
   @Test
   void propose_idleLinks_shareOneAdvance() {
@@ -87,6 +88,33 @@ class RegionInboxTest implements PartitionDelivery {
     assertThat(answers).allMatch(RegionInboxTest::isApplied);
     assertThat(parts).hasSize(4);
     assertThat(partitions.values()).hasSize(2).allMatch(this::hasAll);
+  }
+
+  @Test
+  void propose_joinedBatches_eachAnswerFreesOnlyItsOwnCredit() {
+    commitTime = Duration.ofMillis(100);
+    var answers = List.of(write(40), write(40), write(1), write(40));
+    scheduler.runFor(Duration.ofSeconds(1));
+
+    var applied = answers.stream().map(answer -> answer.join().toOptional().orElseThrow()).toList();
+    assertThat(applied).extracting(Inbox.Applied::cursor).containsExactly(40L, 80L, 81L, 121L);
+    assertThat(applied).extracting(Inbox.Applied::frontier).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void propose_freezeAmongWaitingBatches_keepsEarlierRowsApart() {
+    layout = layout(2, 0);
+    commitTime = Duration.ofMillis(100);
+    var before = List.of(write(1), write(1), write(1));
+    freeze = new Freeze(2, outbox.announced().closed(), /* hasFailovers= */ false, List.of());
+    var after = write(1);
+    scheduler.runFor(Duration.ofSeconds(1));
+
+    assertThat(before).allMatch(RegionInboxTest::isApplied);
+    assertThat(after).matches(RegionInboxTest::isApplied);
+    assertThat(parts)
+        .extracting(ChangeBatch::freeze)
+        .containsExactly(Freeze.NONE, Freeze.NONE, freeze);
   }
 
   @Test
@@ -265,7 +293,7 @@ class RegionInboxTest implements PartitionDelivery {
         outbox.announced().closed(),
         0,
         outbox.upTo(to).stream().skip(from).toList(),
-        Freeze.NONE);
+        freeze);
   }
 
   private static Layout manyPartitions() {
