@@ -144,9 +144,13 @@ final class DrillRunner {
     try {
       result = DrillRun.run(drill, params, seed, build());
     } catch (IOException | RefusedException e) {
-      Path dir = Files.createDirectories(directory(drill.name(), seed));
-      drillCluster.copyLogsTo(dir);
-      view.print(drill.name() + " could not finish; the servers' logs are in " + dir);
+      try {
+        Path dir = Files.createDirectories(directory(drill.name(), seed));
+        drillCluster.copyLogsTo(dir);
+        view.print(drill.name() + " could not finish; the servers' logs are in " + dir);
+      } catch (IOException copying) {
+        e.addSuppressed(copying);
+      }
       throw e;
     }
     leaderships.addAll(result.leaderships());

@@ -8,14 +8,15 @@ import dev.isochrone.chaos.history.Operation;
 import dev.isochrone.chaos.history.OperationOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
 
 /**
  * Accounts for the writes that a failover lost. {@link #check} compares the conflict records with
@@ -174,8 +175,7 @@ public final class FailoverChecker {
   /**
    * Returns the history that the heir continued. Recorded writes are refused. Reads and failed
    * conditions are left out if they show a recorded write, or if the failed region may have
-   * answered them between its first late write and its fence. The version of a {@link HeirRewrite}
-   * is hidden.
+   * answered them between its first late write and its fence. Each {@link HeirRewrite} is undone.
    *
    * @param history may have rows of other regions, too
    */
@@ -185,6 +185,7 @@ public final class FailoverChecker {
             .filter(this::isLost)
             .mapToLong(Operation::invokedNanos)
             .reduce(region.orderedNanos(), Math::min);
+    Map<String, HeirRewrite> rewrites = rewrites(history);
     List<Operation> survivors = new ArrayList<>();
     for (Operation operation : history.operations()) {
       if (isLost(operation)) {
@@ -192,22 +193,24 @@ public final class FailoverChecker {
             operation.withOutcome(
                 new OperationOutcome.Failed(operation.endedNanos().orElseThrow(), "LATE")));
       } else if (!isDoubtful(operation, since)) {
-        survivors.add(operation);
+        HeirRewrite rewrite = rewrites.get(operation.key());
+        survivors.add(rewrite == null ? operation : rewrite.undo(operation));
       }
     }
-    return withoutRewrites(new History(history.provenance(), survivors, history.faults()));
+    return new History(history.provenance(), survivors, history.faults());
   }
 
-  private History withoutRewrites(History history) {
-    Set<String> lateKeys = records.stream().map(LateWrite::key).collect(Collectors.toSet());
-    List<Operation> operations = new ArrayList<>();
-    history
-        .byKey()
-        .forEach(
-            (key, ofKey) ->
-                operations.addAll(
-                    lateKeys.contains(key) ? HeirRewrite.hide(ofKey, region.epoch()) : ofKey));
-    return new History(history.provenance(), operations, history.faults());
+  private Map<String, HeirRewrite> rewrites(History history) {
+    SortedMap<String, List<Operation>> byKey = history.byKey();
+    Map<String, HeirRewrite> rewrites = new HashMap<>();
+    for (String key : records.stream().map(LateWrite::key).distinct().toList()) {
+      HeirRewrite.find(
+              byKey.getOrDefault(key, List.of()),
+              region.epoch(),
+              version -> isRecorded(key, version))
+          .ifPresent(rewrite -> rewrites.put(key, rewrite));
+    }
+    return rewrites;
   }
 
   private boolean isLost(Operation write) {

@@ -9,70 +9,96 @@ import dev.isochrone.chaos.history.VersionedValue;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * An heir answers a late write by giving the row a new version with the same content (ADR 0037). No
- * client wrote that version, so checkers must judge such a row by its value alone.
+ * client wrote that version, so checkers must see its source instead.
+ *
+ * @param source the version that the heir inherited; empty if it had none, and wrote a tombstone
  */
-final class HeirRewrite {
-  private HeirRewrite() {}
-
+record HeirRewrite(ObservedVersion version, Optional<VersionedValue> source) {
   /**
-   * Hides the heir's first version of a row, unless a write was acknowledged with it.
+   * Finds the heir's first version, if no write was acknowledged with it, and reads show it with
+   * the inherited content.
    *
    * @param operations on one key that has a late write
+   * @param isLate whether a version has a conflict record
    */
-  static List<Operation> hide(List<Operation> operations, int heirEpoch) {
-    Optional<ObservedVersion> first =
+  static Optional<HeirRewrite> find(
+      List<Operation> operations, int heirEpoch, Predicate<ObservedVersion> isLate) {
+    List<VersionedValue> known =
         operations.stream()
-            .flatMap(HeirRewrite::answeredVersions)
-            .filter(version -> version.homeEpoch() == heirEpoch)
-            .min(Comparator.naturalOrder());
-    if (first.isEmpty()
-        || operations.stream().map(Operation::writtenVersion).anyMatch(first::equals)) {
-      return operations;
-    }
-    return operations.stream().flatMap(each -> without(first.get(), each).stream()).toList();
-  }
-
-  private static Stream<ObservedVersion> answeredVersions(Operation operation) {
-    if (operation.answer().orElse(null) instanceof Answer.ConditionFailed failed) {
-      return failed.foundVersion().stream();
-    }
+            .flatMap(HeirRewrite::contents)
+            .filter(each -> each.version().isPresent())
+            .toList();
+    Optional<VersionedValue> source =
+        known.stream()
+            .filter(
+                each -> versionOf(each).homeEpoch() < heirEpoch && !isLate.test(versionOf(each)))
+            .max(Comparator.comparing(HeirRewrite::versionOf));
+    Optional<String> inherited = source.flatMap(VersionedValue::value);
     return Stream.concat(
-        operation.writtenVersion().stream(),
-        KeyHistory.values(operation).stream().flatMap(value -> value.version().stream()));
+            known.stream().map(HeirRewrite::versionOf),
+            operations.stream().flatMap(each -> found(each).stream()))
+        .filter(version -> version.homeEpoch() == heirEpoch)
+        .min(Comparator.naturalOrder())
+        .filter(
+            first ->
+                operations.stream()
+                    .map(Operation::writtenVersion)
+                    .noneMatch(Optional.of(first)::equals))
+        .filter(
+            first ->
+                known.stream()
+                    .filter(each -> versionOf(each).equals(first))
+                    .allMatch(each -> each.value().equals(inherited)))
+        .map(first -> new HeirRewrite(first, source));
   }
 
-  private static Optional<Operation> without(ObservedVersion rewrite, Operation operation) {
-    Answer answer = operation.answer().orElse(null);
-    if (operation.action() instanceof Action.WriteIf write
-        && write.expected().equals(Optional.of(rewrite))) {
-      return answer instanceof Answer.ConditionFailed
-          ? Optional.empty()
-          : Optional.of(operation.withAction(new Action.Write(write.value())));
+  /** Returns the operation as if the row still had its source version. */
+  Operation undo(Operation operation) {
+    Operation undone = operation;
+    if (operation.action() instanceof Action.WriteIf write && is(write.expected())) {
+      undone =
+          undone.withAction(
+              new Action.WriteIf(source.flatMap(VersionedValue::version), write.value()));
     }
-    if (answeredVersions(operation).noneMatch(rewrite::equals)) {
-      return Optional.of(operation);
+    if (is(found(operation))) {
+      // If no read shows the version, it may also be that of a write without an answer.
+      return withAnswer(undone, new Answer.ConditionFailed(Optional.empty()));
     }
-    Answer hidden =
-        answer instanceof Answer.ReadResult read
-            ? withoutVersions(read)
-            : new Answer.ConditionFailed(Optional.empty());
-    return Optional.of(
-        operation.withOutcome(
-            new OperationOutcome.Ok(operation.endedNanos().orElseThrow(), hidden)));
+    if (operation.answer().orElse(null) instanceof Answer.ReadResult read
+        && read.values().stream().anyMatch(value -> is(value.version()))) {
+      return withAnswer(
+          undone, new Answer.ReadResult(source.stream().toList(), read.stalenessNanos()));
+    }
+    return undone;
   }
 
-  /** The heir also writes a tombstone for a row that it never had. */
-  private static Answer withoutVersions(Answer.ReadResult read) {
-    return new Answer.ReadResult(
-        read.values().stream()
-            .map(VersionedValue::value)
-            .filter(Optional::isPresent)
-            .map(value -> new VersionedValue(Optional.empty(), value))
-            .toList(),
-        read.stalenessNanos());
+  private boolean is(Optional<ObservedVersion> other) {
+    return other.equals(Optional.of(version));
+  }
+
+  private static Stream<VersionedValue> contents(Operation operation) {
+    return operation.writtenVersion().isPresent()
+        ? Stream.of(new VersionedValue(operation.writtenVersion(), operation.value()))
+        : KeyHistory.values(operation).stream();
+  }
+
+  private static ObservedVersion versionOf(VersionedValue value) {
+    return value.version().orElseThrow();
+  }
+
+  private static Optional<ObservedVersion> found(Operation operation) {
+    return operation.answer().orElse(null) instanceof Answer.ConditionFailed failed
+        ? failed.foundVersion()
+        : Optional.empty();
+  }
+
+  private static Operation withAnswer(Operation operation, Answer answer) {
+    return operation.withOutcome(
+        new OperationOutcome.Ok(operation.endedNanos().orElseThrow(), answer));
   }
 }

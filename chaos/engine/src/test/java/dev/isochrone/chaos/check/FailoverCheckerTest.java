@@ -146,6 +146,8 @@ class FailoverCheckerTest {
     "get s=early v8@2#3, cas s=new if v2 v9@2#3, true",
     "cas s=b if v1 miss v8@2#3, put s=new v9@2#3, true",
     "cas s=b if v2 miss v8@2#3, put s=new v9@2#3, false",
+    "cas s=a if v8@2#3 v9@2#3, get s=early v8@2#3, false",
+    "get s=early v8@2#3, cas s=b if v8@2#3 miss v8@2#3, false",
     "get s=first v8@2#3, put s=new v9@2#3, false",
     "get s=late v8@2#3, put s=new v9@2#3, false",
     "get s deleted v8@2#3, put s=new v9@2#3, false",
@@ -164,6 +166,33 @@ class FailoverCheckerTest {
             .formatted(first, second);
 
     assertThat(checkRegister(checker(LATE), lines) instanceof Verdict.Passed).isEqualTo(isRight);
+  }
+
+  @Test
+  void survivors_twoConditionsOnTheRewriteHold_isALostUpdate() {
+    String lines =
+        """
+        0..10     p1 put s=early v1
+        210..220  p2 get s=early v7@2#3
+        230..240  p2 cas s=a if v7@2#3 v8@2#3
+        250..260  p2 cas s=b if v7@2#3 v9@2#3
+        """;
+
+    assertThat(violations(checkRegister(checker(LATE), lines)))
+        .contains(Violation.NOT_LINEARIZABLE);
+  }
+
+  @Test
+  void survivors_firstWriteOfTheHeirGotNoAnswer_keepsItsVersion() {
+    History history =
+        history(
+            """
+            0..10     p1 put s=early v1
+            210..?    p2 put s=new
+            230..240  p2 get s=new v8@2#3
+            """);
+
+    assertThat(checker(LATE).survivors(history)).isEqualTo(history);
   }
 
   @Test
