@@ -223,9 +223,11 @@ final class Migrations {
     if (life.present().find("m").isPresent()) {
       life.both("REFRESH MATERIALIZED VIEW m");
     } else {
-      life.both(
-          "CREATE MATERIALIZED VIEW m AS SELECT id FROM "
-              + life.present().find("v").orElseGet(life::table).name());
+      String create =
+          "CREATE MATERIALIZED VIEW m %s AS SELECT id FROM "
+              + life.present().find("v").orElseGet(life::table).name();
+      String residency = life.isResident() ? "WITH (residency = '" + Operator.BOTH + "')" : "";
+      life.ours(create.formatted(residency), life.model.sql.state(create.formatted("")));
     }
   }
 

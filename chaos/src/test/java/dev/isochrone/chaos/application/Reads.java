@@ -192,8 +192,11 @@ final class Reads {
     String query =
         "SELECT %s, count(*) FROM %s GROUP BY 1"
             .formatted(life.pick(table.fields()).name(), table.name());
+    String residency = life.isResident() ? ", residency = '" + Operator.BOTH + "'" : "";
     life.ours(
-        "CREATE MATERIALIZED VIEW counts WITH (refresh = 'continuous') AS " + query, Life.DONE);
+        "CREATE MATERIALIZED VIEW counts WITH (refresh = 'continuous'%s) AS %s"
+            .formatted(residency, query),
+        Life.DONE);
     for (int id : life.choose.some(3, () -> life.choose.below(ColumnType.IDS))) {
       Writes.insert(life, table, id);
     }
