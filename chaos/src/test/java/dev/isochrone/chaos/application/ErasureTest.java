@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Erasures and subjects on related tables. Each value of the erased customer contains "secret". */
@@ -282,6 +283,30 @@ class ErasureTest {
         "SELECT erase('customers', 1)");
     assertThat(sql.rows("SELECT id FROM posts WHERE editor IS NULL")).containsExactly("2");
     assertThat(asOf(before, "SELECT id FROM posts")).containsExactly("2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"int, id", "text, handle"})
+  void restore_parentWasErasedBeforeItsBackup_needsAWaiver(String type, String column)
+      throws Exception {
+    sql.run(
+        "CREATE TABLE authors (id bigint PRIMARY KEY, handle text UNIQUE);"
+            + " CREATE TABLE posts (id int PRIMARY KEY, author %s REFERENCES authors (%s) ON DELETE SET NULL)"
+                .formatted(type, column));
+    operator.backup.reach(Cluster.now());
+    sql.run(
+        "INSERT INTO authors VALUES (1, '1'), (2, '2')",
+        "INSERT INTO posts VALUES (1, '1'), (2, '2')");
+    HlcTimestamp before = Cluster.now();
+    sql.run("SELECT erase('authors', 1)");
+    operator.backup.reach(Cluster.now());
+    sql.run("DROP TABLE authors, posts");
+
+    String restore = "restore --table %s.posts --at " + before + " --from " + operator.backup.place;
+    run(restore).requireRefused("in 1 of its rows");
+    run(restore + " --waive foreign-keys").requireDone();
+    assertThat(sql.state("ALTER TABLE posts VALIDATE CONSTRAINT posts_author_fkey"))
+        .isEqualTo("23503");
   }
 
   @Test

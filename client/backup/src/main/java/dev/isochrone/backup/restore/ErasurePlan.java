@@ -280,7 +280,7 @@ final class ErasurePlan {
     Table child = reference.child();
     boolean hasFound = false;
     for (Selection.Part part : savedParts(child.spec())) {
-      Orphans orphans = orphansIn(part, reference);
+      Orphans orphans = orphansIn(part, reference, /* countsUnsaved= */ false);
       orphans.removeAdopted();
       hasFound |= rowsOf(child.spec()).addRows(orphans.keys());
       if (!orphans.living().isEmpty()) {
@@ -293,15 +293,23 @@ final class ErasurePlan {
     return hasFound;
   }
 
-  /** With residency by home, a foreign key holds within each domain. */
-  private Orphans orphansIn(Selection.Part children, Reference reference)
+  /**
+   * With residency by home, a foreign key holds within each domain.
+   *
+   * @param countsUnsaved whether a parent that the backup lacks counts as erased
+   */
+  private Orphans orphansIn(Selection.Part children, Reference reference, boolean countsUnsaved)
       throws IOException, FormatException {
     TableSpec parent = reference.parent().spec();
     Orphans orphans = new Orphans(reader, reference, children, moment);
-    for (Selection.Part part : savedParts(parent)) {
-      if (!parent.placement().isResidentByHome() || part.domain().equals(children.domain())) {
-        orphans.readParents(part, rowsOf(parent));
-      }
+    List<Selection.Part> parents = savedParts(parent);
+    parents.removeIf(
+        part -> parent.placement().isResidentByHome() && !part.domain().equals(children.domain()));
+    if (countsUnsaved && !parents.isEmpty()) {
+      orphans.findUnsavedParents(parents);
+    }
+    for (Selection.Part part : parents) {
+      orphans.readParents(part, rowsOf(parent));
     }
     orphans.readChildren(rowsOf(reference.child().spec()));
     return orphans;
@@ -331,7 +339,7 @@ final class ErasurePlan {
   }
 
   private void checkParents(Reference reference) throws IOException, FormatException {
-    Set<Key> orphans = findOrphans(reference);
+    Set<Key> orphans = findOrphans(reference, /* countsUnsaved= */ reference.key().isValid());
     if (orphans.isEmpty()) {
       return;
     }
@@ -344,6 +352,11 @@ final class ErasurePlan {
         actionOf(reference) == Action.SET_NULL
             ? DetachedRows.findObstacle(schema, reference)
             : Optional.of("the key of that moment does not say to set them to null");
+    if (!orphans.equals(findOrphans(reference, /* countsUnsaved= */ false))) {
+      obstacle =
+          Optional.of(
+              "the backup lacks some of these parents, which may also be missing for another reason");
+    }
     if (obstacle.isEmpty()) {
       detached.add(reference, orphans);
       shortened.add(reference.child());
@@ -363,7 +376,8 @@ final class ErasurePlan {
             + ", so it is not valid; delete or change these rows, then run ALTER TABLE with VALIDATE CONSTRAINT");
   }
 
-  private Set<Key> findOrphans(Reference reference) throws IOException, FormatException {
+  private Set<Key> findOrphans(Reference reference, boolean countsUnsaved)
+      throws IOException, FormatException {
     Table parent = reference.parent();
     Table child = reference.child();
     if (partsOf(child.spec()).stream().allMatch(Selection.Part::isCopy)
@@ -373,7 +387,7 @@ final class ErasurePlan {
     }
     Set<Key> orphans = new HashSet<>();
     for (Selection.Part part : partsOf(child.spec())) {
-      orphans.addAll(orphansIn(part, reference).living());
+      orphans.addAll(orphansIn(part, reference, countsUnsaved).living());
     }
     return orphans;
   }

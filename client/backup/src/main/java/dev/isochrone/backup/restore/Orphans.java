@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -20,6 +21,8 @@ import java.util.Set;
  * deleted before the moment, because a restore writes their versions, too. Not thread-safe.
  */
 final class Orphans {
+  private static final long USUAL_PARENTS = 1_000_000;
+
   private final PartReader reader;
   private final Reference reference;
   private final ReferenceReader values;
@@ -40,14 +43,28 @@ final class Orphans {
     this.moment = moment;
   }
 
+  /**
+   * Counts the parents as erased that the backup lacks: an erasure can remove a row from the
+   * history before the backup has read it. Call it before {@link #readParents}, which compares
+   * exactly.
+   */
+  void findUnsavedParents(List<Selection.Part> parents) throws IOException, FormatException {
+    SeenValues saved = new SeenValues(USUAL_PARENTS);
+    for (Selection.Part part : parents) {
+      reader.forEach(
+          part, version -> ofParent(version).map(Object::toString).ifPresent(saved::add));
+    }
+    reader.forEach(
+        children,
+        version ->
+            ofChild(version).filter(each -> !saved.contains(each.toString())).ifPresent(gone::add));
+  }
+
   void readParents(Selection.Part parents, ErasedRows erased) throws IOException, FormatException {
     reader.forEach(
         parents,
         version ->
-            version
-                .document()
-                .map(row -> values.ofParent(reference.parent().codec().decode(version.key(), row)))
-                .filter(each -> !each.isEmpty())
+            ofParent(version)
                 .ifPresent(
                     erased.contains(version.key(), version.time()) ? gone::add : gone::remove));
   }
@@ -93,9 +110,21 @@ final class Orphans {
   }
 
   private boolean isOrphan(PartReader.Version version) {
-    return gone.contains(
-        values.ofChild(
-            reference.child().codec().decode(version.key(), version.document().orElseThrow())));
+    return ofChild(version).filter(gone::contains).isPresent();
+  }
+
+  private Optional<List<Object>> ofParent(PartReader.Version version) {
+    return version
+        .document()
+        .map(row -> values.ofParent(reference.parent().codec().decode(version.key(), row)))
+        .filter(each -> !each.isEmpty());
+  }
+
+  private Optional<List<Object>> ofChild(PartReader.Version version) {
+    return version
+        .document()
+        .map(row -> values.ofChild(reference.child().codec().decode(version.key(), row)))
+        .filter(each -> !each.isEmpty());
   }
 
   Set<Key> keys() {

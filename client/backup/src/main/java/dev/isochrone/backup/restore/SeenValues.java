@@ -1,0 +1,38 @@
+package dev.isochrone.backup.restore;
+
+import com.google.common.hash.BloomFilter;
+import com.google.common.hash.Funnels;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Remembers texts in 8 to 16 bytes each, however long they are. Not thread-safe. */
+final class SeenValues {
+  private static final double ERROR_RATE = 1e-12;
+
+  /** Each has twice the capacity of the one before it. */
+  private final List<BloomFilter<CharSequence>> filters = new ArrayList<>();
+
+  private final long firstCapacity;
+  private long room;
+
+  SeenValues(long firstCapacity) {
+    this.firstCapacity = firstCapacity;
+  }
+
+  void add(String value) {
+    if (contains(value)) {
+      return;
+    }
+    if (room == 0) {
+      room = firstCapacity << filters.size();
+      filters.add(BloomFilter.create(Funnels.unencodedCharsFunnel(), room, ERROR_RATE));
+    }
+    filters.get(filters.size() - 1).put(value);
+    room--;
+  }
+
+  /** True for every added text, and for almost no other. */
+  boolean contains(String value) {
+    return filters.stream().anyMatch(filter -> filter.mightContain(value));
+  }
+}
