@@ -126,6 +126,19 @@ class StagedCommitsTest {
   }
 
   @Test
+  void firstNotify_whileAMigrationCommits_waits() throws Exception {
+    var commit = hold(us, "CREATE TABLE other (); UPDATE t SET v = -v", Point.APPLYING);
+
+    eu.run("SET lock_timeout = 100");
+    assertThat(eu.state("NOTIFY news")).isEqualTo("55P03");
+    eu.run("RESET lock_timeout");
+    var notify = eu.start("NOTIFY news");
+    resume();
+
+    assertThat(List.of(commit, notify)).extracting(CompletableFuture::join).containsOnly(DONE);
+  }
+
+  @Test
   @Tag("full")
   void commits_thatWaitForEachOthersTables_endWithADeadlock() throws Exception {
     eu.run(

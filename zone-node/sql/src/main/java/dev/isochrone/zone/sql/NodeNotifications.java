@@ -27,6 +27,7 @@ import dev.isochrone.sql.store.StoreNotifications;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
+import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +57,10 @@ record NodeNotifications(
       Set<DomainName> domains) {
     admit("Sql/Notify", AuditLevel.WRITES);
     StoreContext context = stores.context();
-    TableSpec queue = queueOf(narrowest(domains));
+    NodeTransaction own = (NodeTransaction) transaction;
+    TableSpec queue = own.afterMigrations(() -> queueOf(narrowest(domains)));
     Region home =
-        ((NodeTransaction) transaction)
-            .firstHome()
+        own.firstHome()
             .filter(region -> context.directory().mayHold(queue, region))
             .orElse(context.gateway().localRegion());
     long sent = stores.nextSendTime();
@@ -118,6 +119,9 @@ record NodeNotifications(
         TableSpec queue = NotificationRows.define(domain, stores.context().node().clock().now());
         changes.change(new TableChange(tables, List.of(queue), List.of(), List.of()), waiter);
       } catch (SqlException e) {
+        if (e.refusal().filter(Refusals::isClosed).isPresent()) {
+          throw e;
+        }
         obstacle = String.valueOf(e.getMessage());
         attemptsLeft =
             SqlErrors.toRefusal(e).code() == RefusalCode.CONDITION_FAILED ? attemptsLeft : 0;

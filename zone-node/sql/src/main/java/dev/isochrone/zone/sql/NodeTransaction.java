@@ -166,6 +166,11 @@ final class NodeTransaction implements StoreTransaction {
     return firstHome;
   }
 
+  /** Runs work again while a migration refuses it, like a wait for a lock. */
+  <T> T afterMigrations(Supplier<T> work) {
+    return closed.repeat(List::of, waiter, work);
+  }
+
   StoreContext context() {
     return context;
   }
