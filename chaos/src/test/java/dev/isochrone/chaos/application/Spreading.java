@@ -79,11 +79,14 @@ final class Spreading {
   static void dropCopies(Life life) throws Exception {
     Relation table = life.table(any -> life.operator.areAllServing());
     String relocate = "table relocate " + life.qualified(table.name()) + " --copies ";
+    // Copies go with their history and return without it, so a backup that lagged would get a hole.
+    life.backup().reach(Cluster.now());
     life.command(relocate + "none").requireDone();
     for (int i = 0; i < STEPS; i++) {
       life.take(life.choose.of(MEANWHILE));
     }
     life.command(relocate + "all").requireDone();
+    life.backup().reach(Cluster.now());
   }
 
   /**
