@@ -7,6 +7,7 @@ import dev.isochrone.api.v1.ShowRelocationRequest;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.HomeScope;
+import dev.isochrone.model.home.Relocation;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
@@ -19,6 +20,7 @@ import dev.isochrone.wire.home.HomesWire;
 import dev.isochrone.wire.relocation.RelocationStatus;
 import dev.isochrone.wire.relocation.RelocationWire;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -144,11 +146,13 @@ public final class Relocations {
    *
    * @param onProgress gets each status before the end
    * @throws RefusedException {@code NOT_READY} after the timeout; the relocation goes on. {@code
-   *     OUTCOME_UNKNOWN} if the next one has begun
+   *     OUTCOME_UNKNOWN} if the next one has begun, and this call has not seen it pass the stage
+   *     COPY
    */
   public RelocationStatus await(int id, Duration timeout, Consumer<RelocationStatus> onProgress)
       throws RefusedException, InterruptedException {
     TimeLimit deadline = TimeLimit.in(timeout, client.newDeadline().ticker());
+    Optional<RelocationStatus> decided = Optional.empty();
     Optional<RelocationStatus> status = poll();
     while (status.filter(known -> known.hasEnded() || known.id() != id).isEmpty()) {
       if (deadline.isExpired()) {
@@ -157,11 +161,24 @@ public final class Relocations {
                 "relocation " + id + " goes on; see 'isochrone relocation status'")
             .asException();
       }
+      if (decided.isEmpty()) {
+        decided = status.filter(known -> known.stage() != Relocation.Stage.COPY);
+      }
       status.ifPresent(onProgress);
       IsochroneClient.pause(POLL_MILLIS);
       status = poll();
     }
-    if (status.orElseThrow().id() != id) {
+    int lastId = status.orElseThrow().id();
+    if (lastId > id && decided.isPresent()) {
+      client.awaitDirectory(known -> known.overrides().versions().current() >= lastId);
+      return new RelocationStatus(
+          id,
+          decided.get().change(),
+          Relocation.Stage.ENDED,
+          decided.get().isGivenUp(),
+          List.of(),
+          List.of());
+    } else if (lastId != id) {
       throw Refusal.of(
               RefusalCode.OUTCOME_UNKNOWN,
               "another relocation has followed "

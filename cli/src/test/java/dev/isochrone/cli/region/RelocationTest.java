@@ -15,12 +15,14 @@ import dev.isochrone.client.Table;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.home.Relocation;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.wire.relocation.RelocationStatus;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -226,6 +228,31 @@ class RelocationTest {
         .isTrue();
     assertThat(storedRows(US, "orders")).isZero();
     assertThat(done(run("get orders eu-west/1"))).contains(WEST);
+  }
+
+  @Test
+  void await_nextRelocationBeginsBetweenTwoPolls_knowsTheEnd() throws Exception {
+    done(run("table create parcels --key id --pinned eu-west"));
+    done(run("table relocate parcels --copies none --wait 0"));
+    int id = client.relocations().status().id();
+
+    var end =
+        client
+            .relocations()
+            .await(
+                id,
+                Duration.ofMinutes(2),
+                status -> {
+                  if (status.stage() != Relocation.Stage.COPY) {
+                    eventually(() -> done(run("table relocate parcels --copies all")));
+                  }
+                });
+
+    assertThat(client.relocations().status().id()).isGreaterThan(id);
+    assertThat(end)
+        .returns(id, RelocationStatus::id)
+        .returns(true, RelocationStatus::hasEnded)
+        .returns(false, RelocationStatus::isGivenUp);
   }
 
   /**
