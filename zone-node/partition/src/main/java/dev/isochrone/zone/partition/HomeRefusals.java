@@ -68,4 +68,14 @@ public final class HomeRefusals {
             + " have not arrived; if that region is down, see 'isochrone region failover'",
         retryAfter);
   }
+
+  /** For requests at a new region that has inherited rows before it had their first copy. */
+  public static Refusal waitingForFirstCopy(Region formerHome) {
+    return Refusal.later(
+        RefusalCode.NOT_READY,
+        "this region is new, and still lacks rows of "
+            + formerHome
+            + "; start that region, or see 'isochrone region forget' if it is lost",
+        Duration.ofMillis(200));
+  }
 }

@@ -22,7 +22,9 @@ import dev.isochrone.model.row.Settlement;
 import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
 import dev.isochrone.zone.partition.FailoverHarness.Member;
+import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.homes.OwnershipCommand;
 import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.RowCommand;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -142,7 +145,7 @@ class LateWritesTest {
   }
 
   @Test
-  void receive_heirIsNewAndLacksItsFirstCopy_appliesTheChange() {
+  void receive_heirIsNewAndLacksItsFirstCopy_servesOnlyAfterApplyingIt() {
     Directory moved = FailoverHarness.moved(THIRD, 3, Map.of(OLD, 3), Map.of(OLD, 3));
     Directory failed =
         new Directory(
@@ -159,11 +162,19 @@ class LateWritesTest {
     old.put(0, document(1));
     old.follow(failed);
     third.follow(failed);
+    Home home = new Home(THIRD, 1, 3, new TreeMap<>(Map.of(OLD, 3)));
+    Ownership before = new Ownership(THIRD, failed, third.metadata());
 
     third.receive(old);
 
     assertThat(third.document(0)).contains(document(1));
     assertThat(third.conflicts()).isEmpty();
+    assertThat(before.check(FailoverHarness.TABLE, home))
+        .contains(HomeRefusals.waitingForFirstCopy(OLD));
+    assertThat(before.writers(home)).containsExactly(THIRD, OLD);
+    Ownership after = new Ownership(THIRD, failed, third.metadata());
+    assertThat(after.check(FailoverHarness.TABLE, home)).isEmpty();
+    assertThat(after.writers(home)).containsExactly(THIRD);
   }
 
   @Test

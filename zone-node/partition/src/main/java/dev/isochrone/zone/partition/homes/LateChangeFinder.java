@@ -1,6 +1,5 @@
 package dev.isochrone.zone.partition.homes;
 
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
@@ -17,7 +16,6 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.Placement;
-import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.Succession;
 import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.rows.LateChanges;
@@ -138,7 +136,7 @@ public record LateChangeFinder(Region region, Directory directory) {
         };
     Optional<TableSpec> table =
         writer
-            .filter(failed -> !lacksFirstCopy(failed, log))
+            .filter(failed -> !new Ownership(region, directory, log).lacksFirstCopy(failed))
             .flatMap(any -> directory.table(change.key().tableId()));
     return table.isEmpty()
         ? Optional.empty()
@@ -146,20 +144,6 @@ public record LateChangeFinder(Region region, Directory directory) {
             .fold(
                 place -> candidate(change.sequence(), writer.orElseThrow(), place.home()),
                 noHome -> Optional.empty());
-  }
-
-  /**
-   * A new region serves no rows of an older one before it has their first copy, so no reader has
-   * missed them.
-   */
-  boolean lacksFirstCopy(Region writer, PartitionMetadata log) {
-    return directory.joinedLater().contains(region)
-        && directory
-            .region(writer)
-            .map(RegionEntry::origin)
-            .filter(origin -> origin.compareTo(log.identity().orElseThrow().self().origin()) < 0)
-            .filter(origin -> OriginFrontier.of(log, origin).frontier().equals(HlcTimestamp.MIN))
-            .isPresent();
   }
 
   private Optional<Candidate> candidate(long sequence, Region writer, Home home) {

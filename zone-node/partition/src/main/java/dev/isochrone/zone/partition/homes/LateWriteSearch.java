@@ -110,7 +110,7 @@ public final class LateWriteSearch {
           if (!tables.isEmpty()
               && log.parts().freeze().homeVersion() >= failedAt
               && current.overrides().versions().openCut(failed).isEmpty()
-              && !new LateChangeFinder(region, current).lacksFirstCopy(failed, log)) {
+              && !new Ownership(region, current, log).lacksFirstCopy(failed)) {
             current.regions().keySet().stream()
                 .filter(
                     other ->

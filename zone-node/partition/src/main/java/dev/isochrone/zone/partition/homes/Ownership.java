@@ -40,10 +40,11 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
    */
   public Optional<Refusal> check(TableSpec table, Home home) {
     return check(home)
+        .or(() -> checkFirstCopies(home))
         .or(() -> awaitsCut(table, home) ? Optional.of(HomeRefusals.REVERTING) : Optional.empty());
   }
 
-  /** The same without regard to an open cut. */
+  /** The same for the revert of a cut, which waits neither for itself nor for a first copy. */
   public Optional<Refusal> check(Home home) {
     if (frozen() > versions().current()) {
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
@@ -74,7 +75,7 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
     home.former()
         .forEach(
             (former, version) -> {
-              if (!hasLastWrites(home, former, version)) {
+              if (!hasLastWrites(home, former, version) || lacksFirstCopy(former)) {
                 writers.add(former);
               }
             });
@@ -122,6 +123,31 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
             && metadata.parts().cursors().entrySet().stream()
                 .filter(each -> each.getKey().origin().equals(heir) && !each.getValue().isMerged())
                 .noneMatch(each -> each.getValue().freezes().received().hasFailovers()));
+  }
+
+  private Optional<Refusal> checkFirstCopies(Home home) {
+    for (Region former : home.former().keySet()) {
+      if (lacksFirstCopy(former)) {
+        return Optional.of(HomeRefusals.waitingForFirstCopy(former));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Whether this region is new, and has not received all rows of an older one. As that region's
+   * heir it then serves none of them, so none of their versions can come late.
+   */
+  boolean lacksFirstCopy(Region writer) {
+    if (!directory.joinedLater().contains(region)) {
+      return false;
+    }
+    RegionEntry own = directory.regions().get(region);
+    RegionEntry other = directory.regions().get(writer);
+    return own != null
+        && other != null
+        && other.origin().compareTo(own.origin()) < 0
+        && OriginFrontier.of(metadata, other.origin()).frontier().equals(HlcTimestamp.MIN);
   }
 
   private boolean awaitsCut(TableSpec table, Home home) {
