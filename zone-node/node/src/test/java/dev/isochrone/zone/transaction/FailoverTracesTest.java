@@ -219,6 +219,21 @@ class FailoverTracesTest extends BankFixture {
   }
 
   @Test
+  void cut_heirIsNewAndLacksItsFirstCopy_waitsUntilAllIsKept() {
+    try (TwoBanks young = new TwoBanks()) {
+      young.unlinked.addAll(young.eu.replicas);
+      young.failOverEurope();
+      young.markAsiaAsNew();
+
+      assertThat(young.advanceCut())
+          .hasValueSatisfying(why -> assertThat(why.message()).contains("is new", "--keep-all"));
+      young.publish(young.openCut().withTime(HlcTimestamp.MAX));
+      young.markAsiaAsNew();
+      assertThat(young.advanceCut()).isEmpty();
+    }
+  }
+
+  @Test
   void concernAll_anotherPartitionLags_isNotConfirmed() {
     banks.unlinked.add(banks.eu.replicas.get(1));
 

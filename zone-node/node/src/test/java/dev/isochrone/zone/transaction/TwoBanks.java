@@ -39,6 +39,7 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.CopyPlan;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.Layout;
@@ -380,6 +381,22 @@ final class TwoBanks implements AutoCloseable {
             new TreeMap<>(Map.of(table.id(), moved)),
             new HomeVersions(HomeVersions.FIRST, lost)
                 .with(Cut.begin(TwoRegions.EU, HomeVersions.FIRST))));
+  }
+
+  /** Until the next change of the directory, Asia counts as a region that has joined later. */
+  void markAsiaAsNew() {
+    directory =
+        new Directory(
+            directory.version(),
+            directory.cluster(),
+            directory.regions(),
+            directory.tables(),
+            directory.domains(),
+            directory.overrides(),
+            directory.lastTableId(),
+            List.of(),
+            Set.of(TwoRegions.ASIA),
+            CopyPlan.NONE);
   }
 
   Cut openCut() {

@@ -1,7 +1,8 @@
 package dev.isochrone.zone.transaction.recovery;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.isochrone.model.Origin;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -11,6 +12,7 @@ import dev.isochrone.placement.SlotRange;
 import dev.isochrone.wire.failover.CutAnswer;
 import dev.isochrone.zone.partition.OriginFrontier;
 import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -69,8 +71,7 @@ public final class Cuts {
     }
     List<SlotRange> slots = metadata.identity().orElseThrow().slots();
     if (cut.at().isEmpty()) {
-      Origin failed = routes.region(cut.region()).origin();
-      return Step.done(new CutAnswer(slots, OriginFrontier.resolved(metadata, failed)));
+      return Step.done(new CutAnswer(slots, proposeTime(cut.region(), routes, metadata)));
     }
     Step<CutAnswer> answer =
         revertOnce(
@@ -81,6 +82,20 @@ public final class Cuts {
             .applyToEither(
                 environment.after(ANSWER_MAX).thenApply(any -> Outcome.refused(RUNNING)),
                 outcome -> outcome));
+  }
+
+  /** Without a first copy the time would be MIN, and all heirs would revert every row. */
+  private HlcTimestamp proposeTime(Region failed, Routes routes, PartitionMetadata metadata)
+      throws RefusedException {
+    var ownership = new Ownership(homes.gateway().localRegion(), routes.directory(), metadata);
+    if (ownership.lacksFirstCopy(failed)) {
+      throw Refusal.of(
+              RefusalCode.NOT_READY,
+              "this heir is new, and has not copied all rows of %s. To keep parts of transactions, run 'isochrone region failover %s --keep-all'"
+                  .formatted(failed, failed))
+          .asException();
+    }
+    return OriginFrontier.resolved(metadata, routes.region(failed).origin());
   }
 
   /** Joins the partition's present revert, or starts one. A refused one is reported once. */

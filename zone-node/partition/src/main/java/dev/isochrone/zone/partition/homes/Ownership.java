@@ -40,11 +40,11 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
    */
   public Optional<Refusal> check(TableSpec table, Home home) {
     return check(home)
-        .or(() -> checkFirstCopies(home))
-        .or(() -> awaitsCut(table, home) ? Optional.of(HomeRefusals.REVERTING) : Optional.empty());
+        .or(() -> awaitsCut(table, home) ? Optional.of(HomeRefusals.REVERTING) : Optional.empty())
+        .or(() -> checkFirstCopies(home));
   }
 
-  /** The same for the revert of a cut, which waits neither for itself nor for a first copy. */
+  /** The same without regard to an open cut or a first copy. */
   public Optional<Refusal> check(Home home) {
     if (frozen() > versions().current()) {
       return Optional.of(HomeRefusals.ROUTED_BEFORE_FREEZE);
@@ -138,7 +138,7 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
    * Whether this region is new, and has not received all rows of an older one. As that region's
    * heir it then serves none of them, so none of their versions can come late.
    */
-  boolean lacksFirstCopy(Region writer) {
+  public boolean lacksFirstCopy(Region writer) {
     if (!directory.joinedLater().contains(region)) {
       return false;
     }
