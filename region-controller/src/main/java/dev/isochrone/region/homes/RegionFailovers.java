@@ -104,11 +104,7 @@ public final class RegionFailovers {
                 ? then(
                     rounds.read(round -> plan(round.state(), request)),
                     plan -> probe(request, plan))
-                : rounds.change(
-                    round ->
-                        then(
-                            completedFuture(plan(round.state(), request)),
-                            plan -> execute(round, request, plan))));
+                : rounds.change(round -> planAndExecute(round, request)));
   }
 
   /** Checks the failback and, unless this is a dry run, commits it. */
@@ -267,6 +263,16 @@ public final class RegionFailovers {
                         plan.lease(),
                         plan.homeVersion(),
                         plan.cutWaitsFor())));
+  }
+
+  /** A refused order is withdrawn, so that it can't take effect when the lease has run out. */
+  private CompletableFuture<Outcome<FailoverPlan>> planAndExecute(
+      Round round, FailoverRequest request) {
+    Outcome<FailoverPlan> planned = plan(round.state(), request);
+    if (planned instanceof Outcome.Refused<?>) {
+      round.ledger().withdraw(request.order());
+    }
+    return then(completedFuture(planned), plan -> execute(round, request, plan));
   }
 
   private CompletableFuture<Outcome<FailoverPlan>> execute(

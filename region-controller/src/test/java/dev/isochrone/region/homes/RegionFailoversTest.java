@@ -114,6 +114,16 @@ class RegionFailoversTest {
   }
 
   @Test
+  void failOver_namedHeirFailsWhileTheLeaseRunsOut_isRefusedAndRenewsAgain() {
+    var request = new FailoverRequest(preview(), /* isDryRun= */ false, OptionalInt.empty());
+    assertThat(failovers.failOver(CLUSTER, request).join()).isInstanceOf(Outcome.Done.class);
+    failOverHeir(request.order());
+
+    assertThat(failovers.failOver(CLUSTER, request).join()).isInstanceOf(Outcome.Refused.class);
+    assertThat(renew()).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
   void failOver_heirChangesAfterTheClientHasLeft_doesNotFollow() {
     FailoverOrder order = preview();
     assertThat(send(order)).isInstanceOf(Outcome.Done.class);
