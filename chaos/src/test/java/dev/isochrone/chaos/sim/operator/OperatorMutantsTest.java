@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
 /** The random operator finds planted bugs, if it has the actions that they need. */
 @Tag("full")
 class OperatorMutantsTest {
-  private static final int SEEDS = 100;
+  /** Some bugs show in only one seed of thirty. */
+  private static final int SEEDS = 300;
+
   private static final Logger LOG = LoggerFactory.getLogger(OperatorMutantsTest.class);
 
   /** Runs seeds until one fails. It is loaded together with the mutated class. */
@@ -76,7 +78,7 @@ class OperatorMutantsTest {
     "PREPARES_LEFT_BY_SPLIT, SPLIT MERGE DOUBT, TOTAL_WRONG|TORN|LOST|PHANTOM|SERIALIZABLE|a flush has failed",
     "PREPARES_LEFT_BY_DEPARTURE, REMOVE DOUBT, TOTAL_WRONG|TORN|LOST|PHANTOM",
     "CUT_NOT_REVERTED, FAIL_OVER_TO_STANDBYS DOUBT PAUSE CUT_LINK, TOTAL_WRONG|a failover has",
-    "INTENTS_NOT_COMPLETED, FAIL_OVER_TO_STANDBYS DOUBT PAUSE CUT_LINK, TOTAL_WRONG|a failover has",
+    "INTENTS_NOT_COMPLETED, FAIL_OVER_TO_STANDBYS DOUBT PAUSE CUT_LINK, TOTAL_WRONG|a failover has|append vanished",
     "HEIRS_NOT_AVOIDED, LOSE_STANDBY, TOTAL_WRONG|a failover has",
     "READS_BEYOND_CUT, LOSE_STANDBY, TOTAL_WRONG|a failover has"
   })

@@ -20,7 +20,7 @@ class RandomRelocationsTest {
   @ParameterizedTest
   @EnumSource(names = {"DOMAINS", "RELOCATED_TRANSACTIONS"})
   void run_relocationsAmidOperationsAndFaults_loseNothingAndLeaveNothingBehind(Play play) {
-    long seeds = Long.getLong("relocations.seeds", 3);
+    long seeds = Long.getLong("relocations.seeds", 12); // Many relocations are given up.
     SortedMap<String, Integer> counts = new TreeMap<>();
 
     assertAll(
