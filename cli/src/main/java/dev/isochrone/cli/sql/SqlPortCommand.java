@@ -1,5 +1,6 @@
 package dev.isochrone.cli.sql;
 
+import com.google.common.base.Strings;
 import dev.isochrone.cli.command.EndpointOptions;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
@@ -17,7 +18,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import picocli.CommandLine.Mixin;
@@ -96,7 +96,7 @@ public abstract class SqlPortCommand extends PrintingCommand {
   }
 
   protected final ExitCode fail(SQLException e) {
-    String state = Objects.requireNonNullElse(e.getSQLState(), "XX000");
+    String state = Strings.isNullOrEmpty(e.getSQLState()) ? "XX000" : e.getSQLState();
     report(e);
     err().println("  SQLSTATE: " + state);
     return exitCode(state);
