@@ -1,6 +1,8 @@
 package dev.isochrone.chaos.sim.operator;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -100,6 +102,7 @@ final class History {
   private final List<Row> rows = new ArrayList<>();
   private final List<Ouster> ousters = new ArrayList<>();
   private final SortedMap<Integer, Long> failoverEnds = new TreeMap<>();
+  private final SetMultimap<Region, Integer> olderOrders = HashMultimap.create();
   private final List<Preview> previews = new ArrayList<>();
   private final SortedMap<Region, HlcTimestamp> lostAfter = new TreeMap<>();
   private final Set<Region> forgottenUnfenced = new TreeSet<>();
@@ -208,9 +211,15 @@ final class History {
     previews.add(preview);
   }
 
-  /** The previews that may have led to a failover. */
+  /** An order from before this home version waits for a lease, and precedes all later orders. */
+  void onOlderOrderWaits(Region region, int homeVersion) {
+    olderOrders.put(region, homeVersion);
+  }
+
+  /** The previews that may have led to a failover, and have seen the homes that it changes. */
   List<Preview> previews(Ouster failover) {
     return previews.stream()
+        .filter(preview -> !olderOrders.containsEntry(preview.region(), preview.homeVersion()))
         .filter(preview -> preview.region().equals(failover.region()))
         .filter(
             preview ->

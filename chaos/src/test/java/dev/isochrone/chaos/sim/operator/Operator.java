@@ -220,6 +220,9 @@ final class Operator extends Server {
         parts -> parts.failovers().failOver(World.CLUSTER, request),
         plan -> {
           if (plan.stage() != FailoverPlan.Stage.DONE) {
+            if (request.plannedAt().orElseThrow() < plan.homeVersion()) {
+              world.history().onOlderOrderWaits(request.order().region(), plan.homeVersion());
+            }
             after(POLL_MILLIS, () -> failOver(request));
           }
         });
