@@ -135,8 +135,8 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
   }
 
   /**
-   * Whether this region is new, and has not received all rows of an older one. As that region's
-   * heir it then serves none of them, so none of their versions can come late.
+   * Whether this region has joined after the writer, and has not received all of the writer's rows.
+   * Until then it serves no rows inherited from the writer, so no change of these rows is late.
    */
   public boolean lacksFirstCopy(Region writer) {
     if (!directory.joinedLater().contains(region)) {
