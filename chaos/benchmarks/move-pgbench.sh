@@ -8,12 +8,15 @@
 #   RATE=100     transactions of pgbench in a second
 #   HEAP=64m     the heap of the tool
 #   FAULTS=yes   also kills a node during the second copy, and PostgreSQL before the cut-over
+#   REGIONS=yes  three regions of one node. During the second copy, a partition splits and the home fails over; later the rows move back,
+#                the home fails over again, and the cut-over waits for its return
 #   LAYOUT       other options for "local up"; the first region is eu-west
 set -euo pipefail
 shopt -s inherit_errexit
 # shellcheck disable=SC2034 # the sourced file reads dir
 dir=${1:?usage: move-pgbench.sh DIR}
 : "${SCALE:=16}" "${RATE:=100}" "${HEAP:=64m}"
+[ -z "${REGIONS:-}" ] || : "${LAYOUT:=--regions eu-west,us-east,ap-south --zones 1 --proxies}"
 # shellcheck disable=SC2034 # the sourced file reads layout
 read -ra layout <<<"${LAYOUT:-}"
 declare isochrone owner
@@ -51,6 +54,19 @@ kill_tool() {
   wait $tool 2>/dev/null || true
 }
 
+# The tool goes on writing to the region that is cut off, so the failover can take commits back.
+lose_home() {
+  "$isochrone" local cut eu-west --dir cluster
+  "$isochrone" region failover eu-west --isolated --region us-east --timeout 60 | tee failover
+  grep -qE '^pgbench_accounts +(ap-south|us-east)' failover
+  "$isochrone" local crash eu-west --dir cluster
+}
+
+restore_home() {
+  "$isochrone" local up --dir cluster --timeout 300 >>log 2>&1
+  "$isochrone" region failback eu-west --timeout 120
+}
+
 digest() {
   sql "$1" -c "COPY $2 TO STDOUT" | LC_ALL=C sort | sha256sum
 }
@@ -60,6 +76,7 @@ crash_postgres
 bench postgres -i -q -s "$SCALE" >/dev/null
 sql postgres -c 'CREATE TABLE first_write (id serial PRIMARY KEY); INSERT INTO first_write DEFAULT VALUES'
 find_leader >>log
+ISOCHRONE_ENDPOINTS=$PGHOST:7400,$ISOCHRONE_ENDPOINTS # The first node's region becomes the home.
 start_writer
 SECONDS=0
 
@@ -73,7 +90,17 @@ if [ -n "${FAULTS:-}" ]; then
   kill -9 "$(awk 'NR == 1 { print $2 }' nodes)"
   "$isochrone" local up --dir cluster --timeout 300 >>log 2>&1
 fi
+if [ -n "${REGIONS:-}" ]; then
+  await_line '^copying: public.pgbench_accounts'
+  "$isochrone" partition split eu-west 0
+  lose_home
+fi
 await_line '^copied:'
+if [ -n "${REGIONS:-}" ]; then
+  restore_home
+  sleep 10
+  lose_home
+fi
 if [ -n "${FAULTS:-}" ]; then
   crash_postgres
   start_writer
@@ -83,6 +110,10 @@ tail -n 1 2.log
 kill_tool
 
 start_tool 3.log --cut-over
+if [ -n "${REGIONS:-}" ]; then
+  await_line '^retrying: a region lacks'
+  restore_home
+fi
 await_line '^comparing:'
 await_line '^compared:'
 kill -0 $writer

@@ -1,7 +1,7 @@
 package dev.isochrone.cli.migrate;
 
 import dev.isochrone.cli.command.InputException;
-import java.io.IOException;
+import dev.isochrone.cli.sql.SqlConnections;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -68,11 +68,7 @@ final class Jdbc {
 
   /** Whether new connections may succeed without a person's help. */
   static boolean isTransient(SQLException failure) {
-    String state = String.valueOf(failure.getSQLState());
-    // The driver has an empty state for a broken connection that it fails to close.
-    return state.isEmpty()
-        ? failure.getCause() instanceof IOException
-        : TRANSIENT.matcher(state).matches();
+    return TRANSIENT.matcher(SqlConnections.stateOf(failure)).matches();
   }
 
   /** A failure after which the migration resumes from its recorded progress. */

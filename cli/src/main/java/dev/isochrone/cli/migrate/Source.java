@@ -1,5 +1,6 @@
 package dev.isochrone.cli.migrate;
 
+import dev.isochrone.cli.sql.SqlConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -183,7 +184,7 @@ final class Source implements AutoCloseable {
       } catch (SQLException e) {
         throw new SQLException(
             "can't alter " + table.getKey() + " at the source: " + e.getMessage(),
-            e.getSQLState(),
+            SqlConnections.stateOf(e),
             e);
       }
     }

@@ -6,6 +6,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
 import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.sql.KeepAliveSockets;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -109,7 +110,7 @@ final class SourceUrl {
         (name, value) -> properties.setProperty(name.substring(2).toLowerCase(Locale.ROOT), value));
     properties.setProperty("ApplicationName", "isochrone migrate");
     properties.setProperty("preferQueryMode", "simple");
-    properties.setProperty("tcpKeepAlive", "true");
+    KeepAliveSockets.configure(properties);
     HostAndPort server =
         HostAndPort.fromParts(
             properties.getProperty("host"), Integer.parseInt(properties.getProperty("port")));

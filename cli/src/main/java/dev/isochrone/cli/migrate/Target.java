@@ -1,6 +1,7 @@
 package dev.isochrone.cli.migrate;
 
 import dev.isochrone.cli.command.InputException;
+import dev.isochrone.model.refusal.RefusalCode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -131,7 +132,15 @@ final class Target implements AutoCloseable {
   /** Waits until no failover can take the checkpoint back, which takes about a second. */
   void replicate() throws SQLException {
     Jdbc.execute(connection, "SET LOCAL isochrone.write_concern = 'all'");
-    commit(checkpoint);
+    try {
+      commit(checkpoint);
+    } catch (SQLException e) {
+      if (String.valueOf(e.getMessage()).contains(RefusalCode.TOO_FEW_REGIONS.name())) {
+        throw Jdbc.retry(
+            "a region lacks the last rows, so the slot grows and a cut-over waits. 'isochrone status' shows which region lags or is down");
+      }
+      throw e;
+    }
   }
 
   /** What became of a transaction that reported a failure. */

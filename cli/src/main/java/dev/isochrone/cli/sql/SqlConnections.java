@@ -1,10 +1,12 @@
 package dev.isochrone.cli.sql;
 
+import com.google.common.base.Strings;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.SignIn;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.tls.TlsConfig;
 import dev.isochrone.zone.config.NodeFile;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -35,6 +37,7 @@ public final class SqlConnections {
       ClientConfig config, List<Address> nodes, Optional<Integer> port, Properties settings)
       throws SQLException {
     Properties properties = new Properties(settings);
+    KeepAliveSockets.configure(properties);
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("sslmode", "disable");
     properties.setProperty("user", config.tls().isPresent() ? "cert:" : "isochrone");
@@ -58,5 +61,13 @@ public final class SqlConnections {
     String database =
         URLEncoder.encode(settings.getProperty(DATABASE, DEFAULT_DATABASE), StandardCharsets.UTF_8);
     return DriverManager.getConnection("jdbc:postgresql://" + hosts + "/" + database, properties);
+  }
+
+  /** A failure's SQLSTATE. The driver gives none to a broken connection that it fails to close. */
+  public static String stateOf(SQLException failure) {
+    if (!Strings.isNullOrEmpty(failure.getSQLState())) {
+      return failure.getSQLState();
+    }
+    return failure.getCause() instanceof IOException ? "08006" : "XX000";
   }
 }

@@ -1,6 +1,5 @@
 package dev.isochrone.cli.sql;
 
-import com.google.common.base.Strings;
 import dev.isochrone.cli.command.EndpointOptions;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
@@ -57,7 +56,6 @@ public abstract class SqlPortCommand extends PrintingCommand {
     Properties properties = new Properties();
     properties.setProperty(SqlConnections.DATABASE, database);
     properties.setProperty("ApplicationName", application);
-    properties.setProperty("tcpKeepAlive", "true");
     properties.setProperty("preferQueryMode", "simple");
     properties.setProperty(
         "options",
@@ -96,7 +94,7 @@ public abstract class SqlPortCommand extends PrintingCommand {
   }
 
   protected final ExitCode fail(SQLException e) {
-    String state = Strings.isNullOrEmpty(e.getSQLState()) ? "XX000" : e.getSQLState();
+    String state = SqlConnections.stateOf(e);
     report(e);
     err().println("  SQLSTATE: " + state);
     return exitCode(state);

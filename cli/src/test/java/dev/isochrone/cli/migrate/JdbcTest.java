@@ -3,6 +3,7 @@ package dev.isochrone.cli.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.isochrone.cli.sql.SqlConnections;
 import dev.isochrone.sql.pgwire.TestServer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,7 +24,11 @@ class JdbcTest {
 
     assertThatThrownBy(connection::close)
         .isInstanceOfSatisfying(
-            SQLException.class, failure -> assertThat(Jdbc.isTransient(failure)).isTrue());
+            SQLException.class,
+            failure -> {
+              assertThat(SqlConnections.stateOf(failure)).isEqualTo("08006");
+              assertThat(Jdbc.isTransient(failure)).isTrue();
+            });
     connection.close(); // The next attempt gets past it.
   }
 
