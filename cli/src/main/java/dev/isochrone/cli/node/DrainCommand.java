@@ -37,6 +37,7 @@ public final class DrainCommand extends Subcommand {
     }
     return runner.run(
         leaving,
+        /* isLost= */ false,
         Optional.empty(),
         leaving
             + " stores nothing. Stop it for good, then run 'isochrone node remove "

@@ -15,6 +15,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaMove;
 import java.io.PrintWriter;
 import java.util.List;
@@ -33,6 +34,9 @@ import picocli.CommandLine.Spec;
 final class MoveRunner {
   private static final long PAUSE_MILLIS = 200;
   private static final int PAUSES_PER_PROGRESS = 25;
+
+  /** A busy node can miss a request for its status. */
+  private static final int SILENCES_MAX = 5;
 
   /** About a minute, which is longer than any election. */
   private static final int REPORTS_WITHOUT_LEADER_MAX = 12;
@@ -56,11 +60,14 @@ final class MoveRunner {
    * @param by the node that takes over, if the user chose one
    * @param done what the end means for the user
    */
-  int run(NodeId leaving, Optional<NodeId> by, String done) throws Exception {
+  int run(NodeId leaving, boolean isLost, Optional<NodeId> by, String done) throws Exception {
     try (IsochroneClient client = cluster.connect()) {
       List<ReplicaMove> all = client.moves().replace(leaving, by, isDryRun);
       if (!isDryRun) {
         await(client, leaving, by, all);
+        if (!isLost) {
+          awaitDeletion(client, leaving);
+        }
       }
       output.print(
           new CommandOutput()
@@ -127,6 +134,26 @@ final class MoveRunner {
         progress.flush();
       }
     }
+  }
+
+  /** A running node keeps a replica that has moved until the new ones have copied its history. */
+  private void awaitDeletion(IsochroneClient client, NodeId leaving) throws InterruptedException {
+    PrintWriter progress = command.commandLine().getErr();
+    int silences = 0;
+    for (int question = 0; silences < SILENCES_MAX; question++) {
+      Optional<NodeStatus> status = StatusResponses.requestIfPermitted(client).find(leaving);
+      if (status.isPresent() && status.get().replicas().isEmpty()) {
+        return;
+      }
+      silences = status.isPresent() ? 0 : silences + 1;
+      if (status.isPresent() && question % PAUSES_PER_PROGRESS == 0) {
+        progress.println("waiting until the other nodes have copied the history of " + leaving);
+        progress.flush();
+      }
+      boolean unused = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
+    }
+    progress.println(leaving + " does not answer, so its history may not have been copied");
+    progress.flush();
   }
 
   private static boolean hasNode(IsochroneClient client, Region region, NodeId node)

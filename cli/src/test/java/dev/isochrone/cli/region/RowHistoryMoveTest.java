@@ -20,7 +20,7 @@ class RowHistoryMoveTest {
   private static final int ROWS = 16;
 
   @Test
-  void asOf_replicasHaveMovedAndTheirFilesAreGone_readsTheFormerVersions(@TempDir Path dir)
+  void asOf_nodeIsStoppedRightAfterItsDrain_readsTheFormerVersions(@TempDir Path dir)
       throws Exception {
     try (SmallRegions cluster = new SmallRegions(dir, EU)) {
       String file = cluster.describe(List.of(EU), List.of());
@@ -41,9 +41,10 @@ class RowHistoryMoveTest {
       String second = cluster.startSecondNode(EU);
 
       eventually(() -> done(run(second, "node drain eu-west-a")));
+      cluster.node(EU).close();
 
-      eventually(() -> assertThat(cluster.partitionFiles(EU, 0)).doesNotExist());
-      eventually(() -> assertThat(cluster.partitionFiles(EU, 1)).doesNotExist());
+      assertThat(cluster.partitionFiles(EU, 0)).doesNotExist();
+      assertThat(cluster.partitionFiles(EU, 1)).doesNotExist();
       assertThat(done(run(second, "scan rows --as-of " + moment)))
           .contains(ROWS + " rows", "{\"n\":1}")
           .doesNotContain("{\"n\":2}");

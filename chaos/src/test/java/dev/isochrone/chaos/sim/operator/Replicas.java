@@ -210,7 +210,11 @@ final class Replicas implements LocalReplicas {
             other ->
                 other.replicas().find(partition).stream()
                     .map(
-                        it -> HistoryFetch.Candidate.of(other.toString(), it.store().historyLog())))
+                        it ->
+                            other
+                                .replicas()
+                                .historyFetch
+                                .candidate(other.toString(), it.store().historyLog())))
         .toList();
   }
 

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Closes the gaps in the history of this node's replicas. After a split or merge it copies from
- * this node's replica of the other partition, and after an install from another node. Used by one
- * thread.
+ * this node's replica of the other partition. Without that replica, and after an install, it copies
+ * from another node. Used by one thread.
  */
 public final class HistoryFetch {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryFetch.class);
@@ -32,26 +32,25 @@ public final class HistoryFetch {
   /** Other work of the thread waits for no longer than this and one page. */
   private static final Duration TURN = Duration.ofSeconds(1);
 
-  /** A gap becomes a floor if it has had no source for this long. */
+  /**
+   * A gap becomes a floor if it has had no source for this long. The time starts anew while a
+   * candidate's own gap may be closing, as after a split of a child.
+   */
   private static final Duration SOURCE_WAIT = Duration.ofMinutes(1);
 
   /** Each copy begins anew, and so repeats the entries of those that failed. */
   private static final int COPIES_MAX = 3;
 
-  /** The state of a replica's history. */
-  public record Status(HlcTimestamp applied, boolean hasGap, long bytes) {
-    public static Status of(HistoryLog log) {
-      return new Status(log.applied().time().last(), log.gap().isPresent(), log.bytes());
-    }
-  }
+  /**
+   * The state of a replica's history.
+   *
+   * @param isNodeCopying whether the replica's node is copying any history. Each copy ends, so
+   *     replicas that wait only for each other give up
+   */
+  public record Status(HlcTimestamp applied, boolean hasGap, long bytes, boolean isNodeCopying) {}
 
   /** A replica that history can be copied from. */
-  public record Candidate(String name, Status status, HistoryCopy.Source source) {
-    /** A replica in this process. */
-    public static Candidate of(String name, HistoryLog log) {
-      return new Candidate(name, Status.of(log), start -> HistoryPage.read(log, start));
-    }
-  }
+  public record Candidate(String name, Status status, HistoryCopy.Source source) {}
 
   private static final class Attempt {
     final Gap gap;
@@ -69,6 +68,9 @@ public final class HistoryFetch {
   private final Ticker ticker;
   private final Map<HistoryLog, Attempt> attempts = new HashMap<>();
 
+  /** Until then this node counts as copying. Each page prolongs it. */
+  private volatile long copyingUntilNanos;
+
   /**
    * Creates a fetch that has not begun.
    *
@@ -77,6 +79,28 @@ public final class HistoryFetch {
   public HistoryFetch(IntFunction<List<Candidate>> otherNodes, Ticker ticker) {
     this.otherNodes = otherNodes;
     this.ticker = ticker;
+    this.copyingUntilNanos = ticker.nanos();
+  }
+
+  /** The status of a history of this node. Any thread may call it. */
+  public Status status(HistoryLog log) {
+    return candidate("", log).status();
+  }
+
+  /** A history of this node, for a copy within the process. */
+  public Candidate candidate(String name, HistoryLog log) {
+    return candidate(name, log, HlcTimestamp.MAX);
+  }
+
+  /** The same for the rows that the replica had at this time, which no later merge concerns. */
+  private Candidate candidate(String name, HistoryLog log, HlcTimestamp heldAt) {
+    Status status =
+        new Status(
+            log.applied().time().last(),
+            log.gaps().stream().anyMatch(gap -> gap.concernsRowsHeldAt(heldAt)),
+            log.bytes(),
+            ticker.nanos() - copyingUntilNanos < 0);
+    return new Candidate(name, status, start -> HistoryPage.read(log, start, heldAt));
   }
 
   /**
@@ -95,11 +119,11 @@ public final class HistoryFetch {
                     || !each.getKey().gap().equals(Optional.of(each.getValue().gap)));
     boolean hasMore = false;
     for (int partition : logs.keySet()) {
-      boolean isCopying = step(partition, logs);
-      while (isCopying && ticker.nanos() - end < 0) {
-        isCopying = step(partition, logs);
+      boolean hasPages = step(partition, logs);
+      while (hasPages && ticker.nanos() - end < 0) {
+        hasPages = step(partition, logs);
       }
-      hasMore |= isCopying;
+      hasMore |= hasPages;
     }
     return hasMore;
   }
@@ -119,6 +143,9 @@ public final class HistoryFetch {
       attempt.copy = null;
       attempt.waitingSinceNanos = ticker.nanos();
     }
+    if (attempt.copy != null) {
+      copyingUntilNanos = ticker.nanos() + SOURCE_WAIT.toNanos();
+    }
     return attempt.copy != null;
   }
 
@@ -131,15 +158,15 @@ public final class HistoryFetch {
       log.abandonGap(gap);
       return null;
     }
-    List<Candidate> candidates =
-        gap.transfer()
-            .map(transfer -> local(transfer.from(), logs))
-            .orElseGet(() -> otherNodes.apply(partition));
+    List<Candidate> candidates = findCandidates(partition, gap, logs);
     Optional<Candidate> best =
         candidates.stream()
             .filter(it -> !it.status.hasGap && !gap.sourceTime().isAfter(it.status.applied))
             .max(Comparator.comparingLong(it -> it.status.bytes));
     if (best.isEmpty()) {
+      if (candidates.stream().anyMatch(it -> it.status.hasGap && it.status.isNodeCopying)) {
+        attempt.waitingSinceNanos = ticker.nanos();
+      }
       return null;
     }
     LOG.info("partition {}: copies history from {}", partition, best.get().name);
@@ -147,15 +174,26 @@ public final class HistoryFetch {
     return new HistoryCopy(log, gap, best.get().source);
   }
 
-  private static List<Candidate> local(int partition, Map<Integer, HistoryLog> logs) {
-    HistoryLog giver = logs.get(partition);
-    return giver == null ? List.of() : List.of(Candidate.of("partition " + partition, giver));
+  private List<Candidate> findCandidates(int partition, Gap gap, Map<Integer, HistoryLog> logs) {
+    if (gap.transfer().isEmpty()) {
+      return otherNodes.apply(partition);
+    }
+    int from = gap.transfer().get().from();
+    HistoryLog giver = logs.get(from);
+    if (giver != null) {
+      return List.of(candidate("partition " + from, giver, gap.sourceTime()));
+    }
+    // A replica that has yet to take the slots has neither their history nor a gap.
+    return otherNodes.apply(partition).stream()
+        .filter(other -> other.status.applied.isAfter(gap.upTo()))
+        .toList();
   }
 
   /** Whether one of these histories has yet to copy that of a partition which gave it slots. */
   public static boolean needs(Collection<HistoryLog> logs, int giver) {
     return logs.stream()
-        .flatMap(log -> log.gap().flatMap(Gap::transfer).stream())
+        .flatMap(log -> log.gaps().stream())
+        .flatMap(gap -> gap.transfer().stream())
         .anyMatch(transfer -> transfer.from() == giver);
   }
 }

@@ -54,8 +54,6 @@ public final class HistoryUpkeep implements NodeFeature {
     this.node = node;
     this.directory = directory;
     this.replicas = replicas;
-    this.service =
-        new HistoryCopiesService(new GroupMembers(node.cluster(), node.self().id(), replicas));
     HistoryCalls calls = new HistoryCalls(node.cluster(), node.self().id(), node.channels());
     // Not only the hosts: a node that the partition has left keeps its replica for this.
     this.fetch =
@@ -68,6 +66,9 @@ public final class HistoryUpkeep implements NodeFeature {
                             calls.ask(partition, own.groupId(), replicas.region().nodes().values()))
                     .orElse(List.of()),
             node.ticker());
+    this.service =
+        new HistoryCopiesService(
+            new GroupMembers(node.cluster(), node.self().id(), replicas), fetch);
     this.thread = Threads.scheduler("history-" + node.self().id());
   }
 
@@ -89,6 +90,12 @@ public final class HistoryUpkeep implements NodeFeature {
             upkeep ->
                 upkeep.replicas.histories().values().stream().mapToLong(HistoryLog::bytes).sum())
         .description("Size of the old versions of rows on disk")
+        .register(registry);
+    Gauge.builder(
+            "isochrone_history_pending_copies",
+            replicas,
+            all -> all.histories().values().stream().mapToInt(log -> log.gaps().size()).sum())
+        .description("Copies of history that this node has yet to finish")
         .register(registry);
     FunctionCounter.builder("isochrone_history_evicted_bytes", evictedBytes, AtomicLong::get)
         .description("History that was deleted within its window, for lack of disk space")

@@ -23,8 +23,10 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.replicas.grpc.HistoryCalls;
 import dev.isochrone.zone.replicas.grpc.MoveCalls;
 import dev.isochrone.zone.replicas.grpc.TermsService;
+import dev.isochrone.zone.store.history.HistoryLog;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -363,14 +365,17 @@ public final class LogMover implements AutoCloseable {
 
   /** Whether a replica that has taken over from one with this log has a gap in its history. */
   private boolean isHistoryNeeded(RegionEntry region, int log) {
-    if (region.layout().partition(log).isMerged()) {
-      return HistoryFetch.needs(replicas.histories().values(), log);
-    }
+    // A merged log has no hosts, but the nodes that it has moved to for the merge may still copy.
+    boolean isMerged = region.layout().partition(log).isMerged();
     List<NodeEntry> hosts =
         region.nodes().values().stream()
-            .filter(node -> region.target(log).contains(node.id()))
+            .filter(node -> isMerged || region.target(log).contains(node.id()))
             .toList();
+    Collection<HistoryLog> local = replicas.histories().values();
     for (PartitionEntry partition : replicas.logs().sharing(log)) {
+      if (HistoryFetch.needs(local, partition.id())) {
+        return true;
+      }
       Optional<PartitionReplica> own = replicas.find(partition.id());
       if (own.isPresent()
           && histories.ask(partition.id(), own.get().groupId(), hosts).stream()

@@ -3,9 +3,14 @@ package dev.isochrone.zone.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.replicas.Histories;
+import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.RowHistory;
+import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.SplitProgress.SlotTransfer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,16 +41,15 @@ class HistoryFetchTest {
   void run_sourcesLagOrHaveGaps_waitsForACompleteOne() {
     HistoryLog alsoNew = Histories.withChanges(0);
     alsoNew.onInstalled(Histories.metadata(30));
-    others.add(HistoryFetch.Candidate.of("lagging", Histories.withChanges(19)));
-    others.add(HistoryFetch.Candidate.of("new", alsoNew));
+    others.add(fetch.candidate("lagging", Histories.withChanges(19)));
+    others.add(fetch.candidate("new", alsoNew));
     run();
     assertThat(log.gap()).isPresent();
 
-    others.add(HistoryFetch.Candidate.of("complete", Histories.withChanges(20)));
+    others.add(fetch.candidate("complete", Histories.withChanges(20)));
     run();
 
-    assertThat(history.asOf(Histories.KEY, Optional.of(Histories.row(20)), Histories.time(3)))
-        .isEqualTo(Outcome.done(Optional.of(Histories.row(3))));
+    assertHasThePast(log);
   }
 
   @Test
@@ -64,7 +68,7 @@ class HistoryFetchTest {
     others.add(
         new HistoryFetch.Candidate(
             "failing",
-            HistoryFetch.Status.of(Histories.withChanges(20)),
+            fetch.status(Histories.withChanges(20)),
             start -> {
               throw new IOException("call " + calls.incrementAndGet());
             }));
@@ -73,6 +77,116 @@ class HistoryFetchTest {
 
     assertThat(calls).hasValue(3);
     assertThat(log.gap()).isEmpty();
+  }
+
+  @Test
+  void run_parentCopiesForMinutes_childrenAndOtherNodesWaitForIt() {
+    HistoryFetch.Candidate complete = fetch.candidate("complete", Histories.withChanges(20));
+    others.add(
+        new HistoryFetch.Candidate(
+            "slow",
+            complete.status(),
+            start -> {
+              nanos.addAndGet(Duration.ofSeconds(25).toNanos());
+              return complete.source().read(start);
+            }));
+    HistoryLog child = splitFrom(0);
+    HistoryLog grandchild = splitFrom(1);
+    HistoryLog moved = Histories.withChanges(0);
+    moved.onInstalled(Histories.metadata(20));
+    HistoryFetch otherNode =
+        new HistoryFetch(partition -> List.of(fetch.candidate("first", grandchild)), nanos::get);
+
+    boolean hasMore = true;
+    while (hasMore) {
+      hasMore = fetch.run(new TreeMap<>(Map.of(0, log, 1, child, 2, grandchild)));
+      hasMore |= otherNode.run(new TreeMap<>(Map.of(2, moved)));
+    }
+
+    assertThat(Duration.ofNanos(nanos.get())).isGreaterThan(Duration.ofSeconds(90));
+    assertThat(List.of(child, grandchild, moved)).allSatisfy(HistoryFetchTest::assertHasThePast);
+  }
+
+  @Test
+  void run_onlySourceWaitsToo_givesUpAfterAMinute() {
+    HistoryLog alsoNew = Histories.withChanges(0);
+    alsoNew.onInstalled(Histories.metadata(20));
+    others.add(fetch.candidate("new", alsoNew));
+
+    for (int second = 0; second <= 61; second++) {
+      nanos.set(Duration.ofSeconds(second).toNanos());
+      run();
+    }
+
+    assertThat(log.gap()).isEmpty();
+  }
+
+  @Test
+  void run_secondMergeBeforeTheFirstCopy_copiesBoth() {
+    HistoryLog parent = Histories.withChanges(0);
+    takeSlots(parent, 1, 20);
+    takeSlots(parent, 2, 30);
+    HistoryLog empty = Histories.withChanges(0);
+    empty.endEntry(Histories.metadata(30));
+    assertThat(List.of(1, 2)).allMatch(giver -> HistoryFetch.needs(List.of(parent), giver));
+
+    runTwice(Map.of(0, parent, 1, Histories.withChanges(20), 2, empty));
+
+    assertHasThePast(parent);
+  }
+
+  @Test
+  void run_childMergesBackBeforeItsCopy_parentKeepsThePast() {
+    HistoryLog parent = Histories.withChanges(20);
+    HistoryLog child = splitFrom(0);
+    child.endEntry(Histories.metadata(30));
+    takeSlots(parent, 1, 30);
+
+    runTwice(Map.of(0, parent, 1, child));
+
+    assertHasThePast(parent);
+  }
+
+  @Test
+  void run_giverIsNotOnThisNode_copiesFromAReplicaThatHasTakenTheSlots() {
+    HistoryLog child = splitFrom(0);
+    others.add(fetch.candidate("before the split", Histories.withChanges(20)));
+    runTwice(Map.of(1, child));
+    assertThat(child.gap()).isPresent();
+
+    others.add(fetch.candidate("after the split", Histories.withChanges(21)));
+    runTwice(Map.of(1, child));
+
+    assertHasThePast(child);
+  }
+
+  private void runTwice(Map<Integer, HistoryLog> logs) {
+    IntStream.range(0, 2).forEach(turn -> assertThat(fetch.run(new TreeMap<>(logs))).isFalse());
+  }
+
+  private static HistoryLog splitFrom(int parent) {
+    HistoryLog child = Histories.withChanges(0);
+    takeSlots(child, parent, 20);
+    return child;
+  }
+
+  private static void takeSlots(HistoryLog taker, int giver, int second) {
+    taker.endEntry(Histories.metadata(second));
+    taker.onSlotsTaken(
+        new SlotTransfer(
+            identity(giver + 1), Histories.metadata(second, Optional.of(identity(giver)))),
+        Histories.time(second));
+  }
+
+  private static PartitionIdentity identity(int partition) {
+    return new PartitionIdentity(
+        new OriginPartition(Samples.ORIGIN, partition), 1, List.of(SlotRange.ALL));
+  }
+
+  private static void assertHasThePast(HistoryLog copy) {
+    RowHistory reader = new RowHistory(copy, key -> Optional.empty());
+    assertThat(reader.asOf(Histories.KEY, Optional.of(Histories.row(20)), Histories.time(3)))
+        .isEqualTo(Outcome.done(Optional.of(Histories.row(3))));
   }
 
   private void run() {

@@ -11,6 +11,7 @@ import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.MemoryHistoryFiles;
 import dev.isochrone.zone.store.history.OldVersion;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.time.Duration;
@@ -56,11 +57,15 @@ public final class Histories {
   }
 
   public static PartitionMetadata metadata(int second) {
+    return metadata(second, Optional.empty());
+  }
+
+  public static PartitionMetadata metadata(int second, Optional<PartitionIdentity> identity) {
     PartitionMetadata none = PartitionMetadata.EMPTY;
     PartitionMetadata.Parts parts = none.parts();
     return new PartitionMetadata(
         new LogPosition(1, second),
-        none.identity(),
+        identity,
         new PartitionMetadata.Time(time(second), time(second), none.time().announced()),
         none.outbox(),
         none.lineage(),

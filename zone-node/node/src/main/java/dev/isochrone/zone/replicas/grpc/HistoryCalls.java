@@ -49,7 +49,10 @@ public record HistoryCalls(ClusterId cluster, NodeId self, Channels channels) {
           new HistoryFetch.Candidate(
               node.id().name(),
               new HistoryFetch.Status(
-                  new HlcTimestamp(status.getApplied()), status.getHasGap(), status.getBytes()),
+                  new HlcTimestamp(status.getApplied()),
+                  status.getHasGap(),
+                  status.getBytes(),
+                  status.getIsNodeCopying()),
               start -> read(node, subject, start)));
     } catch (StatusRuntimeException e) {
       return Optional.empty();

@@ -27,19 +27,21 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public final class HistoryCopiesService extends HistoryCopiesGrpc.HistoryCopiesImplBase {
   private final GroupMembers members;
+  private final HistoryFetch fetch;
 
   /** Its queue is short, because each node waits for one page at a time. */
   private final ScheduledExecutorService thread;
 
-  public HistoryCopiesService(GroupMembers members) {
+  public HistoryCopiesService(GroupMembers members, HistoryFetch fetch) {
     this.members = members;
+    this.fetch = fetch;
     this.thread = Threads.scheduler("history-pages-" + members.self());
   }
 
   @Override
   public void getStatus(HistoryStatusRequest request, StreamObserver<HistoryStatus> observer) {
     find(request.getSubject(), observer)
-        .map(HistoryFetch.Status::of)
+        .map(fetch::status)
         .ifPresent(
             status -> {
               observer.onNext(
@@ -47,6 +49,7 @@ public final class HistoryCopiesService extends HistoryCopiesGrpc.HistoryCopiesI
                       .setApplied(status.applied().packed())
                       .setHasGap(status.hasGap())
                       .setBytes(status.bytes())
+                      .setIsNodeCopying(status.isNodeCopying())
                       .build());
               observer.onCompleted();
             });

@@ -22,4 +22,9 @@ public record Gap(
   boolean concerns(StoredKey key) {
     return transfer.isEmpty() || transfer.get().taker().contains(key);
   }
+
+  /** Whether rows that the replica had at this time of its log can lack history. */
+  public boolean concernsRowsHeldAt(HlcTimestamp time) {
+    return transfer.isEmpty() || !upTo.isAfter(time);
+  }
 }

@@ -97,7 +97,8 @@ public final class HistoryLog {
   /** No segment leaves its window before this time, unless a window changes. */
   @GuardedBy("this") private long nextExpiryMillis;
 
-  @GuardedBy("this") private Optional<Gap> gap = Optional.empty();
+  /** The oldest first. A merge can add one while the history of an earlier one is being copied. */
+  @GuardedBy("this") private final List<Gap> gaps = new ArrayList<>();
 
   @GuardedBy("this") private PartitionMetadata applied;
 
@@ -224,14 +225,14 @@ public final class HistoryLog {
     tables.clear();
     segmentBytes = 0;
     bufferedBytes = 0;
-    gap = Optional.of(new Gap(installed.time().last(), installed.time().last(), Optional.empty()));
+    gaps.clear();
+    gaps.add(new Gap(installed.time().last(), installed.time().last(), Optional.empty()));
   }
 
   /** Apply thread: from this time on, the partition has the rows of a split or merge. */
   public synchronized void onSlotsTaken(SplitProgress.SlotTransfer transfer, HlcTimestamp at) {
     if (!isReplaying()) {
-      gap.ifPresent(this::abandonGap);
-      gap = Optional.of(new Gap(at, transfer.giver().time().last(), Optional.of(transfer)));
+      gaps.add(new Gap(at, transfer.giver().time().last(), Optional.of(transfer)));
     }
   }
 
@@ -239,15 +240,19 @@ public final class HistoryLog {
    * The missing history that is yet to be copied from another replica. Empty if none is missing, or
    * if no table keeps history.
    */
-  public synchronized Optional<Gap> gap() {
-    return gap.filter(any -> keepsAnyHistory());
+  public synchronized List<Gap> gaps() {
+    return gaps.isEmpty() || !keepsAnyHistory() ? List.of() : List.copyOf(gaps);
   }
 
-  /** Ends a gap, unless a later one has replaced it. The source of its copy had these floors. */
+  /** The gap to close next. */
+  public Optional<Gap> gap() {
+    return gaps().stream().findFirst();
+  }
+
+  /** Ends a gap, unless an install has replaced it. The source of its copy had these floors. */
   synchronized void closeGap(Gap closed, Map<Integer, HlcTimestamp> floors) {
-    if (gap.equals(Optional.of(closed))) {
+    if (gaps.remove(closed)) {
       floors.forEach((id, floor) -> raiseFloor(id, floor.min(closed.upTo())));
-      gap = Optional.empty();
     }
   }
 
@@ -373,7 +378,7 @@ public final class HistoryLog {
   /** A gap is stored as floors: after a restart nothing closes it. */
   @GuardedBy("this") private Manifest manifest() {
     SortedMap<Integer, Series> all = new TreeMap<>();
-    floors().forEach((id, floor) -> all.put(id, table(id).series.withFloor(floor)));
+    floors(HlcTimestamp.MAX).forEach((id, floor) -> all.put(id, table(id).series.withFloor(floor)));
     return new Manifest(seen, all);
   }
 
@@ -424,9 +429,11 @@ public final class HistoryLog {
   /** Like {@link #expire(HlcTimestamp)}, with the end of each table's window by its id. */
   public void expire(IntFunction<HlcTimestamp> windowEnds) {
     synchronized (this) {
-      gap.filter(any -> !keepsAnyHistory()).ifPresent(this::abandonGap);
+      while (!gaps.isEmpty() && !keepsAnyHistory()) {
+        abandonGap(gaps.get(0));
+      }
       nextExpiryMillis = Long.MAX_VALUE;
-      for (int id : gap.isPresent() ? tableIds() : idsWithEntries()) {
+      for (int id : gaps.isEmpty() ? idsWithEntries() : tableIds()) {
         long windowMillis = config.windows().apply(id).toMillis();
         HlcTimestamp begin =
             HlcTimestamp.of(Math.max(0, windowEnds.apply(id).millis() - windowMillis), 0);
@@ -444,7 +451,7 @@ public final class HistoryLog {
 
   /** Whether {@link #expire} may have work, if the windows are still those of its last call. */
   public synchronized boolean isExpiryDue(HlcTimestamp now) {
-    return now.millis() >= nextExpiryMillis || gap.isPresent() || !dropped.isEmpty();
+    return now.millis() >= nextExpiryMillis || !gaps.isEmpty() || !dropped.isEmpty();
   }
 
   private synchronized void noteExpiry(Segment segment) {
@@ -529,16 +536,27 @@ public final class HistoryLog {
   }
 
   synchronized HlcTimestamp floor(int tableId) {
-    return table(tableId).series.floor().max(gap.map(Gap::upTo).orElse(HlcTimestamp.MIN));
+    return floor(tableId, HlcTimestamp.MAX);
+  }
+
+  private synchronized HlcTimestamp floor(int tableId, HlcTimestamp heldAt) {
+    HlcTimestamp floor = table(tableId).series.floor();
+    for (Gap gap : gaps) {
+      if (gap.concernsRowsHeldAt(heldAt)) {
+        floor = floor.max(gap.upTo());
+      }
+    }
+    return floor;
   }
 
   /** Whether a gap is open, and the table's history would cover this time without that gap. */
   synchronized boolean isInGap(int tableId, HlcTimestamp at) {
-    return gap.isPresent() && keepsHistory(tableId) && !table(tableId).series.floor().isAfter(at);
+    return !gaps.isEmpty() && keepsHistory(tableId) && !table(tableId).series.floor().isAfter(at);
   }
 
-  synchronized SortedMap<Integer, HlcTimestamp> floors() {
-    return new TreeMap<>(Maps.toMap(tableIds(), this::floor));
+  /** The floors for the rows that the partition had at this time of its log. */
+  synchronized SortedMap<Integer, HlcTimestamp> floors(HlcTimestamp heldAt) {
+    return new TreeMap<>(Maps.toMap(tableIds(), id -> floor(id, heldAt)));
   }
 
   synchronized List<Segment> allSegments() {

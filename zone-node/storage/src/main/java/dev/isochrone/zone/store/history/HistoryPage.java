@@ -38,6 +38,12 @@ public record HistoryPage(
    * Blocks on the disk.
    */
   public static HistoryPage read(HistoryLog log, Start start) throws IOException {
+    return read(log, start, HlcTimestamp.MAX);
+  }
+
+  /** The same with floors that hold only for the rows that the replica had at this time. */
+  public static HistoryPage read(HistoryLog log, Start start, HlcTimestamp heldAt)
+      throws IOException {
     if (start.equals(Start.FIRST)) {
       log.sync(); // From now on these entries keep their places, also through a restart.
     }
@@ -49,7 +55,7 @@ public record HistoryPage(
             .filter(segment -> segment.number() >= start.segment)
             .min(Comparator.comparingLong(Segment::number));
     if (found.isEmpty()) {
-      return new HistoryPage(log.floors(), List.of(), Optional.empty());
+      return new HistoryPage(log.floors(heldAt), List.of(), Optional.empty());
     }
     Segment segment = found.get();
     int from = segment.number() == start.segment ? start.offset : 0;
@@ -69,7 +75,7 @@ public record HistoryPage(
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-    return new HistoryPage(log.floors(), blocks, Optional.of(next));
+    return new HistoryPage(log.floors(heldAt), blocks, Optional.of(next));
   }
 
   public Bytes encode() {
