@@ -13,6 +13,7 @@ import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.wire.cluster.NodeStatus;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Spec;
 final class MoveRunner {
   private static final long PAUSE_MILLIS = 200;
   private static final int PAUSES_PER_PROGRESS = 25;
+  private static final int ANSWERS_PER_PROGRESS = 10;
 
   /** A busy node can miss a request for its status. */
   private static final int SILENCES_MAX = 5;
@@ -137,23 +139,39 @@ final class MoveRunner {
   }
 
   /** A running node keeps a replica that has moved until the new ones have copied its history. */
-  private void awaitDeletion(IsochroneClient client, NodeId leaving) throws InterruptedException {
+  private void awaitDeletion(IsochroneClient client, NodeId leaving)
+      throws RefusedException, InterruptedException {
     PrintWriter progress = command.commandLine().getErr();
+    int answers = 0;
     int silences = 0;
-    for (int question = 0; silences < SILENCES_MAX; question++) {
+    while (silences < SILENCES_MAX) {
       Optional<NodeStatus> status = StatusResponses.requestIfPermitted(client).find(leaving);
       if (status.isPresent() && status.get().replicas().isEmpty()) {
         return;
       }
       silences = status.isPresent() ? 0 : silences + 1;
-      if (status.isPresent() && question % PAUSES_PER_PROGRESS == 0) {
-        progress.println("waiting until the other nodes have copied the history of " + leaving);
+      if (status.isPresent() && ++answers % ANSWERS_PER_PROGRESS == 0) {
+        if (!client.moves().replace(leaving, Optional.empty(), /* isDryRun= */ true).isEmpty()) {
+          throw notDrained(leaving + " has been given partitions again");
+        }
+        progress.println(
+            "waiting until the other nodes have copied the history of "
+                + leaving
+                + "; 'isochrone status' shows whether they run");
         progress.flush();
       }
       boolean unused = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
     }
+    if (answers > 0) {
+      throw notDrained(leaving + " has stopped answering before its history was copied");
+    }
     progress.println(leaving + " does not answer, so its history may not have been copied");
     progress.flush();
+  }
+
+  private static RefusedException notDrained(String cause) {
+    return Refusal.of(RefusalCode.NOT_READY, cause + "; keep it running, and repeat the command")
+        .asException();
   }
 
   private static boolean hasNode(IsochroneClient client, Region region, NodeId node)

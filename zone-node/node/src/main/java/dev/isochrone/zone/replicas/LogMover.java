@@ -365,11 +365,12 @@ public final class LogMover implements AutoCloseable {
 
   /** Whether a replica that has taken over from one with this log has a gap in its history. */
   private boolean isHistoryNeeded(RegionEntry region, int log) {
-    // A merged log has no hosts, but the nodes that it has moved to for the merge may still copy.
-    boolean isMerged = region.layout().partition(log).isMerged();
+    // A merged log has no hosts. It has moved to those of its parent, which may still copy.
+    PartitionEntry first = region.layout().partition(log);
+    int hosted = first.isMerged() ? region.layout().mergeTarget(first).log() : log;
     List<NodeEntry> hosts =
         region.nodes().values().stream()
-            .filter(node -> isMerged || region.target(log).contains(node.id()))
+            .filter(node -> region.target(hosted).contains(node.id()))
             .toList();
     Collection<HistoryLog> local = replicas.histories().values();
     for (PartitionEntry partition : replicas.logs().sharing(log)) {

@@ -10,7 +10,8 @@ import java.util.Optional;
  * it acts like a floor of all tables.
  *
  * @param upTo the time of the replica's log when it had the rows
- * @param sourceTime a replica whose log has reached this time has the missing history
+ * @param sourceTime a replica whose log has reached this time has the missing history. After a
+ *     transfer that holds for replicas of the giver; those of the taker must be past {@code upTo}
  * @param transfer the split or merge that brought the rows; empty for an installed state
  */
 public record Gap(

@@ -9,9 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a {@link Gap} with the history of a replica that has reached the gap's source time. Apply
- * goes on meanwhile. A copy may be given up at any point, because an entry that is there twice does
- * no harm. Used by one thread.
+ * Closes a {@link Gap} with the history of another replica. Apply goes on meanwhile. A copy may be
+ * given up at any point, because an entry that is there twice does no harm. Used by one thread.
  */
 public final class HistoryCopy {
   /** The history of the other replica. */
