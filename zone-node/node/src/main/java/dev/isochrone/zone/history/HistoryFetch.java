@@ -6,6 +6,7 @@ import dev.isochrone.zone.store.history.Gap;
 import dev.isochrone.zone.store.history.HistoryCopy;
 import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.history.HistoryPage;
+import dev.isochrone.zone.store.record.SplitProgress.SlotTransfer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -23,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Closes the gaps in the history of this node's replicas. After a split or merge it copies from
- * this node's replica of the other partition. Without that replica, and after an install, it copies
- * from another node. Used by one thread.
+ * this node's replica of the other partition, the giver. If that replica lacks the history, and
+ * after an install, it copies from another node. Used by one thread.
  */
 public final class HistoryFetch {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryFetch.class);
@@ -50,7 +51,11 @@ public final class HistoryFetch {
   public record Status(HlcTimestamp applied, boolean hasGap, long bytes, boolean isNodeCopying) {}
 
   /** A replica that history can be copied from. */
-  public record Candidate(String name, Status status, HistoryCopy.Source source) {}
+  public record Candidate(String name, Status status, HistoryCopy.Source source) {
+    boolean canClose(Gap gap) {
+      return !status.hasGap && !gap.sourceTime().isAfter(status.applied);
+    }
+  }
 
   private static final class Attempt {
     final Gap gap;
@@ -92,7 +97,7 @@ public final class HistoryFetch {
     return candidate(name, log, HlcTimestamp.MAX);
   }
 
-  /** The same for the rows that the replica had at this time, which no later merge concerns. */
+  /** Ignores the gaps of merges after {@code heldAt}, because those concern other rows. */
   private Candidate candidate(String name, HistoryLog log, HlcTimestamp heldAt) {
     Status status =
         new Status(
@@ -158,13 +163,17 @@ public final class HistoryFetch {
       log.abandonGap(gap);
       return null;
     }
-    List<Candidate> candidates = findCandidates(partition, gap, logs);
+    Optional<Candidate> giver = findGiver(gap, logs);
+    List<Candidate> candidates =
+        giver.filter(it -> it.canClose(gap)).map(List::of).orElseGet(() -> ask(partition, gap));
     Optional<Candidate> best =
         candidates.stream()
-            .filter(it -> !it.status.hasGap && !gap.sourceTime().isAfter(it.status.applied))
+            .filter(it -> it.canClose(gap))
             .max(Comparator.comparingLong(it -> it.status.bytes));
     if (best.isEmpty()) {
-      if (candidates.stream().anyMatch(it -> it.status.hasGap && it.status.isNodeCopying)) {
+      // The giver's gap ends without this one, because it is older or comes from an install.
+      if (giver.filter(it -> it.status.hasGap).isPresent()
+          || candidates.stream().anyMatch(it -> it.status.hasGap && it.status.isNodeCopying)) {
         attempt.waitingSinceNanos = ticker.nanos();
       }
       return null;
@@ -174,18 +183,19 @@ public final class HistoryFetch {
     return new HistoryCopy(log, gap, best.get().source);
   }
 
-  private List<Candidate> findCandidates(int partition, Gap gap, Map<Integer, HistoryLog> logs) {
-    if (gap.transfer().isEmpty()) {
-      return otherNodes.apply(partition);
-    }
-    int from = gap.transfer().get().from();
-    HistoryLog giver = logs.get(from);
-    if (giver != null) {
-      return List.of(candidate("partition " + from, giver, gap.sourceTime()));
-    }
-    // A replica that has yet to take the slots has neither their history nor a gap.
+  private Optional<Candidate> findGiver(Gap gap, Map<Integer, HistoryLog> logs) {
+    return gap.transfer()
+        .map(SlotTransfer::from)
+        .flatMap(
+            from ->
+                Optional.ofNullable(logs.get(from))
+                    .map(giver -> candidate("partition " + from, giver, gap.sourceTime())));
+  }
+
+  /** Leaves out replicas that have yet to take the slots: they have neither history nor a gap. */
+  private List<Candidate> ask(int partition, Gap gap) {
     return otherNodes.apply(partition).stream()
-        .filter(other -> other.status.applied.isAfter(gap.upTo()))
+        .filter(other -> gap.transfer().isEmpty() || other.status.applied.isAfter(gap.upTo()))
         .toList();
   }
 

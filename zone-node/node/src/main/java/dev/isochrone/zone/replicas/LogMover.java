@@ -363,15 +363,11 @@ public final class LogMover implements AutoCloseable {
     }
   }
 
-  /** Whether a replica that has taken over from one with this log has a gap in its history. */
+  /**
+   * Whether a replica that has taken over from one with this log has a gap in its history. It asks
+   * all nodes, because the partition may already be leaving the node that still copies.
+   */
   private boolean isHistoryNeeded(RegionEntry region, int log) {
-    // A merged log has no hosts. It has moved to those of its parent, which may still copy.
-    PartitionEntry first = region.layout().partition(log);
-    int hosted = first.isMerged() ? region.layout().mergeTarget(first).log() : log;
-    List<NodeEntry> hosts =
-        region.nodes().values().stream()
-            .filter(node -> region.target(hosted).contains(node.id()))
-            .toList();
     Collection<HistoryLog> local = replicas.histories().values();
     for (PartitionEntry partition : replicas.logs().sharing(log)) {
       if (HistoryFetch.needs(local, partition.id())) {
@@ -379,7 +375,7 @@ public final class LogMover implements AutoCloseable {
       }
       Optional<PartitionReplica> own = replicas.find(partition.id());
       if (own.isPresent()
-          && histories.ask(partition.id(), own.get().groupId(), hosts).stream()
+          && histories.ask(partition.id(), own.get().groupId(), region.nodes().values()).stream()
               .anyMatch(other -> other.status().hasGap())) {
         return true;
       }

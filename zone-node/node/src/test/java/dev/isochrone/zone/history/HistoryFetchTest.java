@@ -160,6 +160,36 @@ class HistoryFetchTest {
     assertHasThePast(child);
   }
 
+  @Test
+  void run_parentWaitsForAnotherNodesCopy_childWaitsWithIt() {
+    HistoryFetch.Candidate complete = fetch.candidate("complete", Histories.withChanges(20));
+    HistoryFetch.Status copying =
+        new HistoryFetch.Status(
+            Histories.time(20), /* hasGap= */ true, 0, /* isNodeCopying= */ true);
+    others.add(new HistoryFetch.Candidate("copying", copying, complete.source()));
+    HistoryLog child = splitFrom(0);
+    for (int second = 0; second <= 90; second++) {
+      nanos.set(Duration.ofSeconds(second).toNanos());
+      runTwice(Map.of(0, log, 1, child));
+    }
+
+    others.set(0, complete);
+    runTwice(Map.of(0, log, 1, child));
+
+    assertHasThePast(child);
+  }
+
+  @Test
+  void run_giverOnThisNodeStaysBehind_copiesFromAnotherNode() {
+    HistoryLog parent = Histories.withChanges(0);
+    takeSlots(parent, 1, 20);
+    others.add(fetch.candidate("after the merge", Histories.withChanges(21)));
+
+    runTwice(Map.of(0, parent, 1, Histories.withChanges(10)));
+
+    assertHasThePast(parent);
+  }
+
   private void runTwice(Map<Integer, HistoryLog> logs) {
     IntStream.range(0, 2).forEach(turn -> assertThat(fetch.run(new TreeMap<>(logs))).isFalse());
   }
