@@ -35,13 +35,13 @@ public final class DrainCommand extends Subcommand {
     if (isCancelled) {
       return runner.keep(leaving);
     }
+    String remove = "run 'isochrone node remove " + leaving + "'.";
     return runner.run(
         leaving,
-        /* isLost= */ false,
         Optional.empty(),
-        leaving
-            + " stores nothing. Stop it for good, then run 'isochrone node remove "
-            + leaving
-            + "'.");
+        client ->
+            new HistoryWait(client, leaving, err()).await()
+                ? leaving + " stores nothing. Stop it for good, then " + remove
+                : leaving + " has no partitions. Once it is stopped for good, " + remove);
   }
 }

@@ -13,10 +13,8 @@ import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaMove;
 import java.io.PrintWriter;
 import java.util.List;
@@ -35,10 +33,6 @@ import picocli.CommandLine.Spec;
 final class MoveRunner {
   private static final long PAUSE_MILLIS = 200;
   private static final int PAUSES_PER_PROGRESS = 25;
-  private static final int ANSWERS_PER_PROGRESS = 10;
-
-  /** A busy node can miss a request for its status. */
-  private static final int SILENCES_MAX = 5;
 
   /** About a minute, which is longer than any election. */
   private static final int REPORTS_WITHOUT_LEADER_MAX = 12;
@@ -52,6 +46,11 @@ final class MoveRunner {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
+  /** Runs after the moves, and returns what their end means for the user. */
+  interface Ending {
+    String await(IsochroneClient client) throws RefusedException, InterruptedException;
+  }
+
   static NodeId node(String name) throws InputException {
     return Inputs.parse(() -> new NodeId(name));
   }
@@ -60,23 +59,19 @@ final class MoveRunner {
    * Runs the command.
    *
    * @param by the node that takes over, if the user chose one
-   * @param done what the end means for the user
    */
-  int run(NodeId leaving, boolean isLost, Optional<NodeId> by, String done) throws Exception {
+  int run(NodeId leaving, Optional<NodeId> by, Ending ending) throws Exception {
     try (IsochroneClient client = cluster.connect()) {
       List<ReplicaMove> all = client.moves().replace(leaving, by, isDryRun);
       if (!isDryRun) {
         await(client, leaving, by, all);
-        if (!isLost) {
-          awaitDeletion(client, leaving);
-        }
       }
       output.print(
           new CommandOutput()
               .json("node", leaving)
               .table("moves", columns(), all)
               .line("")
-              .line(isDryRun ? "Nothing was moved (--dry-run)." : done)
+              .line(isDryRun ? "Nothing was moved (--dry-run)." : ending.await(client))
               .json("done", !isDryRun));
       return ExitCode.DONE.number();
     }
@@ -136,42 +131,6 @@ final class MoveRunner {
         progress.flush();
       }
     }
-  }
-
-  /** A running node keeps a replica that has moved until the new ones have copied its history. */
-  private void awaitDeletion(IsochroneClient client, NodeId leaving)
-      throws RefusedException, InterruptedException {
-    PrintWriter progress = command.commandLine().getErr();
-    int answers = 0;
-    int silences = 0;
-    while (silences < SILENCES_MAX) {
-      Optional<NodeStatus> status = StatusResponses.requestIfPermitted(client).find(leaving);
-      if (status.isPresent() && status.get().replicas().isEmpty()) {
-        return;
-      }
-      silences = status.isPresent() ? 0 : silences + 1;
-      if (status.isPresent() && ++answers % ANSWERS_PER_PROGRESS == 0) {
-        if (!client.moves().replace(leaving, Optional.empty(), /* isDryRun= */ true).isEmpty()) {
-          throw notDrained(leaving + " has been given partitions again");
-        }
-        progress.println(
-            "waiting until the other nodes have copied the history of "
-                + leaving
-                + "; 'isochrone status' shows whether they run");
-        progress.flush();
-      }
-      boolean unused = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
-    }
-    if (answers > 0) {
-      throw notDrained(leaving + " has stopped answering before its history was copied");
-    }
-    progress.println(leaving + " does not answer, so its history may not have been copied");
-    progress.flush();
-  }
-
-  private static RefusedException notDrained(String cause) {
-    return Refusal.of(RefusalCode.NOT_READY, cause + "; keep it running, and repeat the command")
-        .asException();
   }
 
   private static boolean hasNode(IsochroneClient client, Region region, NodeId node)

@@ -38,11 +38,11 @@ public final class ReplaceCommand extends Subcommand {
     Optional<NodeId> by = with == null ? Optional.empty() : Optional.of(MoveRunner.node(with));
     return runner.run(
         lost,
-        /* isLost= */ true,
         by,
-        lost
-            + " is replaced. If 'isochrone node list' still shows it, 'isochrone node remove "
-            + lost
-            + "' removes it.");
+        client ->
+            lost
+                + " is replaced. If 'isochrone node list' still shows it, 'isochrone node remove "
+                + lost
+                + "' removes it.");
   }
 }

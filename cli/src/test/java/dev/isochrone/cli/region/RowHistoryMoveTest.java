@@ -72,6 +72,22 @@ class RowHistoryMoveTest {
     }
   }
 
+  @Test
+  void drain_nodeGivesNoStatus_doesNotClaimThatItStoresNothing(@TempDir Path dir) throws Exception {
+    try (SmallRegions cluster = new SmallRegions(dir, EU)) {
+      cluster.startAll(EU);
+      cluster.startSecondNode(EU);
+      String first = cluster.endpoint(EU);
+      eventually(() -> assertThat(done(run(first, "node list"))).contains("eu-west-b"));
+      cluster.stopNode("eu-west-b");
+
+      Command drain = Command.at(first, "node", "drain", "eu-west-b");
+
+      assertThat(done(drain)).contains("has no partitions").doesNotContain("stores nothing");
+      assertThat(drain.err()).contains("isochrone_history_pending_copies");
+    }
+  }
+
   private static void writeRows(String node, String document) {
     IntStream.range(0, ROWS).forEach(id -> done(run(node, "put rows " + id + " " + document)));
   }

@@ -1,0 +1,88 @@
+package dev.isochrone.cli.node;
+
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.diagnosis.StatusResponses;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.wire.cluster.NodeStatus;
+import java.io.PrintWriter;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Waits until a drained node has deleted its replicas. The node keeps them until the new replicas
+ * have copied their history.
+ */
+record HistoryWait(IsochroneClient client, NodeId leaving, PrintWriter progress) {
+  private static final int ANSWERS_PER_PROGRESS = 10;
+
+  /** A busy node can miss a request for its status. */
+  private static final int SILENCES_MAX = 5;
+
+  /**
+   * Returns false, with a warning, if the node's state is unknown from the start. That is no
+   * failure, because a drain needs neither a running node nor the action {@code monitor}.
+   */
+  boolean await() throws RefusedException, InterruptedException {
+    int answers = 0;
+    int silences = 0;
+    while (silences < SILENCES_MAX) {
+      StatusResponses responses = StatusResponses.requestIfPermitted(client);
+      Optional<NodeStatus> status = responses.find(leaving);
+      if (status.isPresent() && status.get().replicas().isEmpty()) {
+        return true;
+      }
+      // A node that its peers can't reach keeps its replicas for ever.
+      boolean isSilent = status.isEmpty() || responses.suspicions().containsKey(leaving);
+      silences = isSilent ? silences + 1 : 0;
+      if (!isSilent && ++answers % ANSWERS_PER_PROGRESS == 0) {
+        checkStillDrained();
+        print(
+            "waiting until the other nodes have copied the history of "
+                + leaving
+                + ". To give that history up, stop the node and repeat the command");
+      }
+      boolean unused = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
+    }
+    if (answers > 0) {
+      throw notDrained("has stopped answering before its history was copied");
+    }
+    print(
+        "the history of "
+            + leaving
+            + " may not have been copied: the node is unreachable, or you lack the action 'monitor'. Before you stop it, wait until the metric isochrone_history_pending_copies is 0 on the other nodes");
+    return false;
+  }
+
+  private void checkStillDrained() throws RefusedException {
+    boolean hasPartitions;
+    try {
+      hasPartitions =
+          !client.moves().replace(leaving, Optional.empty(), /* isDryRun= */ true).isEmpty();
+    } catch (RefusedException e) {
+      if (e.refusal().kind() == RefusalKind.NEVER) {
+        throw e;
+      }
+      return; // The copy goes on without controllers.
+    }
+    if (hasPartitions) {
+      throw notDrained("has been given partitions again");
+    }
+  }
+
+  private RefusedException notDrained(String cause) {
+    return Refusal.of(
+            RefusalCode.NOT_READY,
+            leaving + " " + cause + "; keep it running, and repeat the command")
+        .asException();
+  }
+
+  private void print(String line) {
+    progress.println(line);
+    progress.flush();
+  }
+}
