@@ -77,7 +77,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The calls of one erasure. They fail if rows have moved since it began. Not thread-safe. */
 final class GrpcErasureCalls implements ErasureCalls {
-  private static final Duration ATTEMPT_MAX = Duration.ofSeconds(10);
+  /**
+   * A page of deleted rows may have to read the table's whole history. Pings find a silent node
+   * sooner, and a node bounds its own waits.
+   */
+  private static final Duration ATTEMPT_MAX = Duration.ofMinutes(5);
+
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(30);
   private static final int RECORDS_IN_FLIGHT_MAX = 500;
 

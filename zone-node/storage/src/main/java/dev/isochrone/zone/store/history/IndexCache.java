@@ -4,12 +4,21 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** The indexes of the segments that a node's readers use most. Thread-safe. */
 public final class IndexCache {
   private record Key(Segments owner, long number) {}
 
+  private record Built(Key key, SegmentIndex index) {}
+
   private final Cache<Key, SegmentIndex> indexes;
+
+  /**
+   * A full Caffeine cache can refuse a new entry over a hundred times. A reader that goes through
+   * the rows of one segment would read the whole segment as often.
+   */
+  private volatile @Nullable Built last;
 
   public IndexCache(long bytesMax) {
     this.indexes =
@@ -27,11 +36,15 @@ public final class IndexCache {
     if (cached != null && cached.end() >= segment.bytes()) {
       return cached;
     }
-    return Objects.requireNonNull(
-        indexes
-            .asMap()
-            .compute(
-                key, (any, index) -> extend.apply(index == null ? SegmentIndex.EMPTY : index)));
+    Built built = last;
+    SegmentIndex spare = built != null && built.key.equals(key) ? built.index : SegmentIndex.EMPTY;
+    SegmentIndex whole =
+        Objects.requireNonNull(
+            indexes
+                .asMap()
+                .compute(key, (any, index) -> extend.apply(index == null ? spare : index)));
+    last = new Built(key, whole);
+    return whole;
   }
 
   void remove(Segments owner, Segment segment) {

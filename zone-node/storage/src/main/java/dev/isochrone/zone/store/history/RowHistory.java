@@ -237,8 +237,9 @@ public final class RowHistory {
                   HistoryLog.View view = log.view(tableId, entry -> keys.contains(entry.key()));
                   view.buffered().forEach(show);
                   for (Segment segment : view.series().segments()) {
+                    SegmentIndex index = segments.index(segment);
                     keys.stream()
-                        .flatMap(key -> segments.index(segment).blocksOf(key).stream())
+                        .flatMap(key -> index.blocksOf(key).stream())
                         .distinct()
                         .forEach(
                             block -> segments.read(segment, block, keys::contains).forEach(show));

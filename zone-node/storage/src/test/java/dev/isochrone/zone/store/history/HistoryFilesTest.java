@@ -1,9 +1,11 @@
 package dev.isochrone.zone.store.history;
 
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.MoreFiles;
+import com.google.common.reflect.Reflection;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.Bytes;
@@ -31,7 +33,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -252,6 +256,37 @@ class HistoryFilesTest {
     log.sync();
 
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void read_cacheRefusesTheIndex_buildsItOnce() throws Exception {
+    MemoryHistoryFiles files = new MemoryHistoryFiles();
+    AtomicInteger bytesRead = new AtomicInteger();
+    HistoryFiles counting =
+        Reflection.newProxy(
+            HistoryFiles.class,
+            (proxy, method, arguments) -> {
+              bytesRead.addAndGet(method.getName().equals("read") ? (int) arguments[2] : 0);
+              return method.invoke(files, arguments);
+            });
+    HistoryLog log =
+        new HistoryLog(
+            new HistoryConfig(counting, keys, table -> window, new IndexCache(1), () -> {}, 300),
+            applied);
+    StoredRow first = put(log, 1_000);
+    IntStream.range(1_001, 1_500).forEach(millis -> put(log, millis));
+    log.sync();
+    Set<StoredKey> many = IntStream.range(0, 20).mapToObj(Samples::key).collect(toSet());
+    List<StoredRow> former = new ArrayList<>();
+
+    reader(log).forEachFormer(TABLE, many, (key, row) -> former.add(row));
+    for (int i = 0; i < 20; i++) {
+      assertThat(asOf(log, 1_000)).isEqualTo(Outcome.done(Optional.of(first)));
+    }
+
+    assertThat(former).hasSize(499);
+    // Once for the index, and once for the rows.
+    assertThat(bytesRead.get()).isLessThan(3 * (int) log.bytes());
   }
 
   private HistoryLog open() {
