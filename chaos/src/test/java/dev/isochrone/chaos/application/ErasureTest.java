@@ -214,7 +214,7 @@ class ErasureTest {
     sql.run("ALTER TABLE customers SET (locality = 'global')");
     HlcTimestamp start = Cluster.now();
     fill();
-    sql.run("INSERT INTO lines SELECT n, 1, 'secret' || n FROM generate_series(10, 7000) n");
+    sql.run("INSERT INTO lines SELECT n, 1, 'secret' || n FROM generate_series(10, 25000) n");
     HlcTimestamp before = Cluster.now();
     String state = "";
     for (int millis = 100; !state.equals(Life.DONE); millis *= 2) {

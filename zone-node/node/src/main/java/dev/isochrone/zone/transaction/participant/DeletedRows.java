@@ -72,7 +72,9 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
   private static final int READ_BYTES_MAX = 16 << 20;
 
   private static final int PAGE_BYTES_MAX = 1 << 20;
-  private static final int PAGE_ROWS_MAX = 2_000;
+
+  /** Large, because a page costs a round trip, and reads all history whose index is not cached. */
+  private static final int PAGE_ROWS_MAX = 10_000;
 
   private static final Refusal MOVING =
       Refusal.of(
