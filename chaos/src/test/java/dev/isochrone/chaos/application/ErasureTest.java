@@ -214,7 +214,7 @@ class ErasureTest {
     sql.run("ALTER TABLE customers SET (locality = 'global')");
     HlcTimestamp start = Cluster.now();
     fill();
-    sql.run("INSERT INTO lines SELECT n, 1, 'secret' || n FROM generate_series(10, 25000) n");
+    sql.run("INSERT INTO lines SELECT n, 1, 'secret' || n FROM generate_series(10, 7000) n");
     HlcTimestamp before = Cluster.now();
     String state = "";
     for (int millis = 100; !state.equals(Life.DONE); millis *= 2) {
@@ -228,6 +228,21 @@ class ErasureTest {
 
     assertThat(asOf(before, VALUES)).isEqualTo(OTHERS);
     assertThat(feedsWithSecrets(start)).isEmpty();
+  }
+
+  @Test
+  void erase_deletedChildrenFillSeveralPages_hidesOnlyItsOwn() throws Exception {
+    fill();
+    sql.run(
+        "CREATE TABLE visits (id int PRIMARY KEY, customer int NOT NULL REFERENCES customers)",
+        "INSERT INTO visits SELECT n, 1 + sign(n % 100) FROM generate_series(1, 30000) n");
+    HlcTimestamp before = Cluster.now();
+    sql.run("DELETE FROM visits");
+
+    sql.run("SELECT erase('customers', 1)");
+
+    assertThat(asOf(before, "SELECT customer || ':' || count(*) FROM visits GROUP BY customer"))
+        .containsExactly("2:29700");
   }
 
   @Test
