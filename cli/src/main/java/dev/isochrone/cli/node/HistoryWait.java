@@ -36,7 +36,7 @@ record HistoryWait(IsochroneClient client, NodeId leaving, PrintWriter progress)
       if (status.isPresent() && status.get().replicas().isEmpty()) {
         return true;
       }
-      // A node that its peers can't reach keeps its replicas for ever.
+      // An isolated node never deletes its replicas, so a suspected node counts as silent.
       boolean isSilent = status.isEmpty() || responses.suspicions().containsKey(leaving);
       silences = isSilent ? silences + 1 : 0;
       if (!isSilent && ++answers % ANSWERS_PER_PROGRESS == 0) {
