@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -237,6 +238,36 @@ class NamedLocksTest {
     assertThat(a.state("COMMIT")).isEqualTo("57P01");
     assertThat(a.connection().isValid(60)).isFalse();
     assertThat(b.rows("TABLE passed")).containsExactly("1");
+  }
+
+  @Test
+  void holder_ofAContinuousView_commits_andTheViewCatchesUp() throws SQLException {
+    String view = "CREATE MATERIALIZED VIEW %s WITH (refresh = 'continuous') AS TABLE counted";
+    a.run(
+        "CREATE TABLE counted (id serial PRIMARY KEY)",
+        view.formatted("locked"),
+        view.formatted("free"));
+    b.run("BEGIN; ALTER MATERIALIZED VIEW locked RENAME TO renamed");
+    for (int rows = 1; rows <= 3; rows++) {
+      a.run("INSERT INTO counted DEFAULT VALUES");
+      Cluster.eagerly().until(() -> a.rows("TABLE free").size(), Predicate.isEqual(rows));
+    }
+
+    assertThat(b.state("COMMIT")).isEqualTo(DONE);
+    Cluster.eagerly().until(() -> a.rows("TABLE renamed").size() == 3);
+    a.run("DROP TABLE counted CASCADE");
+  }
+
+  @Test
+  void refresh_ofALockedView_waitsForTheHolder() throws Exception {
+    a.run("CREATE MATERIALIZED VIEW kept AS TABLE t");
+    b.run("BEGIN; ALTER MATERIALIZED VIEW kept RENAME id TO number");
+    var refresh = blocked(a, "INSERT INTO t VALUES (2); REFRESH MATERIALIZED VIEW kept");
+
+    assertThat(List.of(b.state("COMMIT"), refresh.get())).containsOnly(DONE);
+    a.run("REFRESH MATERIALIZED VIEW kept");
+    assertThat(a.rows("SELECT sum(number) FROM kept")).containsExactly("3");
+    a.run("DROP MATERIALIZED VIEW kept");
   }
 
   @Test

@@ -156,7 +156,7 @@ final class MaterializedViews {
 
   static void refresh(Editor editor, QualifiedName name, Runnable onFilled) {
     Refresh.authorize(editor.context(), find(editor.view(), name));
-    lockSources(editor, name);
+    lock(editor, name);
     editor.run(edit -> relink(edit, find(edit, name))); // 0.3.0 may have missed a source.
     boolean wasPopulated = viewOf(editor.view(), name).definition().isPopulated();
     if (!wasPopulated) {
@@ -172,13 +172,20 @@ final class MaterializedViews {
     }
   }
 
-  /** A source may have been replaced during a wait for its lock. */
-  private static void lockSources(Editor editor, QualifiedName name) {
+  /**
+   * Locks a view and its sources, which may have been replaced during a wait. The view's mode
+   * excludes DDL and other refreshes, so a large refresh can go on to {@code EXCLUSIVE}.
+   */
+  private static void lock(Editor editor, QualifiedName name) {
     SessionLocks locks = editor.context().locks();
     int lockCount;
     do {
       lockCount = locks.savepoint();
       Edit now = editor.view();
+      TableSpec view = find(now, name).spec();
+      if (editor.context().workspace().isLockable(view)) {
+        locks.lockTable(view, LockMode.SHARE_UPDATE_EXCLUSIVE);
+      }
       for (Table source : now.schema().dependencies().sourcesOf(viewOf(now, name).query())) {
         if (now.authority().canSee(source.spec())) {
           locks.lockTable(source.spec(), LockMode.ACCESS_SHARE);

@@ -10,6 +10,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
@@ -17,7 +18,8 @@ import java.util.function.Function;
 
 /**
  * Keeps one continuous view current: by steps, and by a refresh where they can't. Several keepers
- * of a view do no harm. Not thread-safe.
+ * of a view do no harm. A keeper writes nothing while the view is locked against writers. Not
+ * thread-safe.
  */
 public final class ViewKeeper {
   /** A refresh reads the whole source. The view's creator also gets this long for the first one. */
@@ -68,11 +70,20 @@ public final class ViewKeeper {
       return result;
     }
     try {
-      long unused = inTransaction(view, context -> Refresh.run(library, context, view));
-      return ViewStep.Result.APPLIED;
+      return inTransaction(view, context -> refresh(context, view));
     } finally {
       nextRefresh = TimeLimit.in(REFRESH_PAUSE, ticker);
     }
+  }
+
+  private ViewStep.Result refresh(Context context, Table view) {
+    var unused =
+        Progress.read(context.transaction(), view.materialization().orElseThrow(), Guard.LOCK);
+    if (!ViewStep.tryLock(context, view)) {
+      return ViewStep.Result.NEEDS_REFRESH;
+    }
+    Refresh.run(library, context, view);
+    return ViewStep.Result.APPLIED;
   }
 
   /** Whether the same step would fail again: by its values, a unique index or its size. */
@@ -82,7 +93,7 @@ public final class ViewKeeper {
 
   private <T> T inTransaction(Table view, Function<Context, T> work) {
     StoreTransaction transaction = SessionTransaction.beginOwn(store, workspace, checkCancelled);
-    Context context = contexts.of(store, transaction, StoreLocks.IGNORED, view.spec().name());
+    Context context = contexts.of(store, transaction, store.locks(), view.spec().name());
     try {
       T result = work.apply(context);
       transaction.commit();
@@ -90,6 +101,7 @@ public final class ViewKeeper {
     } finally {
       context.memory().release();
       transaction.rollBack();
+      context.locks().rollBackTo(0);
     }
   }
 }

@@ -19,8 +19,11 @@ import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.view.Incremental.Share;
 import dev.isochrone.sql.write.RowWriter;
 import java.time.Duration;
@@ -49,7 +52,7 @@ public final class ViewStep {
 
   /** What a step has found. */
   public enum Result {
-    /** The view has no newer changes to wait for. */
+    /** The view has no newer changes, or another transaction has changed or locked the view. */
     IDLE,
     /** It has applied changes, and more may wait. */
     APPLIED,
@@ -112,13 +115,23 @@ public final class ViewStep {
         !after.isEmpty() || page.upTo().millis() - from.moment().millis() >= IDLE_MAX.toMillis();
     if (!page.isResolved()
         || !isDue
-        || !Progress.read(transaction, view, Guard.LOCK).equals(Optional.of(from))) {
+        || !Progress.read(transaction, view, Guard.LOCK).equals(Optional.of(from))
+        || !tryLock(context, table)) {
       return Result.IDLE;
     }
     transaction.nextStatement();
     apply();
     transaction.put(view.state().spec(), reached.toRow());
     return after.isEmpty() ? Result.IDLE : Result.APPLIED;
+  }
+
+  /**
+   * Takes a writer's lock on a view, unless that is busy. Call it with the progress locked. It
+   * never waits, because the holder may be waiting for the progress.
+   */
+  static boolean tryLock(Context context, Table table) {
+    var lock = new NamedLock(LockName.ofTable(table.spec().id()), LockMode.ROW_EXCLUSIVE);
+    return context.locks().lockForTransaction(lock, /* waits= */ false);
   }
 
   /** A change lacks the chunks of the values that it has kept. */

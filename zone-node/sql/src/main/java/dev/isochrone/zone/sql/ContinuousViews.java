@@ -1,6 +1,5 @@
 package dev.isochrone.zone.sql;
 
-import com.google.common.collect.Maps;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.request.KeyForm;
@@ -63,9 +62,7 @@ public final class ContinuousViews implements AutoCloseable {
             .filter(this::isLedHere)
             .toList();
     Set<Integer> oids = views.stream().map(Table::oid).collect(Collectors.toSet());
-    Map<Integer, Task> ended = Maps.filterKeys(tasks, oid -> !oids.contains(oid));
-    ended.values().forEach(task -> stalls.clear(task.work));
-    ended.clear();
+    tasks.entrySet().removeIf(each -> !oids.contains(each.getKey()) && each.getValue().tryEnd());
     views.forEach(view -> tasks.computeIfAbsent(view.oid(), any -> new Task()).start(view));
   }
 
@@ -106,6 +103,16 @@ public final class ContinuousViews implements AutoCloseable {
           isRunning.set(false);
         }
       }
+    }
+
+    /** Returns false while a step is under way. Otherwise no step begins afterwards. */
+    boolean tryEnd() {
+      boolean isIdle = isRunning.compareAndSet(false, true);
+      if (isIdle) {
+        stalls.clear(work);
+        store.locks().close();
+      }
+      return isIdle;
     }
 
     /** It goes on while the view is behind by more than a tick. */
