@@ -164,6 +164,12 @@ public final class HistoryFetch {
       return null;
     }
     Optional<Candidate> giver = findGiver(gap, logs);
+    if (giver.filter(it -> it.status.hasGap).isPresent()) {
+      // Other nodes may have less history. The giver never waits for this replica, so this wait
+      // ends.
+      attempt.waitingSinceNanos = ticker.nanos();
+      return null;
+    }
     List<Candidate> candidates =
         giver.filter(it -> it.canClose(gap)).map(List::of).orElseGet(() -> ask(partition, gap));
     Optional<Candidate> best =
@@ -171,9 +177,7 @@ public final class HistoryFetch {
             .filter(it -> it.canClose(gap))
             .max(Comparator.comparingLong(it -> it.status.bytes));
     if (best.isEmpty()) {
-      // The giver's gap ends without this one, because it is older or comes from an install.
-      if (giver.filter(it -> it.status.hasGap).isPresent()
-          || candidates.stream().anyMatch(it -> it.status.hasGap && it.status.isNodeCopying)) {
+      if (candidates.stream().anyMatch(it -> it.status.hasGap && it.status.isNodeCopying)) {
         attempt.waitingSinceNanos = ticker.nanos();
       }
       return null;

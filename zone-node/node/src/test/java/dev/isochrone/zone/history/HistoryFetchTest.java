@@ -180,6 +180,23 @@ class HistoryFetchTest {
   }
 
   @Test
+  void run_otherChildHasGivenUp_childWaitsForItsParent() {
+    HistoryLog givenUp = splitFrom(0);
+    givenUp.endEntry(Histories.metadata(21));
+    givenUp.abandonGap(givenUp.gap().orElseThrow());
+    List<HistoryFetch.Candidate> otherChildren = List.of(fetch.candidate("given up", givenUp));
+    var node = new HistoryFetch(partition -> partition == 0 ? others : otherChildren, nanos::get);
+    HistoryLog child = splitFrom(0);
+    var logs = new TreeMap<>(Map.of(0, log, 1, child));
+    assertThat(node.run(logs)).isFalse();
+
+    others.add(fetch.candidate("complete", Histories.withChanges(20)));
+    assertThat(node.run(logs)).isFalse();
+
+    assertHasThePast(child);
+  }
+
+  @Test
   void run_giverOnThisNodeStaysBehind_copiesFromAnotherNode() {
     HistoryLog parent = Histories.withChanges(0);
     takeSlots(parent, 1, 20);
