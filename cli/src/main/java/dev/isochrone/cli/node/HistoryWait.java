@@ -36,8 +36,8 @@ record HistoryWait(IsochroneClient client, NodeId leaving, PrintWriter progress)
       if (status.isPresent() && status.get().replicas().isEmpty()) {
         return true;
       }
-      // An isolated node never deletes its replicas, so a suspected node counts as silent.
-      boolean isSilent = status.isEmpty() || responses.suspicions().containsKey(leaving);
+      // An isolated node never deletes its replicas, so it counts as silent.
+      boolean isSilent = status.isEmpty() || responses.isIsolated(status.get());
       silences = isSilent ? silences + 1 : 0;
       if (!isSilent && ++answers % ANSWERS_PER_PROGRESS == 0) {
         checkStillDrained();
@@ -49,7 +49,8 @@ record HistoryWait(IsochroneClient client, NodeId leaving, PrintWriter progress)
       boolean unused = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
     }
     if (answers > 0) {
-      throw notDrained("has stopped answering before its history was copied");
+      throw notDrained(
+          "has stopped answering before its history was copied; start it and repeat the command. A repetition while it is stopped gives that history up");
     }
     print(
         "the history of "
@@ -70,15 +71,12 @@ record HistoryWait(IsochroneClient client, NodeId leaving, PrintWriter progress)
       return; // The copy goes on without controllers.
     }
     if (hasPartitions) {
-      throw notDrained("has been given partitions again");
+      throw notDrained("has been given partitions again; keep it running, and repeat the command");
     }
   }
 
-  private RefusedException notDrained(String cause) {
-    return Refusal.of(
-            RefusalCode.NOT_READY,
-            leaving + " " + cause + "; keep it running, and repeat the command")
-        .asException();
+  private RefusedException notDrained(String message) {
+    return Refusal.of(RefusalCode.NOT_READY, leaving + " " + message).asException();
   }
 
   private void print(String line) {

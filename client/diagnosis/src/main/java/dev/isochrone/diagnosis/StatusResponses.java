@@ -79,6 +79,17 @@ public record StatusResponses(Directory directory, SortedMap<NodeId, Outcome<Nod
         .collect(Collectors.groupingBy(node -> node, TreeMap::new, Collectors.counting()));
   }
 
+  /** Whether most of the other responding nodes of a node's region suspect it. */
+  public boolean isIsolated(NodeStatus node) {
+    List<NodeStatus> others =
+        responding(node.region()).stream().filter(other -> !other.equals(node)).toList();
+    long suspecting =
+        others.stream()
+            .filter(other -> other.around().measured().suspected().contains(node.node()))
+            .count();
+    return 2 * suspecting > others.size();
+  }
+
   /** Returns the responses from a region. */
   List<NodeStatus> responding(Region region) {
     return responding().stream().filter(node -> node.region().equals(region)).toList();

@@ -59,6 +59,7 @@ final class HealthyCluster {
   private final Map<String, Duration> leaderless = new HashMap<>();
   private final Map<String, Duration> full = new HashMap<>();
   private final Map<String, Measured.Apart> offset = new HashMap<>();
+  private final Map<String, List<NodeId>> suspected = new HashMap<>();
   private Optional<Refusal> writesRefused = Optional.empty();
   private Optional<Refusal> changesRefused = Optional.empty();
   private NodeStatus.FailingKeys failingKeys = NodeStatus.FailingKeys.NONE;
@@ -88,6 +89,11 @@ final class HealthyCluster {
   HealthyCluster newDisk(boolean hasTakenOver) {
     this.hasTakenOver = Optional.of(hasTakenOver);
     return silent("eu-west-b");
+  }
+
+  HealthyCluster suspected(String node, String... by) {
+    List.of(by).forEach(each -> suspected.put(each, List.of(new NodeId(node))));
+    return this;
   }
 
   HealthyCluster onlyReplicaOnA() {
@@ -241,7 +247,8 @@ final class HealthyCluster {
                         : List.of(),
                     Optional.ofNullable(full.get(node)),
                     new Measured(
-                        new TreeMap<>(), new TreeMap<>(), Optional.ofNullable(offset.get(node))),
+                            new TreeMap<>(), new TreeMap<>(), Optional.ofNullable(offset.get(node)))
+                        .suspecting(suspected.getOrDefault(node, List.of())),
                     Optional.of(certificateExpires),
                     formatLevel,
                     changesRefused,
