@@ -13,9 +13,14 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -64,6 +69,22 @@ public record HomeOverrides(
     }
   }
 
+  /** What a token is the hash of, besides its table. */
+  private record Preimage(int kind, Key key) {
+    static Preimage of(int kind, Region region) {
+      return new Preimage(kind, Key.of(new KeyPart.Text(region.name())));
+    }
+  }
+
+  /**
+   * What follows from the moved homes of one table.
+   *
+   * @param plain all of them, if each token is that of a region's name, as after a failover. That
+   *     spares three hashes in each look-up of a row
+   */
+  private record Index(
+      Map<Region, Map<Region, Integer>> formerHomes, Optional<Map<Preimage, MovedHome>> plain) {}
+
   /** No moved homes, and the secret of this cluster: its id. */
   public static HomeOverrides of(ClusterId cluster) {
     return new HomeOverrides(Bytes.wrap(HexFormat.of().parseHex(cluster.hex())), new TreeMap<>());
@@ -75,25 +96,46 @@ public record HomeOverrides(
   }
 
   public HomeOverrides {
+    boolean isNothingMoved = byTable.values().stream().allMatch(Map::isEmpty);
+    if (secret.length() < SECRET_BYTES_MIN && !(secret.isEmpty() && isNothingMoved)) {
+      throw new IllegalArgumentException(
+          "the secret has " + secret.length() + " bytes, fewer than " + SECRET_BYTES_MIN);
+    }
     SortedMap<Integer, SortedMap<Bytes, MovedHome>> copy = new TreeMap<>();
     byTable.forEach(
         (table, moved) -> {
           if (!moved.isEmpty()) {
-            copy.put(table, moved instanceof IndexedMap ? moved : index(moved));
+            copy.put(table, moved instanceof IndexedMap ? moved : index(secret, table, moved));
           }
         });
     byTable = Collections.unmodifiableSortedMap(copy);
-    if (secret.length() < SECRET_BYTES_MIN && !(secret.isEmpty() && byTable.isEmpty())) {
-      throw new IllegalArgumentException(
-          "the secret has " + secret.length() + " bytes, fewer than " + SECRET_BYTES_MIN);
-    }
   }
 
-  private static SortedMap<Bytes, MovedHome> index(SortedMap<Bytes, MovedHome> moved) {
+  private static SortedMap<Bytes, MovedHome> index(
+      Bytes secret, int tableId, SortedMap<Bytes, MovedHome> moved) {
     if (moved.keySet().stream().anyMatch(token -> token.length() != TOKEN_BYTES)) {
       throw new IllegalArgumentException("a token must have " + TOKEN_BYTES + " bytes");
     }
-    return new IndexedMap<>(moved, HomeOverrides::formerHomes);
+    Optional<Map<Preimage, MovedHome>> plain = guessPreimages(secret, tableId, moved);
+    return new IndexedMap<>(moved, all -> new Index(formerHomes(all), plain));
+  }
+
+  private static Optional<Map<Preimage, MovedHome>> guessPreimages(
+      Bytes secret, int tableId, Map<Bytes, MovedHome> moved) {
+    Set<Region> regions = new HashSet<>();
+    for (MovedHome each : moved.values()) {
+      regions.add(each.home());
+      regions.addAll(each.former().keySet());
+    }
+    Map<Preimage, MovedHome> found = new HashMap<>();
+    for (Region region : regions) {
+      for (int kind : List.of(OF_HOME_VALUE, OF_RULE_HOME)) {
+        Preimage guess = Preimage.of(kind, region);
+        Optional.ofNullable(moved.get(token(secret, tableId, guess)))
+            .ifPresent(home -> found.put(guess, home));
+      }
+    }
+    return found.size() == moved.size() ? Optional.of(found) : Optional.empty();
   }
 
   /**
@@ -101,18 +143,27 @@ public record HomeOverrides(
    * partition key takes precedence over one for the home value.
    */
   public Optional<MovedHome> find(TableSpec table, Key key) {
-    Map<Bytes, MovedHome> moved = byTable.get(table.id());
-    if (moved == null) {
+    if (!byTable.containsKey(table.id())) {
       return Optional.empty();
     }
-    return Optional.ofNullable(moved.get(tokenOfPartitionKey(table, key)))
-        .or(() -> tokenOfHomeValue(table, key).map(moved::get));
+    return find(table, ofPartitionKey(table, key))
+        .or(() -> HomeResolver.homeValue(table, key).flatMap(value -> find(table, ofValue(value))));
   }
 
   /** The moved home of the rows that the rule gives to this region, and that have no other one. */
   public Optional<MovedHome> findRuleHome(TableSpec table, Region ruleHome) {
-    Map<Bytes, MovedHome> moved = byTable.get(table.id());
-    return Optional.ofNullable(moved == null ? null : moved.get(tokenOfRuleHome(table, ruleHome)));
+    return byTable.containsKey(table.id())
+        ? find(table, Preimage.of(OF_RULE_HOME, ruleHome))
+        : Optional.empty();
+  }
+
+  private Optional<MovedHome> find(TableSpec table, Preimage preimage) {
+    SortedMap<Bytes, MovedHome> moved = Objects.requireNonNull(byTable.get(table.id()));
+    Index index = IndexedMap.indexOf(moved);
+    return Optional.ofNullable(
+        index.plain.isPresent()
+            ? index.plain.get().get(preimage)
+            : moved.get(token(secret, table.id(), preimage)));
   }
 
   /**
@@ -131,7 +182,7 @@ public record HomeOverrides(
   /** For each home of the table's moved rows, the same for all their former homes. */
   public Map<Region, Map<Region, Integer>> formerHomes(TableSpec table) {
     SortedMap<Bytes, MovedHome> moved = byTable.get(table.id());
-    return moved == null ? Map.of() : IndexedMap.indexOf(moved);
+    return moved == null ? Map.of() : IndexedMap.<Index>indexOf(moved).formerHomes;
   }
 
   private static Map<Region, Map<Region, Integer>> formerHomes(Collection<MovedHome> all) {
@@ -186,24 +237,32 @@ public record HomeOverrides(
   }
 
   public Bytes tokenOfRuleHome(TableSpec table, Region ruleHome) {
-    return token(table, OF_RULE_HOME, Key.of(new KeyPart.Text(ruleHome.name())));
+    return token(secret, table.id(), Preimage.of(OF_RULE_HOME, ruleHome));
   }
 
   public Bytes tokenOfValue(TableSpec table, KeyPart value) {
-    return token(table, OF_HOME_VALUE, Key.of(value));
+    return token(secret, table.id(), ofValue(value));
   }
 
   public Bytes tokenOfPartitionKey(TableSpec table, Key key) {
-    return token(table, OF_PARTITION_KEY, key.prefix(table.partitionKeyColumns()));
+    return token(secret, table.id(), ofPartitionKey(table, key));
   }
 
   Optional<Bytes> tokenOfHomeValue(TableSpec table, Key key) {
     return HomeResolver.homeValue(table, key).map(value -> tokenOfValue(table, value));
   }
 
+  private static Preimage ofValue(KeyPart value) {
+    return new Preimage(OF_HOME_VALUE, Key.of(value));
+  }
+
+  private static Preimage ofPartitionKey(TableSpec table, Key key) {
+    return new Preimage(OF_PARTITION_KEY, key.prefix(table.partitionKeyColumns()));
+  }
+
   /** Computes a token: docs/formats.md, section 18. */
-  private Bytes token(TableSpec table, int kind, Key key) {
-    byte[] input = new ByteWriter().u32(table.id()).u8(kind).raw(KeyTuple.encode(key)).toArray();
+  private static Bytes token(Bytes secret, int tableId, Preimage of) {
+    byte[] input = new ByteWriter().u32(tableId).u8(of.kind).raw(KeyTuple.encode(of.key)).toArray();
     return Bytes.wrap(Hashing.hmacSha256(secret.shared()).hashBytes(input).asBytes())
         .slice(0, TOKEN_BYTES);
   }

@@ -76,6 +76,21 @@ class HomeOverridesTest {
   }
 
   @Test
+  void find_afterAFailover_followsTheRegionAndLaterMovesOfKeys() throws Exception {
+    MovedHome heir = new MovedHome(AP_SOUTH, 2, new TreeMap<>(Map.of(EU_WEST, 2)));
+    var byToken = new TreeMap<>(Map.of(NOTHING.tokenOfRuleHome(VISITS, EU_WEST), heir));
+    var failedOver = new HomeOverrides(SECRET, new TreeMap<>(Map.of(VISITS.id(), byToken)));
+    Directory later = directory(failedOver.withPartitionKey(VISITS, ANNA, moved(EU_WEST, 3)));
+
+    for (Directory directory : List.of(directory(failedOver), later)) {
+      assertThat(home(directory, visit("FR", 2)))
+          .isEqualTo(new Home(AP_SOUTH, 1, 2, heir.former()));
+      assertThat(home(directory, visit("IN", 1))).isEqualTo(new Home(AP_SOUTH, 1, 1));
+    }
+    assertThat(home(later, ANNA)).isEqualTo(new Home(EU_WEST, 1, 3));
+  }
+
+  @Test
   void rangePlacement_movedPartitionKey_usesNewHome() throws Exception {
     Directory directory = directory(NOTHING.withPartitionKey(VISITS, ANNA, moved(AP_SOUTH, 4)));
 
