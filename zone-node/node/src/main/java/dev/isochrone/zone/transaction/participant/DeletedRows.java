@@ -2,7 +2,6 @@ package dev.isochrone.zone.transaction.participant;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -52,6 +51,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -154,9 +154,18 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
       }
       try (StoreSnapshot snapshot = leader.store().snapshot()) {
         eraser.requireAllRows(routes.directory(), table, partition, leader, snapshot.metadata());
-        NavigableSet<StoredKey> keys =
-            new TreeSet<>(leader.store().conflicts().keys(segment.keys(), PAGE_ROWS_MAX));
-        return page(keys, addDeleted(snapshot.rows(segment.keys()), keys));
+        Set<StoredKey> withConflicts =
+            leader.store().conflicts().keys(segment.keys(), PAGE_ROWS_MAX);
+        NavigableSet<StoredKey> keys = new TreeSet<>(withConflicts);
+        Optional<StoredKey> last = addDeleted(snapshot.rows(segment.keys()), keys);
+        List<StoredKey> examined =
+            last.map(end -> keys.headSet(end, true)).orElse(keys).stream()
+                .limit(PAGE_ROWS_MAX)
+                .toList();
+        return page(
+            examined,
+            withConflicts,
+            examined.size() == PAGE_ROWS_MAX ? Optional.of(Iterables.getLast(examined)) : last);
       }
     }
 
@@ -183,34 +192,36 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
       return Optional.empty();
     }
 
-    Page page(NavigableSet<StoredKey> keys, Optional<StoredKey> last)
+    /** {@code last} is the end of the examined keys, unless they reach the end of the segment. */
+    Page page(List<StoredKey> examined, Set<StoredKey> withConflicts, Optional<StoredKey> last)
         throws RefusedException, FormatException {
-      NavigableSet<StoredKey> known = last.map(end -> keys.headSet(end, true)).orElse(keys);
-      var former =
-          formerVersions(
-              ImmutableSet.copyOf(
-                  Iterables.filter(Iterables.limit(known, PAGE_ROWS_MAX), key -> !key.isChunk())));
-      Map<StoredKey, Set<Bytes>> rows = new LinkedHashMap<>();
-      int examined = 0;
-      long bytes = 0;
-      for (StoredKey key : known) {
+      Set<StoredKey> own = new LinkedHashSet<>();
+      for (StoredKey key : examined) {
         if (!key.isChunk()
             && place.contains(key)
-            && isDeleted(leader, key)
-            && routes.locate(key).home().region().equals(gateway.localRegion())) {
-          Set<Bytes> documents = new HashSet<>();
-          for (var fields : former.getOrDefault(key, new TreeMap<>()).values()) {
-            fields.orThrow().ifPresent(documents::add);
-          }
+            && routes.locate(key).home().region().equals(gateway.localRegion())
+            && isDeleted(leader, key)) {
+          own.add(key);
+        }
+      }
+      var former = formerVersions(own);
+      Map<StoredKey, Set<Bytes>> rows = new LinkedHashMap<>();
+      long bytes = 0;
+      for (StoredKey key : own) {
+        Set<Bytes> documents = new HashSet<>();
+        for (var fields : former.getOrDefault(key, new TreeMap<>()).values()) {
+          fields.orThrow().ifPresent(documents::add);
+        }
+        if (withConflicts.contains(key)) {
           for (ConflictRecord lost : PartitionRows.conflicts(leader.store(), key)) {
             fieldsOf(key, RecordCodec.encode(key, lost.loser()))
                 .orThrow()
                 .ifPresent(documents::add);
           }
-          rows.put(key, documents);
-          bytes += key.bytes().length() + documents.stream().mapToInt(Bytes::length).sum();
         }
-        if (++examined == PAGE_ROWS_MAX || bytes >= PAGE_BYTES_MAX) {
+        rows.put(key, documents);
+        bytes += key.bytes().length() + documents.stream().mapToInt(Bytes::length).sum();
+        if (bytes >= PAGE_BYTES_MAX) {
           return new Page(rows, Optional.of(new ResumeToken(table.id(), query.range, key)));
         }
       }

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql.grpc;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
@@ -74,6 +75,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** The calls of one erasure. They fail if rows have moved since it began. Not thread-safe. */
 final class GrpcErasureCalls implements ErasureCalls {
@@ -350,15 +352,18 @@ final class GrpcErasureCalls implements ErasureCalls {
 
   private <Q, A> A ask(Region region, MethodDescriptor<Q, A> method, Q request) {
     List<NodeEntry> nodes = List.copyOf(new Routes(directory()).region(region).nodes().values());
+    // The time for repetitions begins at the first refusal, which can come after minutes.
+    Supplier<TimeLimit> repetitions =
+        Suppliers.memoize(() -> TimeLimit.in(ATTEMPTS_MAX, node.ticker()));
     return SqlErrors.valueOf(
         waiter.repeat(
-            TimeLimit.in(ATTEMPTS_MAX, node.ticker()),
+            TimeLimit.in(ATTEMPT_MAX.plus(ATTEMPTS_MAX), node.ticker()),
             refusal -> {
               int leader =
                   Iterables.indexOf(
                       nodes, each -> refusal.endpoint().equals(Optional.of(each.client())));
               turn.set(leader < 0 ? turn.get() + 1 : leader);
-              return refusal.kind() != RefusalKind.NEVER;
+              return refusal.kind() != RefusalKind.NEVER && !repetitions.get().isExpired();
             },
             deadline ->
                 new ControllerClient(

@@ -229,6 +229,9 @@ public final class RowHistory {
   public void forEachFormer(
       int tableId, Set<StoredKey> keys, BiConsumer<StoredKey, StoredRow> action)
       throws RefusedException {
+    if (keys.isEmpty()) {
+      return; // Building the indexes of the segments would read them.
+    }
     Consumer<OldVersion> show =
         entry -> entry.row().ifPresent(row -> action.accept(entry.key(), row));
     var unused =
