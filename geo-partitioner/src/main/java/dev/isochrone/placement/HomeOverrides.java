@@ -79,8 +79,8 @@ public record HomeOverrides(
   /**
    * What follows from the moved homes of one table.
    *
-   * @param plain all of them, if each token is that of a region's name, as after a failover. That
-   *     spares three hashes in each look-up of a row
+   * @param plain the moved homes without their tokens, if each token is that of a region's name, as
+   *     after a failover. That spares three hashes in each look-up of a row
    */
   private record Index(
       Map<Region, Map<Region, Integer>> formerHomes, Optional<Map<Preimage, MovedHome>> plain) {}

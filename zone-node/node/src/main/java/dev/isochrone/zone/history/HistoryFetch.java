@@ -165,8 +165,7 @@ public final class HistoryFetch {
     }
     Optional<Candidate> giver = findGiver(gap, logs);
     if (giver.filter(it -> it.status.hasGap).isPresent()) {
-      // Other nodes may have less history. The giver never waits for this replica, so this wait
-      // ends.
+      // Other nodes may have less history. The giver never waits for this replica in turn.
       attempt.waitingSinceNanos = ticker.nanos();
       return null;
     }

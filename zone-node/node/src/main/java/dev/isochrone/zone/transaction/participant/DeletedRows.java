@@ -192,7 +192,12 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
       return Optional.empty();
     }
 
-    /** {@code last} is the end of the examined keys, unless they reach the end of the segment. */
+    /**
+     * Lists the examined rows that are deleted, and have this home.
+     *
+     * @param withConflicts has each examined key with a conflict record
+     * @param last the end of the examined keys; empty if they reach the end of the segment
+     */
     Page page(List<StoredKey> examined, Set<StoredKey> withConflicts, Optional<StoredKey> last)
         throws RefusedException, FormatException {
       Set<StoredKey> own = new LinkedHashSet<>();
