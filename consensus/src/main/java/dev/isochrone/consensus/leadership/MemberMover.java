@@ -5,6 +5,7 @@ import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +34,9 @@ public final class MemberMover {
 
   private Set<MemberId> stepTarget = Set.of();
   private Optional<MemberId> joining = Optional.empty();
-  private Optional<MemberId> newest = Optional.empty();
+
+  /** See {@link MemberStep.View}. */
+  private final List<MemberId> latecomers = new ArrayList<>();
 
   /**
    * Creates a mover for one group.
@@ -64,6 +67,9 @@ public final class MemberMover {
    */
   public boolean advance(Group<?> group, List<Member> target, Predicate<MemberId> isIncomplete) {
     Set<MemberId> ids = target.stream().map(Member::id).collect(Collectors.toSet());
+    if (group.status().role() instanceof MemberStatus.Leader leader) {
+      leader.unresponsive().keySet().forEach(this::noteLate);
+    }
     if (!step.isDone()) {
       resignIfStuck(group, ids);
       return false;
@@ -77,7 +83,11 @@ public final class MemberMover {
     MemberStep next =
         MemberStep.next(
             new MemberStep.View(
-                group.self(), members.get(), answering, leader.unresponsive().keySet(), newest),
+                group.self(),
+                members.get(),
+                answering,
+                leader.unresponsive().keySet(),
+                List.copyOf(latecomers)),
             ids);
     Optional<MemberId> incomplete =
         leader.followers().keySet().stream()
@@ -90,9 +100,14 @@ public final class MemberMover {
     }
     stepTarget = ids;
     joining = next instanceof MemberStep.Add add ? Optional.of(add.member()) : Optional.empty();
-    newest = joining.isPresent() ? joining : newest;
+    joining.ifPresent(this::noteLate);
     step = perform(next, group, members.get(), target);
     return next instanceof MemberStep.End;
+  }
+
+  private void noteLate(MemberId member) {
+    latecomers.remove(member);
+    latecomers.add(member);
   }
 
   private CompletableFuture<?> perform(

@@ -2,6 +2,7 @@ package dev.isochrone.consensus.leadership;
 
 import dev.isochrone.consensus.MemberId;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,21 +30,22 @@ sealed interface MemberStep {
    * @param all the members, the leader included; their last change is committed
    * @param answering those that answered recently, the leader included
    * @param silent those that did not
-   * @param newest the member that this leader added last. It may still apply what it has fetched
+   * @param latecomers those that this leader has added or found silent, the most recent one last.
+   *     They may still be applying what they have missed
    */
   record View(
       MemberId leader,
       Set<MemberId> all,
       Set<MemberId> answering,
       Set<MemberId> silent,
-      Optional<MemberId> newest) {}
+      List<MemberId> latecomers) {}
 
   /**
    * The next step towards the target. A member joins before another one leaves. But a silent one of
    * three or more leaves first: with four members, three would have to answer. {@link MemberMover}
    * delays that step until the new member is ready. No member leaves while one that stays is
-   * silent. The newest member leads only if no other one can, because a leader serves only once it
-   * has applied its whole log.
+   * silent. A latecomer leads only if no other member can, because a leader serves only once it has
+   * applied its whole log.
    */
   static MemberStep next(View group, Set<MemberId> target) {
     Optional<MemberId> joining = first(target, group.all());
@@ -60,8 +62,7 @@ sealed interface MemberStep {
             .filter(member -> target.contains(member) && group.all().contains(member))
             .filter(member -> !member.equals(group.leader()))
             .min(
-                Comparator.comparing(
-                        (MemberId member) -> group.newest().equals(Optional.of(member)))
+                Comparator.<MemberId>comparingInt(group.latecomers()::indexOf)
                     .thenComparing(Comparator.naturalOrder()));
     boolean isConnected =
         group.all().stream()

@@ -3,7 +3,7 @@ package dev.isochrone.consensus.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.consensus.MemberId;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +45,7 @@ class MemberStepTest {
 
     MemberStep step =
         MemberStep.next(
-            new MemberStep.View(leader, all, answering, members(silent), Optional.empty()),
+            new MemberStep.View(leader, all, answering, members(silent), List.of()),
             members(target));
 
     assertThat(step).hasToString(expected);
@@ -59,11 +59,7 @@ class MemberStepTest {
     MemberStep step =
         MemberStep.next(
             new MemberStep.View(
-                new MemberId("a"),
-                members(members),
-                members(answering),
-                Set.of(),
-                Optional.empty()),
+                new MemberId("a"), members(members), members(answering), Set.of(), List.of()),
             members(target));
 
     assertThat(step).hasToString(expected);
@@ -79,7 +75,7 @@ class MemberStepTest {
             members(members),
             members(members),
             Set.of(),
-            Optional.of(new MemberId("b")));
+            List.of(new MemberId("b")));
 
     assertThat(MemberStep.next(group, members(target))).hasToString(expected);
   }

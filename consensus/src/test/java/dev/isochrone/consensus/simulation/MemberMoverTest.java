@@ -91,6 +91,24 @@ class MemberMoverTest {
     assertThat(leader.members()).hasSize(isIncomplete ? 3 : 2);
   }
 
+  @Test
+  void advance_stayingMemberHasJustRestarted_handsOverToAnother() {
+    MemberMover next = new MemberMover(member -> completedFuture(Optional.empty()), event -> {});
+    List<MemberId> followers =
+        harness.members().stream().filter(id -> !id.equals(leader.self())).sorted().toList();
+    List<Member> target = members(followers.get(0).name(), followers.get(1).name());
+    harness.stop(followers.get(0));
+    harness.simulation().runFor(10_000);
+    assertThat(next.advance(leader, target)).isFalse();
+    harness.start(followers.get(0));
+    harness.simulation().runFor(10_000);
+
+    assertThat(next.advance(leader, target)).isFalse();
+    harness.simulation().runFor(10_000);
+
+    assertThat(harness.simulatedGroup().leader()).contains(followers.get(1));
+  }
+
   private static List<Member> members(String... names) {
     return Stream.of(names).map(name -> new Member(new MemberId(name), "127.0.0.1", 1)).toList();
   }
