@@ -14,15 +14,13 @@ import dev.isochrone.model.table.TableSpec;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Rows whose home differs from the one that their table's rule gives: single partition keys, all
@@ -69,21 +67,10 @@ public record HomeOverrides(
     }
   }
 
-  /** What a token is the hash of, besides its table. */
-  private record Preimage(int kind, Key key) {
-    static Preimage of(int kind, Region region) {
-      return new Preimage(kind, Key.of(new KeyPart.Text(region.name())));
-    }
-  }
+  /** Lists the tokens of regions' names, so that a look-up after a failover needs no hash. */
+  private record Index(Map<Region, Map<Region, Integer>> formerHomes, Map<Input, Bytes> known) {}
 
-  /**
-   * What follows from the moved homes of one table.
-   *
-   * @param plain the moved homes without their tokens, if each token is that of a region's name, as
-   *     after a failover. That spares three hashes in each look-up of a row
-   */
-  private record Index(
-      Map<Region, Map<Region, Integer>> formerHomes, Optional<Map<Preimage, MovedHome>> plain) {}
+  private record Input(int kind, Key key) {}
 
   /** No moved homes, and the secret of this cluster: its id. */
   public static HomeOverrides of(ClusterId cluster) {
@@ -116,26 +103,14 @@ public record HomeOverrides(
     if (moved.keySet().stream().anyMatch(token -> token.length() != TOKEN_BYTES)) {
       throw new IllegalArgumentException("a token must have " + TOKEN_BYTES + " bytes");
     }
-    Optional<Map<Preimage, MovedHome>> plain = guessPreimages(secret, tableId, moved);
-    return new IndexedMap<>(moved, all -> new Index(formerHomes(all), plain));
-  }
-
-  private static Optional<Map<Preimage, MovedHome>> guessPreimages(
-      Bytes secret, int tableId, Map<Bytes, MovedHome> moved) {
-    Set<Region> regions = new HashSet<>();
-    for (MovedHome each : moved.values()) {
-      regions.add(each.home());
-      regions.addAll(each.former().keySet());
-    }
-    Map<Preimage, MovedHome> found = new HashMap<>();
-    for (Region region : regions) {
-      for (int kind : List.of(OF_HOME_VALUE, OF_RULE_HOME)) {
-        Preimage guess = Preimage.of(kind, region);
-        Optional.ofNullable(moved.get(token(secret, tableId, guess)))
-            .ifPresent(home -> found.put(guess, home));
-      }
-    }
-    return found.size() == moved.size() ? Optional.of(found) : Optional.empty();
+    Map<Input, Bytes> known = new HashMap<>();
+    moved.values().stream()
+        .flatMap(each -> Stream.concat(Stream.of(each.home()), each.former().keySet().stream()))
+        .map(region -> Key.of(region.name()))
+        .flatMap(name -> Stream.of(new Input(OF_HOME_VALUE, name), new Input(OF_RULE_HOME, name)))
+        .forEach(input -> known.computeIfAbsent(input, any -> token(secret, tableId, input)));
+    known.values().removeIf(token -> !moved.containsKey(token));
+    return new IndexedMap<>(moved, all -> new Index(formerHomes(all), known));
   }
 
   /**
@@ -146,24 +121,25 @@ public record HomeOverrides(
     if (!byTable.containsKey(table.id())) {
       return Optional.empty();
     }
-    return find(table, ofPartitionKey(table, key))
-        .or(() -> HomeResolver.homeValue(table, key).flatMap(value -> find(table, ofValue(value))));
+    return find(table, OF_PARTITION_KEY, key.prefix(table.partitionKeyColumns()))
+        .or(
+            () ->
+                HomeResolver.homeValue(table, key)
+                    .flatMap(value -> find(table, OF_HOME_VALUE, Key.of(value))));
+  }
+
+  private Optional<MovedHome> find(TableSpec table, int kind, Key key) {
+    SortedMap<Bytes, MovedHome> moved = Objects.requireNonNull(byTable.get(table.id()));
+    Map<Input, Bytes> known = IndexedMap.<Index>indexOf(moved).known;
+    return known.size() == moved.size()
+        ? Optional.ofNullable(known.get(new Input(kind, key))).map(moved::get)
+        : Optional.ofNullable(moved.get(token(secret, table.id(), new Input(kind, key))));
   }
 
   /** The moved home of the rows that the rule gives to this region, and that have no other one. */
   public Optional<MovedHome> findRuleHome(TableSpec table, Region ruleHome) {
-    return byTable.containsKey(table.id())
-        ? find(table, Preimage.of(OF_RULE_HOME, ruleHome))
-        : Optional.empty();
-  }
-
-  private Optional<MovedHome> find(TableSpec table, Preimage preimage) {
-    SortedMap<Bytes, MovedHome> moved = Objects.requireNonNull(byTable.get(table.id()));
-    Index index = IndexedMap.indexOf(moved);
-    return Optional.ofNullable(
-        index.plain.isPresent()
-            ? index.plain.get().get(preimage)
-            : moved.get(token(secret, table.id(), preimage)));
+    boolean hasMoved = byTable.containsKey(table.id());
+    return hasMoved ? find(table, OF_RULE_HOME, Key.of(ruleHome.name())) : Optional.empty();
   }
 
   /**
@@ -237,31 +213,24 @@ public record HomeOverrides(
   }
 
   public Bytes tokenOfRuleHome(TableSpec table, Region ruleHome) {
-    return token(secret, table.id(), Preimage.of(OF_RULE_HOME, ruleHome));
+    return token(secret, table.id(), new Input(OF_RULE_HOME, Key.of(ruleHome.name())));
   }
 
   public Bytes tokenOfValue(TableSpec table, KeyPart value) {
-    return token(secret, table.id(), ofValue(value));
+    return token(secret, table.id(), new Input(OF_HOME_VALUE, Key.of(value)));
   }
 
   public Bytes tokenOfPartitionKey(TableSpec table, Key key) {
-    return token(secret, table.id(), ofPartitionKey(table, key));
+    Key prefix = key.prefix(table.partitionKeyColumns());
+    return token(secret, table.id(), new Input(OF_PARTITION_KEY, prefix));
   }
 
   Optional<Bytes> tokenOfHomeValue(TableSpec table, Key key) {
     return HomeResolver.homeValue(table, key).map(value -> tokenOfValue(table, value));
   }
 
-  private static Preimage ofValue(KeyPart value) {
-    return new Preimage(OF_HOME_VALUE, Key.of(value));
-  }
-
-  private static Preimage ofPartitionKey(TableSpec table, Key key) {
-    return new Preimage(OF_PARTITION_KEY, key.prefix(table.partitionKeyColumns()));
-  }
-
   /** Computes a token: docs/formats.md, section 18. */
-  private static Bytes token(Bytes secret, int tableId, Preimage of) {
+  private static Bytes token(Bytes secret, int tableId, Input of) {
     byte[] input = new ByteWriter().u32(tableId).u8(of.kind).raw(KeyTuple.encode(of.key)).toArray();
     return Bytes.wrap(Hashing.hmacSha256(secret.shared()).hashBytes(input).asBytes())
         .slice(0, TOKEN_BYTES);

@@ -2,7 +2,6 @@ package dev.isochrone.zone.transaction.participant;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
@@ -165,7 +164,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
         return page(
             examined,
             withConflicts,
-            examined.size() == PAGE_ROWS_MAX ? Optional.of(Iterables.getLast(examined)) : last);
+            examined.size() == PAGE_ROWS_MAX ? Optional.of(examined.get(PAGE_ROWS_MAX - 1)) : last);
       }
     }
 
