@@ -16,7 +16,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -129,7 +128,10 @@ public record HomeOverrides(
   }
 
   private Optional<MovedHome> find(TableSpec table, int kind, Key key) {
-    SortedMap<Bytes, MovedHome> moved = Objects.requireNonNull(byTable.get(table.id()));
+    SortedMap<Bytes, MovedHome> moved = byTable.get(table.id());
+    if (moved == null) {
+      return Optional.empty();
+    }
     Map<Input, Bytes> known = IndexedMap.<Index>indexOf(moved).known;
     return known.size() == moved.size()
         ? Optional.ofNullable(known.get(new Input(kind, key))).map(moved::get)
