@@ -134,7 +134,7 @@ public record HomeOverrides(
     }
     Map<Input, Bytes> known = IndexedMap.<Index>indexOf(moved).known;
     return known.size() == moved.size()
-        ? Optional.ofNullable(known.get(new Input(kind, key))).map(moved::get)
+        ? Optional.ofNullable(known.get(new Input(kind, key))).map(token -> moved.get(token))
         : Optional.ofNullable(moved.get(token(secret, table.id(), new Input(kind, key))));
   }
 
