@@ -4,7 +4,7 @@
 
   <groupId>dev.isochrone</groupId>
   <artifactId>isochrone</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>isochrone</name>
   <description>A geo-distributed, multi-region database: rows that know their home, writes that know their time.</description>

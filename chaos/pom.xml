@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.isochrone</groupId>
     <artifactId>isochrone</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>isochrone-chaos</artifactId>
