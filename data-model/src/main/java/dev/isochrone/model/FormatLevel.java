@@ -11,7 +11,7 @@ import java.util.List;
  */
 public final class FormatLevel {
   /** The release that introduced each level. */
-  private static final List<String> RELEASES = List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0");
+  private static final List<String> RELEASES = List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0");
 
   /** Stands for the level until a controller has named it. Every feature is off. */
   public static final int UNKNOWN = 0;
