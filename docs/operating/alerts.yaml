@@ -103,7 +103,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not purge the log of partition {{ $labels.partition }}"
       - alert: IsochroneUpgradeNotFinal
-        expr: max by (region) (isochrone_format_level > 0) < 4
+        expr: max by (region) (isochrone_format_level > 0) < 5
         for: 1h
         labels: { severity: warning }
         annotations:

@@ -36,7 +36,7 @@ tests:
       - { series: 'isochrone_purge_overdue_seconds{partition="0",instance="a"}', values: '0x90' }
       - { series: 'isochrone_format_level{region="eu-west",instance="a"}', values: '0x5 2x85' }
       - { series: 'isochrone_format_level{region="eu-west",instance="b"}', values: '0x20 2x70' }
-      - { series: 'isochrone_format_level{region="us-east",instance="d"}', values: '1x40 4x50' }
+      - { series: 'isochrone_format_level{region="us-east",instance="d"}', values: '1x40 5x50' }
       - { series: 'isochrone_rpo_seconds{partition="0",src="eu-west",dst="us-east",instance="a"}', values: '90x90' }
       - { series: 'isochrone_rpo_seconds{partition="0",src="us-east",dst="eu-west",instance="d"}', values: '0.5x90' }
       - { series: 'isochrone_changes_lost{region="eu-west",partition="0",instance="a"}', values: '1x90' }
