@@ -21,6 +21,12 @@ record Release(Path dir) {
         .toList();
   }
 
+  /** Returns a version and all later ones. */
+  static List<String> versionsFrom(String first) throws IOException {
+    List<String> versions = versions();
+    return versions.subList(versions.indexOf(first), versions.size());
+  }
+
   static Release latest() throws IOException, InterruptedException {
     List<String> versions = versions();
     return build(versions.get(versions.size() - 1));
@@ -59,6 +65,14 @@ record Release(Path dir) {
     return result.output() + result.errors();
   }
 
+  /** Starts a command of the release. The caller must end the process. */
+  Process start(Path log, String... arguments) throws IOException {
+    return builder(command(arguments))
+        .redirectErrorStream(true)
+        .redirectOutput(log.toFile())
+        .start();
+  }
+
   private List<String> command(String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(dir.resolve("isochrone").toString());
@@ -66,15 +80,19 @@ record Release(Path dir) {
     return command;
   }
 
+  private static ProcessBuilder builder(List<String> command) {
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().keySet().removeIf(name -> name.startsWith("ISOCHRONE_"));
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    return builder;
+  }
+
   private record Result(int exitCode, String output, String errors) {}
 
   private static Result run(List<String> command) throws IOException, InterruptedException {
     Path errors = Files.createTempFile("release", ".txt");
     try {
-      ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
-      builder.environment().keySet().removeIf(name -> name.startsWith("ISOCHRONE_"));
-      builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-      Process process = builder.start();
+      Process process = builder(command).redirectError(errors.toFile()).start();
       process.getOutputStream().close();
       String output = new String(process.getInputStream().readAllBytes(), UTF_8);
       return new Result(process.waitFor(), output, Files.readString(errors));

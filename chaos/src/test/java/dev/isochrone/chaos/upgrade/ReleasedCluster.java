@@ -9,6 +9,7 @@ import dev.isochrone.chaos.run.ConvergenceWait;
 import dev.isochrone.chaos.run.StopSignal;
 import dev.isochrone.cli.Main;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.local.NodeCommandLine;
 import dev.isochrone.local.deployment.FreeLoopbackRange;
 import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.local.deployment.LocalDeploymentFile;
@@ -16,6 +17,7 @@ import dev.isochrone.local.deployment.LocalDeploymentFile.RegionPart;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.testing.TestPorts;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.zone.config.NodeFile;
 import java.io.IOException;
@@ -32,6 +34,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -97,7 +100,20 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
 
   /** Connects to the first node. Releases have SQL from 0.3.0 on. */
   Sql connectSql() throws SQLException {
-    Address node = deployment.file().clientAddresses().get(0);
+    return connectSql(deployment.file().clientAddresses().get(0));
+  }
+
+  /** Connects to the first node of a region. */
+  Sql connectSql(String region) throws SQLException {
+    return connectSql(
+        deployment.nodes().stream()
+            .filter(node -> node.region().equals(new Region(region)))
+            .findFirst()
+            .orElseThrow()
+            .address());
+  }
+
+  private static Sql connectSql(Address node) throws SQLException {
     return Sql.connect(
         new Address(node.host(), node.port() + NodeFile.Sql.PORT_OFFSET),
         "user=test&sslmode=disable");
@@ -126,9 +142,36 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
     awaitReady(server);
   }
 
+  /** Restarts a server of the release under a debugger. The clean stop writes its rows to files. */
+  Debugger debug(String server) throws Exception {
+    int port = TestPorts.free();
+    deployment.stop(List.of(server));
+    NodeCommandLine own = InstalledServers.program();
+    // Unlike withClassPath, this keeps the SQL port.
+    NodeCommandLine released =
+        new NodeCommandLine(
+            own.mainClass(), release.jars(), Optional.empty(), own.jvmOptions(), own.engine());
+    deployment.setProgram(released.with(Debugger.jvmOption(port)));
+    deployment.start(List.of(server));
+    deployment.setProgram(own);
+    awaitReady(server);
+    return Debugger.attach(port);
+  }
+
+  /** Kills all servers (SIGKILL), and starts them with this build. */
+  void killAndUpgrade() throws Exception {
+    deployment.kill(servers());
+    start();
+  }
+
   /** Runs a command of the release, which must succeed, and returns its output. */
   String releasedCommand(String... arguments) throws Exception {
     return release.isochrone(withEndpoints(arguments));
+  }
+
+  /** Starts a command of the release. The caller must end the process. */
+  Process startReleasedCommand(String... arguments) throws IOException {
+    return release.start(deployment.directory().resolve("command.log"), withEndpoints(arguments));
   }
 
   /** Creates the tables of {@link ReleasedApiClient} with the release. */
@@ -173,7 +216,11 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
 
   /** Whether all stores of a node have their rows in runs. */
   boolean isConverted(String node) throws Exception {
-    return get(node, "/metrics").body().contains("isochrone_store_unconverted_bytes 0.0");
+    return metrics(node).contains("isochrone_store_unconverted_bytes 0.0");
+  }
+
+  String metrics(String node) throws Exception {
+    return get(node, "/metrics").body();
   }
 
   /** The result of a command of this build. */

@@ -66,14 +66,16 @@ class ReleasedDataTest {
       unused = cluster.releasedCommand("put", HOMED, "eu-west/8", "{\"note\":\"changed\"}");
       String rows = scan(cluster);
       assertThat(rows).contains("note 199", "changed", "tea").doesNotContain("\"note 7\"");
-      cluster.deployment().kill(cluster.servers());
 
-      cluster.start();
+      cluster.killAndUpgrade();
 
       assertThat(scan(cluster)).isEqualTo(rows);
       Path store = cluster.deployment().data("eu-west-a").resolve("partition-0/store");
-      assertThat(store).isDirectoryNotContaining("glob:**.run");
-      assertThat(cluster.isConverted("eu-west-a")).isFalse();
+      boolean hasRuns = Release.versionsFrom("0.4.0").contains(version);
+      assertThat(cluster.isConverted("eu-west-a")).isEqualTo(hasRuns);
+      if (!hasRuns) {
+        assertThat(store).isDirectoryNotContaining("glob:**.run");
+      }
       cluster.finalizeUpgrade();
       assertThat(scan(cluster)).isEqualTo(rows);
       Awaitility.await()

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -35,8 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 @Tag("processes")
 @Timeout(900)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SuppressWarnings("NullAway.Init") // JUnit and createWithRelease set the fields.
+@SuppressWarnings("NullAway.Init") // createWithRelease sets the fields.
 class ReleasedSqlTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String WATCH = "watch parcels --from -1h --limit 1";
@@ -52,21 +54,21 @@ class ReleasedSqlTest {
   /** The paths whose values are compared. Others, such as times and tokens, only have to exist. */
   private static final Pattern STABLE = Pattern.compile(".*/(key|state|version|home)");
 
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private static Path dir;
+  private ReleasedCluster cluster;
+  private Shop shop;
+  private String backup;
+  private String token;
+  private Instant backedUp;
+  private final Map<String, String> releasedOutput = new TreeMap<>();
 
-  private static ReleasedCluster cluster;
-  private static Shop shop;
-  private static String backup;
-  private static String token;
-  private static Instant backedUp;
-  private static final Map<String, String> releasedOutput = new TreeMap<>();
+  Release release() throws Exception {
+    return Release.latest();
+  }
 
   @BeforeAll
-  static void createWithRelease() throws Exception {
+  void createWithRelease(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path dir) throws Exception {
     cluster =
-        ReleasedCluster.create(
-            Release.latest(), dir.resolve("cluster"), Map.of("eu-west", List.of("a")));
+        ReleasedCluster.create(release(), dir.resolve("cluster"), Map.of("eu-west", List.of("a")));
     shop = new Shop(cluster);
     shop.create();
     for (String table : List.of("parcels", "early", "late")) {
@@ -90,12 +92,11 @@ class ReleasedSqlTest {
     backedUp = Instant.ofEpochMilli(PhysicalClock.system().millis() + 1);
     released("backup run --once --to " + backup);
 
-    cluster.deployment().kill(cluster.servers());
-    cluster.start();
+    cluster.killAndUpgrade();
   }
 
   @AfterAll
-  static void stop() throws IOException {
+  void stop() throws IOException {
     if (cluster != null) {
       cluster.close();
     }
@@ -112,7 +113,7 @@ class ReleasedSqlTest {
   @Order(1)
   @Test
   @Tag("full")
-  void largeTransaction_beforeFinalize_fillsTwoTablesInOneLoad() throws Exception {
+  void largeTransaction_beforeFinalize_fillsTwoTables() throws Exception {
     shop.run("CREATE TABLE small (id int PRIMARY KEY)");
     shop.run("CREATE TABLE large (id int PRIMARY KEY, body text)");
 
@@ -205,14 +206,14 @@ class ReleasedSqlTest {
     shop.verify();
   }
 
-  private static void assertUndrops(String table) throws SQLException {
+  private void assertUndrops(String table) throws SQLException {
     current("table undrop " + table);
     shop.run(
         "INSERT INTO " + table + " (state) VALUES ('packed'), ('sent') ON CONFLICT DO NOTHING");
     assertThat(states(table)).containsExactly("packed", "sent");
   }
 
-  private static List<String> states(String table) throws SQLException {
+  private List<String> states(String table) throws SQLException {
     return shop.rows("SELECT state FROM " + table + " ORDER BY id");
   }
 
@@ -236,11 +237,11 @@ class ReleasedSqlTest {
     }
   }
 
-  private static String released(String line) throws Exception {
+  private String released(String line) throws Exception {
     return cluster.releasedCommand((line + " --timeout 60").split(" ", -1));
   }
 
-  private static String current(String line) {
+  private String current(String line) {
     return cluster.command((line + " --timeout 60").split(" ", -1));
   }
 }

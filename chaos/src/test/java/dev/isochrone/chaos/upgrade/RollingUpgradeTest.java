@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Upgrades a cluster of a released version server by server, and goes back, as
@@ -89,9 +91,15 @@ class RollingUpgradeTest {
     }
   }
 
-  @Test
-  void upgrade_ofAllServersAndBack_answersAllRequestsAndKeepsAllRows() throws Exception {
-    try (ReleasedCluster cluster = createCluster(Release.latest())) {
+  static List<String> versionsWithSql() throws Exception {
+    return Release.versionsFrom("0.3.0");
+  }
+
+  @ParameterizedTest
+  @MethodSource("versionsWithSql")
+  void upgrade_ofAllServersAndBack_answersAllRequestsAndKeepsAllRows(String version)
+      throws Exception {
+    try (ReleasedCluster cluster = createCluster(Release.build(version))) {
       createTables(cluster);
 
       replace(cluster, UPGRADE_OF_ALL);
@@ -102,11 +110,13 @@ class RollingUpgradeTest {
   }
 
   /** The release must read what this build defines, and both must obey it. */
-  @Test
-  void upgrade_withDdlInAMixedClusterAndBackAndToItsEnd_keepsAllSqlObjects() throws Exception {
+  @ParameterizedTest
+  @MethodSource("versionsWithSql")
+  void upgrade_withDdlInAMixedClusterAndBackAndToItsEnd_keepsAllSqlObjects(String version)
+      throws Exception {
     try (ReleasedCluster cluster =
         ReleasedCluster.create(
-            Release.latest(), dir.resolve("cluster"), Map.of("eu-west", List.of("a")))) {
+            Release.build(version), dir.resolve("cluster"), Map.of("eu-west", List.of("a")))) {
       Shop shop = new Shop(cluster);
       shop.create();
       cluster.upgrade("eu-west-a");
@@ -125,6 +135,26 @@ class RollingUpgradeTest {
       cluster.awaitFinalized("eu-west-a");
       assertThat(cluster.startReleasedFails("eu-west-a")).contains("data of a later release");
       shop.verifyAltered("new_node");
+    }
+  }
+
+  /** Statements and commits travel between a region of the release and one of this build. */
+  @Test
+  void upgrade_ofOneRegionAndBack_keepsTenantsUsable() throws Exception {
+    try (ReleasedCluster cluster =
+        ReleasedCluster.create(Release.latest(), dir.resolve("cluster"), Tenants.ZONES)) {
+      Tenants tenants = new Tenants(cluster);
+      tenants.create();
+
+      cluster.upgrade("eu-west-controller");
+      cluster.upgrade("eu-west-a");
+      tenants.addChildTable("notes");
+      tenants.verify();
+
+      cluster.downgrade("eu-west-a");
+      cluster.downgrade("eu-west-controller");
+      tenants.verify();
+      tenants.verifyChildTable("notes");
     }
   }
 
