@@ -94,6 +94,7 @@ final class Constraints {
     Reference reference = new Reference(child, key, parent);
     checkTypes(reference);
     checkRegions(edit, reference);
+    checkHomes(edit, reference);
     edit.add(child, key);
     return reference;
   }
@@ -212,6 +213,19 @@ final class Constraints {
     Residencies.check(reference);
     if (!hasSameHome(reference) && Border.divides(reference.child().spec())) {
       DomainLog.checkIsOn(edit.store());
+    }
+  }
+
+  /** Rows that take their homes from each other would never come to rest. */
+  private static void checkHomes(Edit edit, Reference reference) {
+    if (reference.givesHome()
+        && Reference.homeLineage(edit.schema(), reference.parent()).stream()
+            .anyMatch(ancestor -> ancestor.oid() == reference.child().oid())) {
+      throw SqlState.INVALID_TABLE_DEFINITION
+          .error(
+              "\"%s\" and \"%s\" would take their homes from each other",
+              reference.child().name(), reference.parent().name())
+          .withHint("Give one of them locality = 'by-row' first.");
     }
   }
 

@@ -274,6 +274,7 @@ final class Removal {
 
   /** Removes a part on which nothing depends. */
   static void remove(Edit edit, Table table, Part part) {
+    boolean wasTied = Reference.ofHomes(edit.schema(), table).isPresent();
     if (part instanceof Part.Indexed) {
       table.allIndexes().stream()
           .filter(index -> index.definition().equals(part) && index.hasEntries())
@@ -286,6 +287,25 @@ final class Removal {
             .definition()
             .withComment(-part.number(), Optional.empty())
             .with(table.definition().without(part)));
+    if (!wasTied && part instanceof Part.ForeignKey) {
+      untie(edit, edit.current(table));
+    }
+  }
+
+  /**
+   * If the {@code home_of} column had two keys, the rows may be with the parents of the dropped
+   * one.
+   */
+  private static void untie(Edit edit, Table table) {
+    for (Reference reference : edit.schema().referencesFrom(table)) {
+      Part.ForeignKey key = reference.key();
+      if (reference.tiesHomes(edit.schema())) {
+        edit.change(table, each -> each.with(key.with(key.name(), /* isValid= */ false)));
+        edit.notice(
+            "\"%s\" now gives the rows their homes; run VALIDATE CONSTRAINT to move them"
+                .formatted(key.name()));
+      }
+    }
   }
 
   /** Drops the views and the foreign keys of other columns that need a column. */

@@ -32,6 +32,7 @@ import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowHomes;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.sql.write.StraySiblings;
 import dev.isochrone.sql.write.Violations;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -245,6 +246,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     ChunkWriter batcher = new ChunkWriter(context.store(), transaction, table.spec());
     rows.forEach(row -> RowWriter.put(batcher, table, row));
     batcher.flush();
+    new StraySiblings(table.primary(), transaction, context).checkExisting(rows);
     table.allIndexes().stream()
         .filter(Index::hasEntries)
         .forEach(index -> new IndexWriter(index, transaction, context).fill(rows));

@@ -14,6 +14,7 @@ import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
@@ -26,10 +27,13 @@ import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.write.Defaults;
 import dev.isochrone.sql.write.RowChecks;
+import dev.isochrone.sql.write.RowHomes;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.Sequences;
 import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.sql.write.StraySiblings;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  * (docs/adr/0120). It changes no present row, so it can be repeated after a failure.
  *
  * <p>A first pass only reads, and refuses rows that can't return. Rows then arrive in any order, so
- * foreign keys are not valid until a check at the end.
+ * foreign keys are not valid until a check at the end. A row with {@code home_of} goes to the
+ * present home of its parent.
  */
 public final class RowUndrop {
 
@@ -112,7 +117,9 @@ public final class RowUndrop {
                 .forEach(key -> edit.change(key.table(), each -> each.with(key.part()))));
     Edit after = editor.view();
     List<String> notes = new ArrayList<>();
-    tables.forEach(table -> notes.add(new RowUndrop(backfill, options, after, table).insert()));
+    tables.stream() // A parent comes first if it gives its children their homes.
+        .sorted(Comparator.comparing(table -> Reference.homeLineage(after.schema(), table).size()))
+        .forEach(table -> notes.add(new RowUndrop(backfill, options, after, table).insert()));
     notes.addAll(Undrop.validate(editor, foreignKeys(after, tables)));
     return notes;
   }
@@ -232,6 +239,10 @@ public final class RowUndrop {
         onConflict("its key");
       }
     }
+    if (guard == Guard.LOCK && table.parentPosition().isPresent()) {
+      new RowHomes(context, Guard.PRESENCE).place(table, rows);
+      rows.replaceAll(row -> table.codec().withKey(row, () -> KeyValues.last(RowCodec.keyOf(row))));
+    }
     RowChecks checks = RowChecks.of(backfill.library(), context, table);
     rows.forEach(row -> checks.generate(row, context));
     for (Index index : table.allIndexes()) {
@@ -247,22 +258,27 @@ public final class RowUndrop {
 
   private void removeDuplicates(
       Context context, Index index, List<@Nullable Object[]> rows, Guard guard) {
-    List<Key> entries =
-        rows.stream().flatMap(row -> index.entry(row).stream()).map(Row::key).distinct().toList();
-    // A deleted row may have left its own claim behind.
-    Set<Key> absent = Set.copyOf(Lists.transform(rows, RowCodec::keyOf));
-    Set<Key> taken = new HashSet<>();
-    Streams.forEachPair(
-        entries.stream(),
-        context.transaction().get(index.entries().spec(), entries, guard).stream(),
-        (key, found) ->
-            found
-                .filter(entry -> !absent.contains(EntryCodec.rowOf(new Row(key, entry))))
-                .ifPresent(any -> taken.add(key)));
-    if (rows.removeIf(
-        row -> index.entry(row).filter(entry -> !taken.add(entry.key())).isPresent())) {
+    List<Key> wanted =
+        rows.stream().flatMap(row -> entriesOf(index, row).stream()).distinct().toList();
+    Set<Key> taken =
+        new HashSet<>(new TableReader(context.transaction(), context).taken(index, wanted, guard));
+    if (rows.removeIf(row -> !entriesOf(index, row).stream().allMatch(taken::add))) {
       onConflict(index.name());
     }
+  }
+
+  /** The stored keys under which another row can have the unique values of this one. */
+  private List<Key> entriesOf(Index index, @Nullable Object[] row) {
+    return index
+        .entry(row)
+        .map(Row::key)
+        .filter(EntryCodec::isUnique)
+        .map(
+            key ->
+                StraySiblings.concern(index)
+                    ? HomeKeys.underEach(table.homes(), HomeKeys.withoutHome(key))
+                    : List.of(key))
+        .orElse(List.of());
   }
 
   private void onConflict(String where) {
@@ -273,12 +289,13 @@ public final class RowUndrop {
     }
   }
 
-  /** Ignores the columns that were added since, whose defaults may be volatile. */
+  /** Ignores moves, and the columns that were added since, whose defaults may be volatile. */
   private boolean isSame(Row stored, @Nullable Object[] present) {
-    return table
-        .codec()
-        .encode(convert(stored, at -> present[at]))
-        .equals(table.codec().encode(present));
+    @Nullable Object[] old = convert(stored, at -> present[at]);
+    if (table.locality().filter(own -> own.isHidden() || own.isInherited()).isPresent()) {
+      old = HomeKeys.withHome(table, old, HomeKeys.homeOf(present));
+    }
+    return table.codec().encode(old).equals(table.codec().encode(present));
   }
 
   /** Gives the value of a column that the past rows lack. */

@@ -20,7 +20,6 @@ import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.IndexWriter;
-import dev.isochrone.sql.write.ReferenceReader;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.SessionTransaction;
 import dev.isochrone.sql.write.Violations;
@@ -125,14 +124,14 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
           });
     } else if (stored instanceof Part.ForeignKey key) {
       closeIfPrivate(editor, current, view.schema().table(key.parent()).orElseThrow(this::gone));
-      ReferenceReader references =
-          new ReferenceReader(
-              view.schema().referencesFrom(current).stream()
-                  .filter(each -> each.key().equals(key))
-                  .findFirst()
-                  .orElseThrow(this::gone));
-      forEachBatch(
-          editor, current, (rows, reader) -> references.checkExisting(rows, reader, context));
+      Reference reference =
+          view.schema().referencesFrom(current).stream()
+              .filter(each -> each.key().equals(key))
+              .findFirst()
+              .orElseThrow(this::gone);
+      ForeignKeyCheck check = new ForeignKeyCheck(view, reference);
+      forEachBatch(editor, current, check::add);
+      check.finish();
     } else {
       Index index = index(view);
       forEachBatch(

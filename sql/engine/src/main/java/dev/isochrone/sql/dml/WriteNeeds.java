@@ -332,7 +332,9 @@ final class WriteNeeds {
     if (!isMove && (action == Action.NO_ACTION || action == Action.SET_DEFAULT)) {
       // Another row may have taken the parent's values.
       Set<Region> parents =
-          (key.parent().isByRow() && !key.givesHome()) ? homes.all(key.parent()) : edit.regions();
+          (key.parent().isByRow() && !key.tiesHomes(context.schema()))
+              ? homes.all(key.parent())
+              : edit.regions();
       needs.add(new Need(reasonOf(key), homes.ofEntries(key.parentIndex(), parents), 3, per, 0));
     }
     if (key.givesHome() && edit.columns().contains(edit.table().homePosition())) {
@@ -363,7 +365,7 @@ final class WriteNeeds {
   /** Whether each child is in the region of its parent. */
   private boolean sharesHomes(Reference key) {
     if (!new ReferenceReader(key).hasHomeColumn()) {
-      return key.givesHome() && key.key().isValid();
+      return key.tiesHomes(context.schema());
     }
     int at = key.childColumns().indexOf(key.child().homeColumn().orElseThrow());
     return key.parent().homeColumn().equals(OptionalInt.of(key.parentColumns().get(at)))

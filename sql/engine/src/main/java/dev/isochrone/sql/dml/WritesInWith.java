@@ -108,6 +108,7 @@ record WritesInWith(
     new Scans(parts().stream().flatMap(part -> scansOf(part).all().stream()).toList())
         .announce(run);
     RowWriter writer = new RowWriter(library, context);
+    context.workspace().nesting().setNeedsKeys(isWrite());
     for (PlannedWrite write : Iterables.filter(parts(), PlannedWrite.class)) {
       if (callEffect == CallSite.Effect.WRITE
           || Triggers.runsStatements(context, write.target().table())) {

@@ -5,6 +5,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.read.HomeSearch;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,8 +18,16 @@ public sealed interface ScanHomes {
     return TableReader.homeRanges(table, names(table, run));
   }
 
-  /** The homes with these values of the {@link Table#homeColumn}. */
-  record Named(IndexPath.Equality values) implements ScanHomes {
+  /**
+   * The homes with these values of the {@link Table#homeColumn}.
+   *
+   * @param isOfRelatives whether the values are those of the rows' parents or children
+   */
+  record Named(IndexPath.Equality values, boolean isOfRelatives) implements ScanHomes {
+    public Named(IndexPath.Equality values) {
+      this(values, /* isOfRelatives= */ false);
+    }
+
     @Override
     public List<String> names(Table table, Execution run) {
       // The store refuses a home in another residency domain.
@@ -26,7 +35,16 @@ public sealed interface ScanHomes {
           table.isByRow()
               ? table.locality().orElseThrow().homes()
               : TableScan.reader(run).homesOf(table).all();
-      return all.stream().filter(values.values(run)::contains).toList();
+      List<String> named = all.stream().filter(values.values(run)::contains).toList();
+      if (!isOfRelatives) {
+        return named;
+      }
+      StoreTransaction transaction = run.context().transaction();
+      // A weak read chooses its moment by these homes.
+      boolean isTied =
+          transaction.hasSnapshotOf(table.spec())
+              || (!transaction.isStrong() && transaction.moment().isEmpty());
+      return isTied ? TableScan.reader(run).homesOf(table).ofRelatives(named) : table.homes();
     }
 
     @Override
@@ -80,7 +98,12 @@ public sealed interface ScanHomes {
 
     /** Takes the homes of another scan, to whose rows its own are tied. */
     public void follow(Implied other) {
-      homes = other.homes;
+      homes =
+          other.homes.map(
+              known ->
+                  known instanceof Named named
+                      ? new Named(named.values(), /* isOfRelatives= */ true)
+                      : known);
       other.isShared = true;
     }
 

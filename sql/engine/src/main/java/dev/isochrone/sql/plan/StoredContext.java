@@ -51,6 +51,16 @@ public class StoredContext implements Context {
     this.searchPath = searchPath;
   }
 
+  /** The session with a transaction beside its own. */
+  public static StoredContext in(StoreTransaction other, Context session) {
+    return new StoredContext(session, session.schema(), session.searchPath()) {
+      @Override
+      public StoreTransaction transaction() {
+        return other;
+      }
+    };
+  }
+
   /** The context of defaults and checks. */
   public static StoredContext of(Context session) {
     return new StoredContext(session, session.schema(), List.of(Schema.PUBLIC));

@@ -19,6 +19,7 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.workspace.Strays;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  *   the children of a parent   for the parent, as a unique value; then its home
  *   anything else              all homes
  * </pre>
+ *
+ * <p>{@link Strays} says when children can be away from their parent.
  */
 public record HomeSearch(
     TableReader reader, StoreTransaction transaction, Context context, Table table) {
@@ -110,6 +113,7 @@ public record HomeSearch(
                     .ofRows(
                         Lookup.of(key.parentIndex(), Lists.transform(parents, List::of)),
                         /* mayBeAbsent= */ true))
+        .map(this::around)
         .orElseGet(this::all);
   }
 
@@ -124,9 +128,27 @@ public record HomeSearch(
       return all();
     }
     List<String> homes = locate(lookup);
-    return (mayBeAbsent && homes.size() < lookup.prefixes().size())
-        ? all()
-        : all().stream().filter(homes::contains).toList();
+    return (mayBeAbsent && homes.size() < lookup.prefixes().size()) ? all() : ofRelatives(homes);
+  }
+
+  /** Whether the table's committed rows are in the homes of their parents. */
+  public boolean isTied() {
+    return Reference.ofHomes(context.schema(), table).isPresent();
+  }
+
+  /** The homes of the table's rows whose parents or siblings are in these homes. */
+  public List<String> around(List<String> homes) {
+    return isTied() ? ownAmong(context.workspace().strays().around(homes)) : all();
+  }
+
+  /** The homes of all rows to which {@link Reference#ofHomes} ties rows in these homes. */
+  public List<String> ofRelatives(List<String> homes) {
+    Strays strays = context.workspace().strays();
+    return strays.awaited().isEmpty() ? ownAmong(strays.around(homes)) : all();
+  }
+
+  private List<String> ownAmong(List<String> homes) {
+    return all().stream().filter(homes::contains).toList();
   }
 
   /** Whether some homes have a row for each value of a unique lookup. */

@@ -29,6 +29,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -47,7 +48,7 @@ public final class TableReader {
   public static final int FIRST_BATCH_ROWS = 128;
 
   /** The keys of one get. */
-  private static final int BATCH_KEYS_MAX = 1_000;
+  public static final int BATCH_KEYS_MAX = 1_000;
 
   /** Without push-down, each value of the home column costs a scan of its home. */
   private static final int HOME_VALUES_MAX = 16;
@@ -284,6 +285,22 @@ public final class TableReader {
         .mapToObj(i -> rows.get(i).filter(row -> hasEntry(index, row, entries.get(i).key())))
         .flatMap(Optional::stream)
         .iterator();
+  }
+
+  /**
+   * Those stored keys of a unique index that belong to a row, unlike entries that are left over.
+   */
+  public Set<Key> taken(Index index, List<Key> keys, Guard guard) {
+    List<Row> found = Lists.newArrayList(existing(spec(index), keys, guard, () -> Row::new));
+    if (index.isKey()) {
+      return Set.copyOf(Lists.transform(found, Row::key));
+    }
+    var rows = get(index.table(), Lists.transform(found, EntryCodec::rowOf), guard);
+    return IntStream.range(0, found.size())
+        .filter(
+            i -> rows.get(i).filter(row -> hasEntry(index, row, found.get(i).key())).isPresent())
+        .mapToObj(i -> found.get(i).key())
+        .collect(Collectors.toSet());
   }
 
   /** Whether a row is indexed under this key. If not, an entry that names it is left over. */

@@ -88,11 +88,17 @@ public final class HomeKeys {
   /** Reads the rows with keys of another moment, which may be under other homes. */
   public static <T> List<Optional<T>> findInAnyHome(
       Table table, List<Key> keys, Function<List<Key>, List<Optional<T>>> get) {
-    if (table.locality().isEmpty()) {
+    return findInHomes(table.homes(), keys, get);
+  }
+
+  /** The same for rows that can have moved only to these homes. */
+  public static <T> List<Optional<T>> findInHomes(
+      List<String> homes, List<Key> keys, Function<List<Key>, List<Optional<T>>> get) {
+    if (homes.isEmpty()) {
       return get.apply(keys);
     }
     List<Optional<T>> rows = new ArrayList<>(get.apply(keys));
-    for (String home : table.homes()) {
+    for (String home : homes) {
       List<Integer> absent =
           IntStream.range(0, keys.size())
               .filter(i -> rows.get(i).isEmpty() && !homeOf(keys.get(i)).equals(home))

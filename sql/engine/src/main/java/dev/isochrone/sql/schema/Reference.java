@@ -1,5 +1,7 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.graph.Traverser;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.type.Type;
@@ -12,11 +14,44 @@ import java.util.stream.Stream;
 
 /** A foreign key with both of its tables. */
 public record Reference(Table child, Part.ForeignKey key, Table parent) {
-  /** The foreign key that keeps all rows of a table in the homes of their parents. */
+  /** The foreign key whose parents give new rows their homes. It need not be valid. */
+  public static Optional<Reference> homeKey(Schema schema, Table child) {
+    return schema.referencesFrom(child).stream().filter(Reference::givesHome).findFirst();
+  }
+
+  /**
+   * The home key, if it guarantees that each committed row is in the home of its parent. That needs
+   * a valid key, and no second key of its column that leads to other rows with homes.
+   */
   public static Optional<Reference> ofHomes(Schema schema, Table child) {
-    return schema.referencesFrom(child).stream()
-        .filter(each -> each.givesHome() && each.key().isValid())
+    List<Reference> keys =
+        schema.referencesFrom(child).stream().filter(Reference::givesHome).toList();
+    return keys.stream()
+        .filter(each -> each.key().isValid() && keys.stream().allMatch(each::hasTargetOf))
         .findFirst();
+  }
+
+  /** A table, followed by the tables from which it inherits its homes, directly or not. */
+  public static List<Table> homeLineage(Schema schema, Table table) {
+    return ImmutableList.copyOf(
+        Traverser.<Table>forGraph(
+                child -> homeKey(schema, child).map(Reference::parent).stream().toList())
+            .breadthFirst(table));
+  }
+
+  /** Whether it is the {@link #homeKey}, or a duplicate of that key. */
+  public boolean isHomeKey(Schema schema) {
+    return givesHome() && homeKey(schema, child).filter(this::hasTargetOf).isPresent();
+  }
+
+  /** Whether its committed children are in the homes of their parents; see {@link #ofHomes}. */
+  public boolean tiesHomes(Schema schema) {
+    return givesHome() && ofHomes(schema, child).isPresent();
+  }
+
+  private boolean hasTargetOf(Reference other) {
+    return key.parent() == other.key.parent()
+        && key.parentColumns().equals(other.key.parentColumns());
   }
 
   /**
@@ -50,9 +85,10 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
     return givesHome() || nullableColumns().isEmpty();
   }
 
-  /** Whether a child must have the home of its parent. */
+  /** Whether it leads from the {@code home_of} column to another table with homes by row. */
   public boolean givesHome() {
     return parent.isByRow()
+        && parent.oid() != child.oid()
         && child
             .locality()
             .filter(own -> key.columns().equals(List.of(own.parentColumn())))

@@ -118,10 +118,17 @@ public final class Verification {
     forEachBatch(
         rows -> {
           for (Reference reference : references) {
+            Consumer<@Nullable Object[]> onOrphan =
+                row -> report(reference.key().name(), Problem.ORPHAN, RowCodec.keyOf(row));
+            ReferenceReader.StrayListener onStray =
+                (row, parent) -> {
+                  if (reference.tiesHomes(context.schema())) {
+                    onOrphan.accept(row);
+                  }
+                };
             new ReferenceReader(reference)
-                .orphans(rows, reader, Guard.NONE)
-                .forEach(
-                    row -> report(reference.key().name(), Problem.ORPHAN, RowCodec.keyOf(row)));
+                .orphans(rows, reader, Guard.NONE, onStray)
+                .forEach(onOrphan);
           }
         });
   }

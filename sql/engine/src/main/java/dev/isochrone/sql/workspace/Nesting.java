@@ -3,6 +3,7 @@ package dev.isochrone.sql.workspace;
 import dev.isochrone.sql.schema.Table;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** What a running write must know of the statements that its triggers and functions run. */
 public final class Nesting {
@@ -12,6 +13,34 @@ public final class Nesting {
   private long statements;
   private long skips;
   private int triggerDepth;
+  private boolean needsKeys;
+  private boolean isOuterInNeedOfKeys;
+
+  /**
+   * Says whether the running statement may still lock or write rows by the keys in its snapshot.
+   */
+  public void setNeedsKeys(boolean needs) {
+    needsKeys = needs;
+  }
+
+  /** A move changes the key of a row, so a statement around this one could then miss that row. */
+  public boolean canMoveRows() {
+    return !isOuterInNeedOfKeys;
+  }
+
+  /** Runs a statement within the running one. */
+  public <T> T nest(Supplier<T> statement) {
+    boolean own = needsKeys;
+    boolean outer = isOuterInNeedOfKeys;
+    needsKeys = false;
+    isOuterInNeedOfKeys = own || outer;
+    try {
+      return statement.get();
+    } finally {
+      needsKeys = own;
+      isOuterInNeedOfKeys = outer;
+    }
+  }
 
   /** Numbers a write. Until it ends, all greater numbers are those of statements within it. */
   public long nextStatement() {
@@ -49,5 +78,7 @@ public final class Nesting {
 
   void endTransaction() {
     lastEditors.clear();
+    needsKeys = false;
+    isOuterInNeedOfKeys = false;
   }
 }

@@ -68,7 +68,8 @@ public final class Workspace {
       long rows,
       int closedCount,
       int domainSteps,
-      SessionChannels.Mark channels) {}
+      SessionChannels.Mark channels,
+      Strays strays) {}
 
   private final Store store;
   private final Supplier<Schema> committed;
@@ -91,6 +92,7 @@ public final class Workspace {
 
   private @Nullable PrivateSchema definitions;
   private @Nullable StagedCommit staged;
+  private Strays strays = Strays.NONE;
 
   /** The mark of the rows at the last commit. */
   private long committedRows;
@@ -132,6 +134,14 @@ public final class Workspace {
 
   public Nesting nesting() {
     return nesting;
+  }
+
+  public Strays strays() {
+    return strays;
+  }
+
+  public void setStrays(Strays next) {
+    strays = next;
   }
 
   public void becomeDelegate() {
@@ -363,7 +373,13 @@ public final class Workspace {
 
   public Mark mark() {
     return new Mark(
-        definitions(), overlays, markRows(), closed.size(), domainLog.mark(), channels.mark());
+        definitions(),
+        overlays,
+        markRows(),
+        closed.size(),
+        domainLog.mark(),
+        channels.mark(),
+        strays);
   }
 
   /** Rows that share the marks of this workspace, and end with its transaction. */
@@ -380,6 +396,7 @@ public final class Workspace {
     definitions = mark.definitions();
     domainLog.rollBackTo(mark.domainSteps());
     channels.restore(mark.channels());
+    strays = mark.strays();
     overlays = mark.overlays();
     scratch.rollBackTo(mark.rows());
     sequences.retain(mark.definitions().schema());
@@ -515,6 +532,7 @@ public final class Workspace {
     domainLog.clear();
     channels.endTransaction();
     nesting.endTransaction();
+    strays = Strays.NONE;
     sequences.clear();
     temporary.onEnd();
     scratch.rollBackTo(committedRows);

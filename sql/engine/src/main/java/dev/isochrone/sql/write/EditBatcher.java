@@ -2,6 +2,7 @@ package dev.isochrone.sql.write;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
 import org.jspecify.annotations.Nullable;
@@ -48,12 +49,17 @@ public final class EditBatcher {
 
   public void update(@Nullable Object[] lockedRow, @Nullable Object[] newRow) {
     writer.homes().follow(table, lockedRow, newRow);
-    replace(lockedRow, newRow);
+    addUpdate(writer.replace(table, lockedRow, newRow));
   }
 
-  /** Updates a row whose new home is settled. */
-  void replace(@Nullable Object[] lockedRow, @Nullable Object[] newRow) {
-    RowEdit edit = writer.replace(table, lockedRow, newRow);
+  /** Gives a row this home, unless it is there. */
+  void move(@Nullable Object[] lockedRow, String home) {
+    if (!home.equals(HomeKeys.homeOf(lockedRow))) {
+      addUpdate(writer.move(table, lockedRow, home));
+    }
+  }
+
+  private void addUpdate(RowEdit edit) {
     // A new home frees no value for another row, unless one of the indexes says so.
     movesUniqueValues |= edit.affectsKey() && !(table.isByRow() && edit.isMove());
     for (Index index : table.allIndexes()) {

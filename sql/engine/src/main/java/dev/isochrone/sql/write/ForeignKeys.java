@@ -11,7 +11,6 @@ import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.HomeKeys;
-import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
@@ -28,7 +27,6 @@ import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,25 +43,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForeignKeys {
   /** Large, because each batch scans a child table that has no index. */
-  private static final int PARENT_BATCH_BYTES_MAX = 8 << 20;
+  static final int PARENT_BATCH_BYTES_MAX = 8 << 20;
 
   /** The children of so many parents are too costly to validate, so their table is closed. */
   private static final int VALIDATED_PARENTS_MAX = 5_000;
 
-  /** What has happened to a parent. Children must follow a move before a search in the new home. */
-  private enum Cause {
-    MOVE,
-    UPDATE,
-    DELETION
-  }
-
-  private record Removal(Reference reference, Cause cause, Action onDelete) {
-    Action action() {
-      return switch (cause) {
-        case MOVE -> Action.CASCADE;
-        case UPDATE -> reference.key().onUpdate();
-        case DELETION -> onDelete;
-      };
+  /** Parents that were deleted, or else got other values, with the action of their key. */
+  private record Removal(Reference reference, boolean isDeletion, Action action) {
+    boolean deletesChildren() {
+      return isDeletion && action == Action.CASCADE;
     }
   }
 
@@ -71,12 +59,15 @@ final class ForeignKeys {
   private final Schema schema;
   private final Defaults defaults;
   private final RowWriter writer;
+  private final ChildMoves moves;
   private final Map<Reference, List<@Nullable Object[]>> newChildren = new LinkedHashMap<>();
   private final Map<Removal, EditSpool> removedParents = new LinkedHashMap<>();
   private boolean hasActions = true;
   private Function<Reference, Action> onDelete = reference -> reference.key().onDelete();
 
-  ForeignKeys(Context context, Schema schema, Defaults defaults, RowWriter writer) {
+  ForeignKeys(
+      Context context, Schema schema, Defaults defaults, RowWriter writer, ChildMoves moves) {
+    this.moves = moves;
     this.schema = schema;
     this.context = context;
     this.defaults = defaults;
@@ -89,28 +80,8 @@ final class ForeignKeys {
 
   void onChanges(Table table, List<RowEdit> changes) {
     for (Reference reference : schema.referencesTo(table)) {
-      List<Integer> columns = reference.parentColumns();
-      Action action = onDelete.apply(reference);
-      if (isIgnored(table, reference)) {
-        continue;
-      }
-
-      for (RowEdit change : changes) {
-        boolean isChanged = change.affects(columns);
-        if (change.before() != null
-            && (isChanged || (table.isByRow() && change.isMove()))
-            && !RowCodec.values(change.before(), columns).contains(null)) {
-          Cause cause =
-              change.after() == null ? Cause.DELETION : isChanged ? Cause.UPDATE : Cause.MOVE;
-          removedParents
-              .computeIfAbsent(
-                  new Removal(reference, cause, action),
-                  same -> new EditSpool(context, PARENT_BATCH_BYTES_MAX))
-              .add(
-                  new RowEdit(
-                      RowCodec.only(change.before(), columns),
-                      change.after() == null ? null : RowCodec.only(change.after(), columns)));
-        }
+      if (!isIgnored(table, reference)) {
+        addParents(reference, changes);
       }
     }
     for (Reference reference : schema.referencesFrom(table)) {
@@ -125,6 +96,36 @@ final class ForeignKeys {
     return writer.triggers().ignores(written, reference) && !reference.givesHome();
   }
 
+  private void addParents(Reference reference, List<RowEdit> changes) {
+    List<Integer> columns = reference.parentColumns();
+    Action ofDeletion = onDelete.apply(reference);
+    for (RowEdit change : changes) {
+      boolean isChanged = change.affects(columns);
+      boolean isMoved = reference.parent().isByRow() && change.isMove();
+      if (change.before() == null
+          || !(isChanged || isMoved)
+          || RowCodec.values(change.before(), columns).contains(null)) {
+        continue;
+      }
+      RowEdit values =
+          new RowEdit(
+              RowCodec.only(change.before(), columns),
+              change.after() == null ? null : RowCodec.only(change.after(), columns));
+      if (isMoved) {
+        moves.add(reference, values);
+      }
+      if (isChanged) {
+        boolean isDeletion = change.after() == null;
+        removedParents
+            .computeIfAbsent(
+                new Removal(
+                    reference, isDeletion, isDeletion ? ofDeletion : reference.key().onUpdate()),
+                same -> new EditSpool(context, PARENT_BATCH_BYTES_MAX))
+            .add(values);
+      }
+    }
+  }
+
   private void addChildren(Reference reference, List<RowEdit> changes) {
     PendingChecks.Check check = PendingChecks.Check.ofChildren(reference);
     List<@Nullable Object[]> children =
@@ -136,16 +137,29 @@ final class ForeignKeys {
                 .pending()
                 .filter(all -> all.has(each -> each.constraint().equals(check.constraint())))
                 .isPresent();
-    // During an upgrade, the removal of a parent may not learn that its child has another key.
-    boolean checksMoved =
-        hasUnchecked || !context.transaction().canUnlock(reference.child().spec());
+    // During an upgrade or in a closed table, the removal of a parent may not learn that its child
+    // has another key.
+    boolean hidesNewKeys = !context.transaction().canUnlock(reference.child().spec());
+    boolean isHomeKey = reference.isHomeKey(schema);
+    List<@Nullable Object[]> moved = new ArrayList<>();
     for (RowEdit change : changes) {
-      if (change.after() != null
-          && (change.affects(check.columns()) || (checksMoved && change.affectsKey()))
-          && !clears(change, check.columns())
-          && !writer.homes().hasParent(reference, change.after())) {
-        children.add(RowCodec.only(change.after(), check.columns()));
+      @Nullable Object[] child = change.after();
+      if (child == null
+          || clears(change, check.columns())
+          || (isHomeKey && (moves.isMoving() || writer.homes().hasParent(reference, child)))) {
+        continue;
       }
+      boolean isMove = reference.child().isByRow() && change.isMove();
+      if (change.affects(check.columns()) || (isMove && isHomeKey)) {
+        children.add(RowCodec.only(child, check.columns()));
+      } else if (isMove && change.isOnlyMove()) {
+        moved.add(child);
+      } else if ((hasUnchecked || hidesNewKeys) && change.affectsKey()) {
+        children.add(RowCodec.only(child, check.columns()));
+      }
+    }
+    if (hidesNewKeys) {
+      var unused = lockParents(reference, moved); // A move is no reason to refuse an orphan.
     }
     // Many children wait in the log too, which bounds the memory of COPY.
     if (isDeferred(check)
@@ -172,42 +186,71 @@ final class ForeignKeys {
   }
 
   void finish() {
-    while (!removedParents.isEmpty()) {
-      Removal removal =
-          Collections.min(
-              removedParents.keySet(), Comparator.comparing(each -> each.cause() != Cause.MOVE));
-      try (EditSpool changes = requireNonNull(removedParents.remove(removal))) {
-        act(removal, changes);
+    do {
+      moves.finish();
+      while (!removedParents.isEmpty()) {
+        Removal removal = removedParents.keySet().iterator().next();
+        try (EditSpool changes = requireNonNull(removedParents.remove(removal))) {
+          act(removal, changes);
+        }
+        moves.finish();
       }
-    }
-    newChildren.forEach(this::checkParents);
-    newChildren.clear();
+      newChildren.forEach(this::checkParents);
+      newChildren.clear();
+    } while (!moves.isEmpty());
   }
 
   void checkParents(Reference reference, List<@Nullable Object[]> children) {
-    if (!children.isEmpty()) {
-      context.locks().lockTable(reference.parent().spec(), LockMode.ROW_SHARE);
-    }
-
     ReferenceReader references = new ReferenceReader(reference);
     if (findUnchanged(reference, children.stream().filter(references::hasMixedNulls).toList())
         .isPresent()) {
       throw Violations.mixedNulls(reference);
     }
-    List<@Nullable Object[]> others =
-        children.stream().filter(child -> !references.hasMixedNulls(child)).toList();
     Optional<@Nullable Object[]> orphan =
-        findUnchanged(reference, references.orphans(others, reader(), Guard.PRESENCE));
+        findUnchanged(reference, lockParents(reference, children));
     if (orphan.isPresent()) {
       throw Violations.noParent(reference, orphan.get(), context);
     }
   }
 
-  /** A cascade or a later statement may have changed or deleted a child since it was written. */
+  /** Returns the children that have no parent. */
+  private List<@Nullable Object[]> lockParents(
+      Reference reference, List<@Nullable Object[]> children) {
+    if (children.isEmpty()) {
+      return List.of();
+    }
+    context.locks().lockTable(reference.parent().spec(), LockMode.ROW_SHARE);
+    ReferenceReader references = new ReferenceReader(reference);
+    return references.orphans(
+        children.stream().filter(child -> !references.hasMixedNulls(child)).toList(),
+        reader(),
+        Guard.PRESENCE,
+        moveLater(reference));
+  }
+
+  private ReferenceReader.StrayListener moveLater(Reference reference) {
+    return (row, parent) -> {
+      if (reference.isHomeKey(schema)) {
+        moves.add(reference, HomeKeys.homeOf(row), parent);
+      }
+    };
+  }
+
+  /**
+   * A cascade or a later statement may have changed, moved or deleted a child since it was written.
+   */
   private Optional<@Nullable Object[]> findUnchanged(
       Reference reference, List<@Nullable Object[]> children) {
+    Table table = reference.child();
+    List<String> movedTo =
+        table.isByRow()
+            ? table.homes().stream().filter(context.workspace().strays().homes()::contains).toList()
+            : List.of();
     var now =
-        reader().get(reference.child(), Lists.transform(children, RowCodec::keyOf), Guard.NONE);
+        HomeKeys.findInHomes(
+            movedTo,
+            Lists.transform(children, RowCodec::keyOf),
+            keys -> reader().get(table, keys, Guard.NONE));
     ReferenceReader references = new ReferenceReader(reference);
     for (int i = 0; i < children.size(); i++) {
       @Nullable Object[] child = children.get(i);
@@ -221,26 +264,13 @@ final class ForeignKeys {
   /** Only the check of NO ACTION can be deferred. */
   private void act(Removal removal, EditSpool changes) {
     Reference reference = removal.reference();
-    if (removal.cause() == Cause.MOVE && !reference.givesHome()) {
-      // The children stay. But if the parent is deleted next, the locks of its former key count,
-      // too.
-      forParents(
-          changes,
-          parents -> {
-            Guard unused = searchChildren(reference, parents);
-          });
-      return;
-    }
+
     if (reference.parent().isGlobal() && Border.divides(reference.child().spec())) {
       checkOtherDomains(reference, changes);
     }
     boolean acts = hasActions && !writer.triggers().ignores(reference.parent(), reference);
-    Action action = (acts || removal.cause() == Cause.MOVE) ? removal.action() : Action.NO_ACTION;
-    StoreTransaction transaction = context.transaction();
-    if (changes.size() > VALIDATED_PARENTS_MAX && transaction.isClosed(reference.parent().spec())) {
-      transaction.enlarge(List.of(reference.child().spec()));
-      transaction.nextStatement();
-    }
+    Action action = acts ? removal.action() : Action.NO_ACTION;
+    closeChildrenOfMany(context.transaction(), reference, changes.size());
     PendingChecks.Check check = PendingChecks.Check.ofParents(reference);
     if (action == Action.NO_ACTION && isDeferred(check)) {
       forParents(changes, parents -> writer.postpone(check, parents));
@@ -252,15 +282,22 @@ final class ForeignKeys {
           parents -> refuseChildren(reference, parents, searchChildren(reference, parents)));
     } else {
       cascade(removal, changes);
-      if (reference.givesHome()
-          && removal.cause() != Cause.MOVE
-          && !reference.child().triggers().isEmpty()) {
+      if (reference.givesHome() && !reference.child().triggers().isEmpty()) {
+
         // A trigger may have kept a child.
         forParents(changes, parents -> checkRemoved(reference, parents));
       }
     }
     if (action == Action.SET_DEFAULT) { // A default may be the old value.
       forParents(changes, parents -> checkRemoved(reference, parents));
+    }
+  }
+
+  /** Closes the child table if the search for the children of so many parents is too large. */
+  static void closeChildrenOfMany(StoreTransaction transaction, Reference reference, long parents) {
+    if (parents > VALIDATED_PARENTS_MAX && transaction.isClosed(reference.parent().spec())) {
+      transaction.enlarge(List.of(reference.child().spec()));
+      transaction.nextStatement();
     }
   }
 
@@ -288,40 +325,30 @@ final class ForeignKeys {
   }
 
   private static void forParents(EditSpool changes, Consumer<List<@Nullable Object[]>> action) {
-    changes.forEachBatch(batch -> action.accept(parentsOf(batch)));
-  }
-
-  private static List<@Nullable Object[]> parentsOf(List<RowEdit> changes) {
-    return Lists.transform(changes, change -> requireNonNull(change.before()));
+    changes.forEachBatch(batch -> action.accept(RowEdit.oldRows(batch)));
   }
 
   /** Refuses the children of former parents, unless other rows have taken those parents' values. */
   void checkRemoved(Reference reference, List<@Nullable Object[]> parents) {
     Guard guard = searchChildren(reference, parents);
-    refuseChildren(reference, new ReferenceReader(reference).gone(parents, reader(), guard), guard);
+    var gone = new ReferenceReader(reference).gone(parents, reader(), guard, moveLater(reference));
+    refuseChildren(reference, gone, guard);
   }
 
   /** Finds all children before it changes any, because a parent may take the values of another. */
   private void cascade(Removal removal, EditSpool changes) {
     Table table = removal.reference().child();
     context.locks().lockTable(table.spec(), LockMode.ROW_EXCLUSIVE);
-    boolean deletes = removal.cause() == Cause.DELETION && removal.action() == Action.CASCADE;
+    boolean deletes = removal.deletesChildren();
     Triggers.Firing firing =
-        removal.cause() == Cause.MOVE
-            ? writer.triggers().none(table)
-            : writer
-                .triggers()
-                .beginCascade(
-                    table,
-                    deletes ? Event.DELETE : Event.UPDATE,
-                    removal.reference().childColumns());
+        writer
+            .triggers()
+            .beginCascade(
+                table, deletes ? Event.DELETE : Event.UPDATE, removal.reference().childColumns());
     EditBatcher edits = writer.edit(table, firing);
     EditSpool stepwise = new EditSpool(context, PARENT_BATCH_BYTES_MAX);
     Consumer<RowEdit> offer = edit -> edits.offer(requireNonNull(edit.before()), edit.after());
-    Consumer<RowEdit> sink =
-        removal.cause() == Cause.MOVE
-            ? edit -> edits.replace(requireNonNull(edit.before()), requireNonNull(edit.after()))
-            : firing.isStepwise() ? stepwise::add : offer;
+    Consumer<RowEdit> sink = firing.isStepwise() ? stepwise::add : offer;
     Memory.Account memory = context.memory().open(this);
     SeenKeys seen = new SeenKeys(memory);
     changes.forEachBatch(
@@ -349,12 +376,9 @@ final class ForeignKeys {
     Map<List<Object>, RowEdit> byValues = new HashMap<>();
     changes.forEach(
         change -> byValues.put(references.ofParent(requireNonNull(change.before())), change));
-    RowLockMode mode =
-        (removal.action() == Action.CASCADE && removal.cause() != Cause.UPDATE)
-            ? RowLockMode.KEY_WRITE
-            : RowLockMode.WRITE;
+    RowLockMode mode = removal.deletesChildren() ? RowLockMode.KEY_WRITE : RowLockMode.WRITE;
     RowLocker locker = new RowLocker(context.transaction(), reference.child());
-    List<@Nullable Object[]> parents = parentsOf(changes);
+    List<@Nullable Object[]> parents = RowEdit.oldRows(changes);
     var children = references.children(parents, reader(), searchChildren(reference, parents));
     while (children.hasNext()) {
       for (var locked : locker.lockForEdit(Batches.take(children), mode)) {
@@ -382,33 +406,7 @@ final class ForeignKeys {
   }
 
   private Guard searchChildren(Reference reference, List<@Nullable Object[]> parents) {
-    context.locks().lockTable(reference.child().spec(), LockMode.ROW_SHARE);
-    ReferenceReader references = new ReferenceReader(reference);
-    TableReader reader = reader();
-
-    return context
-        .transaction()
-        .searchChildren(
-            reference.parent().spec(),
-            HomeKeys.replicas(reference.parent(), parents.stream().map(RowCodec::keyOf).toList()),
-            reference.child().spec(),
-            guard ->
-                isInForce(reference)
-                    && references
-                        .children(references.gone(parents, reader, guard), reader, guard)
-                        .hasNext());
-  }
-
-  /** Later statements may have dropped or renamed a foreign key, and reused its number. */
-  private boolean isInForce(Reference reference) {
-    Part.ForeignKey key = reference.key();
-    return context.schema().table(reference.child().id()).stream()
-        .flatMap(child -> child.parts(Part.ForeignKey.class).stream())
-        .anyMatch(
-            now ->
-                now.parent() == key.parent()
-                    && now.columns().equals(key.columns())
-                    && now.parentColumns().equals(key.parentColumns()));
+    return new ChildSearch(context, reference).begin(parents);
   }
 
   /** Returns a child as it is once a transaction that is removing it has ended. */
@@ -431,9 +429,7 @@ final class ForeignKeys {
     Reference reference = removal.reference();
     Action action = removal.action();
     @Nullable Object[] parent = cause.after();
-    if (removal.cause() == Cause.MOVE) {
-      return HomeKeys.withHome(reference.child(), child, HomeKeys.homeOf(requireNonNull(parent)));
-    }
+
     @Nullable Object[] changed = child.clone();
     boolean isErasure = parent == null && action != reference.key().onDelete();
     List<Integer> columns =

@@ -64,6 +64,7 @@ public final class IndexWriter {
         row -> {
           throw Violations.existingDuplicate(index, row, context);
         });
+    new StraySiblings(index, transaction, context).checkExisting(rows);
   }
 
   /**
@@ -122,6 +123,10 @@ public final class IndexWriter {
     }
     batcher.flush();
     apply(insertsOf(rows), RowEdit.Phase.BOTH);
+    var duplicates = new StraySiblings(index, transaction, context).duplicates(rows);
+    if (!duplicates.isEmpty()) {
+      throw Violations.duplicate(index, duplicates.get(0), context);
+    }
   }
 
   private Optional<Row> provisional(Row entry) {
@@ -323,9 +328,12 @@ public final class IndexWriter {
    * the first read takes no lock, because a writer of that row may be waiting for the entry.
    */
   private boolean holds(Key row, Key entry) {
-    return transaction.canUnlock(spec)
-        ? new Duplicates(transaction, index.table()).isTaken(index, entry)
-        : (read(row, entry, Guard.NONE).isPresent() || read(row, entry, Guard.LOCK).isPresent());
+    if (transaction.canUnlock(spec)) {
+      return new Duplicates(transaction, index.table()).isTaken(index, entry);
+    }
+    // The snapshot still has a row that another part of this statement has deleted.
+    return (!transaction.isHidden(index.spec(), row) && read(row, entry, Guard.NONE).isPresent())
+        || read(row, entry, Guard.LOCK).isPresent();
   }
 
   private Optional<@Nullable Object[]> read(Key row, Key entry, Guard guard) {

@@ -37,11 +37,13 @@ import org.jspecify.annotations.Nullable;
 final class PendingChecks {
   static final int BATCH_ROWS_MAX = 5_000;
   private static final int ATTEMPTS_MAX = 20;
-  private static final String SAVEPOINT = "deferred triggers";
+  private static final String SAVEPOINT = "deferred checks";
 
   enum Kind {
     NEW_CHILD,
     REMOVED_PARENT,
+    /** A parent whose children have not followed it to its new home. */
+    MOVED_PARENT,
     DUPLICATE,
     TRIGGER
   }
@@ -66,6 +68,15 @@ final class PendingChecks {
     static Check ofParents(Reference reference) {
       return new Check(
           Kind.REMOVED_PARENT,
+          ConstraintId.of(reference),
+          reference.key().deferral(),
+          reference.parent(),
+          reference.parentColumns());
+    }
+
+    static Check ofStrays(Reference reference) {
+      return new Check(
+          Kind.MOVED_PARENT,
           ConstraintId.of(reference),
           reference.key().deferral(),
           reference.parent(),
@@ -174,24 +185,30 @@ final class PendingChecks {
     }
   }
 
+  /** Triggers and moves write rows, so each attempt has a savepoint. */
   private void repeat(Runnable statement) {
     StoreTransaction transaction = requireNonNull(log).context().transaction();
     for (int attempt = 1; ; attempt++) {
       transaction.nextStatement();
+      transaction.savepoint(SAVEPOINT);
       try {
         statement.run();
+        transaction.release(SAVEPOINT);
         return;
       } catch (SqlException e) {
-        if (!e.isConflict() || !transaction.isOpen() || attempt == ATTEMPTS_MAX) {
+        if (!e.isConflict() || !transaction.isOpen()) {
+          throw e;
+        }
+        transaction.rollBackTo(SAVEPOINT);
+        transaction.release(SAVEPOINT);
+        if (attempt == ATTEMPTS_MAX) {
           throw e;
         }
       }
     }
   }
 
-  /**
-   * Fires deferred triggers in the order of their events. After a conflict, nothing has happened.
-   */
+  /** Fires deferred triggers in the order of their events. */
   private void fire(Map<Check, Long> due) {
     Log written = requireNonNull(log);
     Context context = written.context();
@@ -208,36 +225,26 @@ final class PendingChecks {
                         byTag.put(tag, BoundTrigger.of(written.library(), context, table, part));
                       }
                     }));
-    StoreTransaction transaction = context.transaction();
-    transaction.savepoint(SAVEPOINT);
+
     long end = state.size();
     state =
         new State(
             end,
             ImmutableMap.copyOf(Maps.filterKeys(state.open(), check -> !due.containsKey(check))),
             modes());
-    try {
-      for (long next = Collections.min(due.values()); next < end; ) {
-        // The triggers add to the log, so each batch is a copy.
-        for (var entry :
-            Batches.take(
-                Iterators.limit(written.rows().from(next), Ints.saturatedCast(end - next)))) {
-          BoundTrigger trigger = byTag.get(entry[0]);
-          if (trigger != null) {
-            RowEdit edit = RowEdit.ofEntry(entry);
-            trigger.fire(context, edit.event(), edit, Map.of());
-          }
-          next++;
+    for (long next = Collections.min(due.values()); next < end; ) {
+      // The triggers add to the log, so each batch is a copy.
+      for (var entry :
+          Batches.take(
+              Iterators.limit(written.rows().from(next), Ints.saturatedCast(end - next)))) {
+        BoundTrigger trigger = byTag.get(entry[0]);
+        if (trigger != null) {
+          RowEdit edit = RowEdit.ofEntry(entry);
+          trigger.fire(context, edit.event(), edit, Map.of());
         }
+        next++;
       }
-    } catch (SqlException e) {
-      if (e.isConflict() && transaction.isOpen()) {
-        transaction.rollBackTo(SAVEPOINT);
-        transaction.release(SAVEPOINT);
-      }
-      throw e;
     }
-    transaction.release(SAVEPOINT);
   }
 
   boolean hasDue() {
@@ -245,14 +252,19 @@ final class PendingChecks {
   }
 
   private boolean isDue(Check check) {
-    return !modes().isDeferred(check);
+    return check.kind() == Kind.MOVED_PARENT
+        ? requireNonNull(log).context().workspace().nesting().canMoveRows()
+        : !modes().isDeferred(check);
   }
 
-  /** Runs the checks that are not deferred. If one fails, all stay pending. */
+  /** Runs the checks that are not deferred, and moves the strays that they find. */
   void runDue() {
-    if (!hasDue()) {
-      return;
+    while (hasDue()) { // A move can add checks.
+      runOnce();
     }
+  }
+
+  private void runOnce() {
     Log written = requireNonNull(log);
     RowWriter writer = new RowWriter(written.library(), written.context());
     Map<Check, Long> due = Maps.filterKeys(state.open(), this::isDue);
@@ -271,8 +283,9 @@ final class PendingChecks {
     state =
         new State(
             state.size(),
-            ImmutableMap.copyOf(Maps.filterKeys(state.open(), modes()::isDeferred)),
+            ImmutableMap.copyOf(Maps.filterKeys(state.open(), check -> !isDue(check))),
             modes());
+    writer.finish();
   }
 
   /** A row of the check's table, whose other columns are null. */

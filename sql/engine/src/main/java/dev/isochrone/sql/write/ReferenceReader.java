@@ -2,25 +2,28 @@ package dev.isochrone.sql.write;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterators;
-import com.google.common.collect.SetMultimap;
+import dev.isochrone.sql.read.HomeSearch;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.type.Environment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,13 +39,9 @@ public final class ReferenceReader {
     this.parentColumns = reference.parentColumns();
   }
 
-  /** Refuses the first of these children that has no parent. */
-  public void checkExisting(
-      List<@Nullable Object[]> children, TableReader reader, Environment environment) {
-    List<@Nullable Object[]> orphans = orphans(children, reader, Guard.NONE);
-    if (!orphans.isEmpty()) {
-      throw Violations.noParent(reference, orphans.get(0), environment);
-    }
+  /** Hears of a row whose values a parent in another home has. */
+  public interface StrayListener {
+    void onStray(@Nullable Object[] row, @Nullable Object[] parent);
   }
 
   /** Refuses any child of the global rows that have these values in the key's columns. */
@@ -83,31 +82,64 @@ public final class ReferenceReader {
     return childColumns.stream().filter(at -> child[at] == null).count();
   }
 
-  /** Those of these children that have no parent. */
+  /** Those of these children that have no parent in any home. */
   public List<@Nullable Object[]> orphans(
-      List<@Nullable Object[]> children, TableReader reader, Guard guard) {
-    List<@Nullable Object[]> referring = children.stream().filter(this::needsParent).toList();
-    return withoutParent(referring, childColumns, reader, guard);
+      List<@Nullable Object[]> children, TableReader reader, Guard guard, StrayListener listener) {
+    List<@Nullable Object[]> rest = children.stream().filter(this::needsParent).toList();
+    if (reference.givesHome()) { // Nearly all parents are in the homes of their children.
+      rest =
+          unmatched(
+              rest, childColumns, find(parentsOf(rest).in(homesOf(rest)), reader, guard), listener);
+    }
+    return unmatched(rest, childColumns, find(parentsOf(rest), reader, guard), listener);
   }
 
-  /** Of these former parents, those whose values no row has now. */
-  List<@Nullable Object[]> gone(List<@Nullable Object[]> parents, TableReader reader, Guard guard) {
-    return withoutParent(parents, parentColumns, reader, guard);
+  /** Of the parents that the transaction has removed, those whose values no row has now. */
+  List<@Nullable Object[]> gone(
+      List<@Nullable Object[]> parents, TableReader reader, Guard guard, StrayListener listener) {
+    var found = find(confine(successorsOf(parents), parents, reader), reader, guard);
+    return unmatched(parents, parentColumns, found, listener);
   }
 
-  /** If the key gives homes, a parent counts only for the rows in its home. */
-  private List<@Nullable Object[]> withoutParent(
-      List<@Nullable Object[]> rows, List<Integer> columns, TableReader reader, Guard guard) {
-    Function<@Nullable Object[], List<String>> homes =
-        row -> reference.givesHome() ? List.of(HomeKeys.homeOf(row)) : List.of();
-    Lookup lookup = parentsOf(rows, columns);
-    SetMultimap<List<String>, List<Object>> found = HashMultimap.create();
+  /** The parents of a lookup by {@link #ofParent}, each with only those values and its key. */
+  Map<List<Object>, @Nullable Object[]> find(Lookup lookup, TableReader reader, Guard guard) {
+    Map<List<Object>, @Nullable Object[]> found = new HashMap<>();
     reader
-        .find(reference.parent(), reference.givesHome() ? lookup.in(homesOf(rows)) : lookup, guard)
-        .forEachRemaining(parent -> found.put(homes.apply(parent), ofParent(parent)));
-    return rows.stream()
-        .filter(row -> !found.containsEntry(homes.apply(row), hashKey(row, columns)))
-        .toList();
+        .find(reference.parent(), lookup, guard)
+        .forEachRemaining(
+            parent -> found.put(ofParent(parent), RowCodec.only(parent, parentColumns)));
+    return found;
+  }
+
+  private List<@Nullable Object[]> unmatched(
+      List<@Nullable Object[]> rows,
+      List<Integer> columns,
+      Map<List<Object>, @Nullable Object[]> parents,
+      StrayListener listener) {
+    boolean givesHome = reference.givesHome();
+    List<@Nullable Object[]> unmatched = new ArrayList<>();
+    for (@Nullable Object[] row : rows) {
+      @Nullable Object[] parent = parents.get(hashKey(row, columns));
+      if (parent == null) {
+        unmatched.add(row);
+      } else if (givesHome && !HomeKeys.homeOf(parent).equals(HomeKeys.homeOf(row))) {
+        listener.onStray(row, parent);
+      }
+    }
+    return unmatched;
+  }
+
+  /** Limits a lookup to the homes around some parents, if the key ties the homes. */
+  private Lookup confine(Lookup lookup, List<@Nullable Object[]> parents, TableReader reader) {
+    HomeSearch search = reader.homesOf(reference.child());
+    return (reference.givesHome() && search.isTied())
+        ? lookup.in(search.around(homesOf(parents)))
+        : lookup;
+  }
+
+  /** The rows that have the values of former parents now. */
+  Lookup successorsOf(List<@Nullable Object[]> parents) {
+    return parentsOf(parents, parentColumns);
   }
 
   Lookup parentsOf(List<@Nullable Object[]> children) {
@@ -123,18 +155,46 @@ public final class ReferenceReader {
     return rows.stream().map(HomeKeys::homeOf).distinct().toList();
   }
 
+  /** All children of these parents. */
   Iterator<@Nullable Object[]> children(
       List<@Nullable Object[]> parents, TableReader reader, Guard guard) {
+    return children(parents, reader, guard, lookup -> confine(lookup, parents, reader));
+  }
+
+  private Iterator<@Nullable Object[]> children(
+      List<@Nullable Object[]> parents,
+      TableReader reader,
+      Guard guard,
+      UnaryOperator<Lookup> confine) {
     if (parents.isEmpty()) {
       return Collections.emptyIterator();
     }
     Set<List<Object>> wanted = parents.stream().map(this::ofParent).collect(Collectors.toSet());
     return Iterators.filter(
-        candidates(parents, reader, guard), child -> wanted.contains(ofChild(child)));
+        candidates(parents, reader, guard, confine), child -> wanted.contains(ofChild(child)));
+  }
+
+  /** The children that are in the homes which their parents have left. */
+  Iterator<@Nullable Object[]> leftBehind(
+      List<@Nullable Object[]> formerParents, TableReader reader, Guard guard) {
+    Map<String, List<@Nullable Object[]>> byHome = new TreeMap<>();
+    formerParents.forEach(
+        parent ->
+            byHome.computeIfAbsent(HomeKeys.homeOf(parent), any -> new ArrayList<>()).add(parent));
+    byHome.keySet().retainAll(reference.child().homes());
+    return Iterators.concat(
+        Iterators.transform(
+            byHome.entrySet().iterator(),
+            home ->
+                children(
+                    home.getValue(), reader, guard, lookup -> lookup.in(List.of(home.getKey())))));
   }
 
   private Iterator<@Nullable Object[]> candidates(
-      List<@Nullable Object[]> parents, TableReader reader, Guard guard) {
+      List<@Nullable Object[]> parents,
+      TableReader reader,
+      Guard guard,
+      UnaryOperator<Lookup> confine) {
     Table child = reference.child();
     Optional<Index> index = childIndex();
     if (index.isEmpty() && hasHomeColumn()) {
@@ -152,8 +212,7 @@ public final class ReferenceReader {
                     Lookup.of(
                         found, prefixes(parents, leading(found), childColumns, parentColumns)))
             .orElseGet(() -> Lookup.of(child.primary(), List.of(List.of())));
-    boolean isConfined = reference.givesHome() && reference.key().isValid();
-    return reader.find(child, isConfined ? lookup.in(homesOf(parents)) : lookup, guard);
+    return reader.find(child, confine.apply(lookup), guard);
   }
 
   /** Whether the key includes the home column of children without a locality. */

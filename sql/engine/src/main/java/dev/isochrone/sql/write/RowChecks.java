@@ -91,6 +91,14 @@ public final class RowChecks {
    * @param before the row that it replaces, which passed the valid checks of the unchanged columns
    */
   void check(@Nullable Object @Nullable [] before, @Nullable Object[] row, Context context) {
+    check(before, row, context, /* isUsersWrite= */ true);
+  }
+
+  private void check(
+      @Nullable Object @Nullable [] before,
+      @Nullable Object[] row,
+      Context context,
+      boolean isUsersWrite) {
     generate(row, context);
     for (int i = 0; i < table.columns().size(); i++) {
       if (row[i] == null && table.columns().get(i).isNotNull()) {
@@ -105,11 +113,16 @@ public final class RowChecks {
           }
         });
     for (Bound bound : checks) {
-      if ((change.affects(bound.positions()) || !bound.check().isValid())
+      if ((change.affects(bound.positions()) || (isUsersWrite && !bound.check().isValid()))
           && Boolean.FALSE.equals(bound.condition().evaluate(row, context))) {
         throw Violations.check(table, bound.check(), row, context);
       }
     }
+  }
+
+  /** The same for a row that only follows its parent. It may go on violating a NOT VALID check. */
+  void checkMoved(@Nullable Object[] before, @Nullable Object[] row, Context context) {
+    check(before, row, context, /* isUsersWrite= */ false);
   }
 
   /** Whether an update of some columns sets this one, or computes it again. */

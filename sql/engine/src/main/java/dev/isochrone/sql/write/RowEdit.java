@@ -1,5 +1,6 @@
 package dev.isochrone.sql.write;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
@@ -28,6 +29,11 @@ record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable 
     boolean adds() {
       return this != REMOVE;
     }
+  }
+
+  /** The rows before some updates or deletions. */
+  static List<@Nullable Object[]> oldRows(List<RowEdit> edits) {
+    return Lists.transform(edits, edit -> Objects.requireNonNull(edit.before()));
   }
 
   /** Whether the row appears, disappears, or differs at one of these positions. */
@@ -81,6 +87,17 @@ record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable 
     return before != null
         && after != null
         && !HomeKeys.homeOf(before).equals(HomeKeys.homeOf(after));
+  }
+
+  /**
+   * For a table with a locality, whether an update changes the home, and no other part of the key.
+   */
+  boolean isOnlyMove() {
+    return before != null
+        && after != null
+        && isMove()
+        && HomeKeys.withoutHome(RowCodec.keyOf(before))
+            .equals(HomeKeys.withoutHome(RowCodec.keyOf(after)));
   }
 
   boolean affectsKey() {

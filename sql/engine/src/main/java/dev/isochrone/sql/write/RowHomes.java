@@ -1,5 +1,6 @@
 package dev.isochrone.sql.write;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
@@ -10,6 +11,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Tenant;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.workspace.Strays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -51,9 +53,7 @@ public final class RowHomes {
               ? table.nearHome(context.store().userRegion())
               : homeNamed(table, row[at]);
     }
-    if (locality.isInherited()) {
-      inherit(referenceOf(table), rows);
-    }
+    Reference.homeKey(context.schema(), table).ifPresent(key -> inherit(key, rows));
   }
 
   /**
@@ -84,8 +84,14 @@ public final class RowHomes {
     }
     int at = reference.child().homePosition();
     for (@Nullable Object[] child : children) {
-      String home = homes.get(references.ofChild(child));
-      child[at] = home == null ? child[at] : home;
+      List<Object> values = references.ofChild(child);
+      String home = homes.get(values);
+      if (home == null && !values.isEmpty() && child[at] instanceof String own) {
+        note(strays().withOrphan(own, new Strays.Parent(reference.parentIndex().oid(), values)));
+      } else if (home != null
+          && (reference.child().homes().contains(home) || reference.tiesHomes(context.schema()))) {
+        child[at] = home;
+      }
     }
   }
 
@@ -134,6 +140,45 @@ public final class RowHomes {
         check(table, edit.after());
       }
     }
+    if (table.isByRow()) {
+      noteStrays(table, edits);
+    }
+  }
+
+  private void noteStrays(Table table, List<RowEdit> edits) {
+    for (RowEdit edit : edits) {
+      if (edit.before() != null && edit.after() != null && edit.isMove()) {
+        note(strays().with(HomeKeys.homeOf(edit.before())).with(HomeKeys.homeOf(edit.after())));
+      }
+    }
+    for (Reference reference : context.schema().referencesTo(table)) {
+      if (reference.givesHome()) {
+        noteParents(reference, edits);
+      }
+    }
+  }
+
+  private void noteParents(Reference reference, List<RowEdit> edits) {
+    ReferenceReader references = new ReferenceReader(reference);
+    List<Integer> columns = reference.parentColumns();
+    for (RowEdit edit : Iterables.filter(edits, each -> each.affects(columns))) {
+      if (edit.before() != null) {
+        note(strays().with(HomeKeys.homeOf(edit.before())));
+      }
+      if (edit.after() != null && !strays().homes().isEmpty()) {
+        var parent =
+            new Strays.Parent(reference.parentIndex().oid(), references.ofParent(edit.after()));
+        note(strays().withParent(HomeKeys.homeOf(edit.after()), parent));
+      }
+    }
+  }
+
+  private Strays strays() {
+    return context.workspace().strays();
+  }
+
+  private void note(Strays strays) {
+    context.workspace().setStrays(strays);
   }
 
   /** A statement counts as one write of the tenant of its first row. */
@@ -152,7 +197,8 @@ public final class RowHomes {
    */
   void checkGiven(Table table, @Nullable Object[] row) {
     if (table.parentPosition().isPresent()) {
-      inherit(referenceOf(table), Collections.singletonList(row));
+      Reference.homeKey(context.schema(), table)
+          .ifPresent(key -> inherit(key, Collections.singletonList(row)));
       if (!HomeKeys.homeOf(row).equals(row[table.homePosition()])) {
         throw SqlState.CHECK_VIOLATION.error(
             "the key of a row of \"%s\" must begin with the home of its parent", table.name());
@@ -179,18 +225,5 @@ public final class RowHomes {
     Map<List<Object>, String> homes = parents.get(reference);
     return homes != null
         && HomeKeys.homeOf(child).equals(homes.get(new ReferenceReader(reference).ofChild(child)));
-  }
-
-  private Reference referenceOf(Table table) {
-    return Reference.ofHomes(context.schema(), table)
-        .orElseThrow(
-            () ->
-                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
-                    .error(
-                        "the homes of \"%s\" need a valid foreign key from \"%s\" to a table with homes by row",
-                        table.name(),
-                        table.columns().get(table.parentPosition().orElseThrow()).name())
-                    .withHint(
-                        "Add or validate that key, or run ALTER TABLE ... SET (locality = 'by-row')."));
   }
 }

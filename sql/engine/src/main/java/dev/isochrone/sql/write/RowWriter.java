@@ -56,6 +56,7 @@ public final class RowWriter {
   private final Schema schema;
   private final ForeignKeys foreignKeys;
   private final RowHomes homes;
+  private final ChildMoves moves;
   private final Triggers triggers;
 
   /** See {@link Nesting#nextStatement}. */
@@ -87,7 +88,9 @@ public final class RowWriter {
     this.triggers = new Triggers(library, context, this);
     this.statement = context.workspace().nesting().nextStatement();
     this.hasOuterChecks = pending().filter(PendingChecks::hasDue).isPresent();
-    this.foreignKeys = new ForeignKeys(context, schema, new Defaults(library, context), this);
+    this.moves = new ChildMoves(context, this);
+    this.foreignKeys =
+        new ForeignKeys(context, schema, new Defaults(library, context), this, moves);
   }
 
   /** Gives foreign keys other actions for deletions, and reports the rows that change. */
@@ -156,6 +159,11 @@ public final class RowWriter {
     apply(table, lockedRows.stream().map(row -> new RowEdit(row, null)).toList());
   }
 
+  /** Moves the children with these keys to the homes of their parents. */
+  public void gather(Reference reference, List<Key> strays) {
+    moves.gather(reference, strays);
+  }
+
   /** Begins updates or deletions of any number of rows. */
   public EditBatcher edit(Table planned) {
     return edit(planned, triggers.none(planned));
@@ -193,7 +201,16 @@ public final class RowWriter {
     @Nullable Object[] keyed = prepare(table, row);
     Duplicates duplicates = new Duplicates(context.transaction(), table);
     if (!table.isGlobal()) {
-      return duplicates.find(keyed, newKey(table, keyed), arbiters, mode, context::checkCancelled);
+      Optional<@Nullable Object[]> found =
+          duplicates.find(keyed, newKey(table, keyed), arbiters, mode, context::checkCancelled);
+      for (Index index : arbiters) {
+        found =
+            found.or(
+                () ->
+                    new StraySiblings(index, context.transaction(), context)
+                        .lockDuplicate(keyed, mode));
+      }
+      return found;
     }
     // All writers of a global table meet in its first home.
     @Nullable Object[] first = HomeKeys.withHome(table, keyed, table.homes().get(0));
@@ -208,6 +225,7 @@ public final class RowWriter {
    */
   public void finish() {
     foreignKeys.finish();
+    context.workspace().nesting().setNeedsKeys(false);
     pending().filter(any -> !hasOuterChecks).ifPresent(PendingChecks::runDue);
     triggers.finish();
   }
@@ -246,6 +264,10 @@ public final class RowWriter {
           schema.referencesTo(table).stream()
               .filter(isMeant)
               .forEach(each -> foreignKeys.checkRemoved(each, rows));
+      case MOVED_PARENT ->
+          schema.referencesTo(table).stream()
+              .filter(isMeant)
+              .forEach(each -> rows.forEach(row -> moves.add(each, HomeKeys.homeOf(row), row)));
       case TRIGGER -> throw new IllegalStateException("a trigger fires before it becomes due");
       case DUPLICATE ->
           table.allIndexes().stream()
@@ -290,6 +312,14 @@ public final class RowWriter {
         before, table.codec().withKey(after, () -> KeyValues.last(RowCodec.keyOf(before))));
   }
 
+  /** The same for a row that follows its parent to another home. */
+  RowEdit move(Table table, @Nullable Object[] before, String home) {
+    @Nullable Object[] after = HomeKeys.withHome(table, before, home);
+    RowChecks.of(library, context, table).checkMoved(before, after, context);
+    return new RowEdit(
+        before, table.codec().withKey(after, () -> KeyValues.last(RowCodec.keyOf(before))));
+  }
+
   /** Writes rows that have passed their {@link RowChecks}. */
   void apply(Table planned, List<RowEdit> changes) {
     apply(planned, changes, RowEdit.Phase.BOTH);
@@ -317,11 +347,22 @@ public final class RowWriter {
       }
     }
     if (phase.adds()) {
+      table.allIndexes().forEach(index -> checkSiblings(index, changes));
       foreignKeys.onChanges(table, changes);
       changes.forEach(change -> listener.onRow(table, change.after() == null));
       written
           .computeIfAbsent(table.spec().id(), id -> new RowProgress(context, table, "done"))
           .add(changes.size());
+    }
+  }
+
+  private void checkSiblings(Index index, List<RowEdit> changes) {
+    var duplicates =
+        new StraySiblings(index, context.transaction(), context).duplicatesAfter(changes);
+    if (index.isDeferrable() && pending().isPresent()) {
+      postpone(PendingChecks.Check.ofDuplicates(index), duplicates);
+    } else if (!duplicates.isEmpty()) {
+      throw Violations.duplicate(index, duplicates.get(0), context);
     }
   }
 

@@ -690,7 +690,7 @@ public final class SessionTransaction implements StoreTransaction {
     statementMark = workspace.markRows();
     hasJustClosed = false;
     try {
-      return inner.nest(statement);
+      return workspace.nesting().nest(() -> inner.nest(statement));
     } finally {
       hidden = outerHidden;
       statementMark = outerMark;

@@ -88,6 +88,7 @@ public final class Triggers {
   @CanIgnoreReturnValue
   public Firing begin(Table planned, Event event, Collection<Integer> assigned) {
     isOn = true;
+    context.workspace().nesting().setNeedsKeys(true);
     if (planned.triggers().isEmpty()) {
       return none(planned);
     }

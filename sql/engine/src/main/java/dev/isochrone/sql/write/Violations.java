@@ -90,7 +90,7 @@ public final class Violations {
             KeyTuple.BYTES_MAX, index.name()));
   }
 
-  static SqlException noParent(
+  public static SqlException noParent(
       Reference reference, @Nullable Object[] child, Environment environment) {
     return ofChild(reference)
         .withDetail(

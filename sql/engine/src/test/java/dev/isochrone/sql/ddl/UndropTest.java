@@ -49,6 +49,24 @@ class UndropTest {
   }
 
   @Test
+  void run_parentsHaveMovedOrAreGoneSince_takesTheRowsToTheRemainingParents() {
+    session.run(
+        """
+        ALTER TABLE users SET (locality = 'by-row');
+        CREATE TABLE carts (buyer int REFERENCES users) WITH (home_of = 'buyer');
+        INSERT INTO carts VALUES (1), (2);
+        DROP TABLE carts;
+        DELETE FROM users WHERE id = 1;
+        UPDATE users SET sql_home = 'us-east'""");
+
+    undrop("carts");
+
+    session.run("INSERT INTO carts VALUES (2)");
+    assertThat(session.run("SELECT sql_home FROM carts WHERE buyer = 2"))
+        .containsExactly("us-east", "us-east");
+  }
+
+  @Test
   void run_attributeHasAnotherTypeSince_bringsTheOldComposite() {
     session.run(
         "CREATE TYPE crate AS (v text); CREATE TABLE crates AS SELECT ROW('x')::crate AS b");

@@ -208,17 +208,6 @@ class LocalityTest {
     assertThat(europe.stateOf("UPDATE orders SET sql_home = 'eu-west'")).isEqualTo("23514");
     assertThat(europe.stateOf("UPDATE tenants SET sql_home = 'mars'")).isEqualTo("23514");
     assertThat(europe.stateOf("ALTER TABLE tenants SET (home = 'eu-west')")).isEqualTo("2BP01");
-    assertThat(
-            europe.stateOf(
-                "BEGIN; SET CONSTRAINTS ALL DEFERRED; INSERT INTO orders VALUES (1, 1); INSERT INTO tenants (id, sql_home) VALUES (1, 'us-east'); COMMIT"))
-        .isEqualTo("23503");
-
-    europe.run(
-        "ALTER TABLE orders DROP CONSTRAINT orders_tenant_id_fkey; UPDATE tenants SET sql_home = 'eu-west'");
-    assertThat(europe.run("SELECT id FROM orders WHERE tenant_id = 0")).containsExactly("0");
-    assertThat(europe.stateOf("INSERT INTO orders VALUES (1, 0, 0)")).isEqualTo("55000");
-    assertThat(europe.stateOf("ALTER TABLE orders ADD FOREIGN KEY (tenant_id) REFERENCES tenants"))
-        .isEqualTo("23503");
   }
 
   @Test

@@ -1,0 +1,92 @@
+package dev.isochrone.sql.ddl;
+
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.StoredContext;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.write.ReferenceReader;
+import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.Violations;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the existing rows against a foreign key. If the key gives them their homes, it also moves
+ * the rows whose parents are elsewhere: in the session's transaction, or else in small ones.
+ */
+final class ForeignKeyCheck {
+  private final Editor editor;
+  private final Context context;
+  private final Reference reference;
+  private @Nullable RowWriter writer;
+  private @Nullable SqlException violation;
+
+  ForeignKeyCheck(Edit view, Reference reference) {
+    this.editor = view.editor();
+    this.context = view.context();
+    this.reference = reference;
+  }
+
+  void add(List<@Nullable Object[]> rows, TableReader reader) {
+    List<Key> strays = new ArrayList<>();
+    var orphans =
+        new ReferenceReader(reference)
+            .orphans(rows, reader, Guard.NONE, (row, parent) -> strays.add(RowCodec.keyOf(row)));
+    boolean isHomeKey = reference.isHomeKey(context.schema());
+    if (!orphans.isEmpty()) {
+      violation = Violations.noParent(reference, orphans.get(0), context);
+      // Moves outside a transaction outlast the failure, so an undrop goes on with the other rows.
+      if (!isHomeKey || editor.transaction().isPresent()) {
+        throw violation;
+      }
+    }
+    if (isHomeKey && !strays.isEmpty()) {
+      editor.transaction().ifPresentOrElse(any -> moveInSession(strays), () -> moveAtOnce(strays));
+    }
+  }
+
+  void finish() {
+    if (violation != null) {
+      throw violation;
+    } else if (writer != null) {
+      writer.finish();
+    }
+  }
+
+  private void moveInSession(List<Key> strays) {
+    TableSpec table = reference.child().spec();
+    // For a commit with DDL, the nodes of other domains upload only whole tables.
+    if (Border.divides(table) && context.workspace().definitions().isEdited(table)) {
+      throw SqlState.FOREIGN_KEY_VIOLATION
+          .error("rows of \"%s\" must move to the homes of their parents", reference.child().name())
+          .withHint(
+              "Add the key as NOT VALID, commit, and run VALIDATE CONSTRAINT, which moves them.");
+    }
+    if (writer == null) {
+      writer = new RowWriter(editor.library(), context);
+    }
+    writer.gather(reference, strays);
+  }
+
+  private void moveAtOnce(List<Key> strays) {
+    int unused =
+        new Backfill(editor.library(), context.store(), own -> StoredContext.in(own, context))
+            .write(
+                context.schema(),
+                strays,
+                (own, keys) -> {
+                  RowWriter ofBatch = new RowWriter(editor.library(), own);
+                  ofBatch.gather(reference, keys);
+                  ofBatch.finish();
+                  return keys.size();
+                });
+  }
+}

@@ -1,0 +1,118 @@
+package dev.isochrone.sql.write;
+
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.HomeKeys;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.Locality;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.workspace.Strays;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces a unique index with the {@code home_of} column across homes. Such an index has no
+ * claims, because the children of one parent share a home. This class looks into the other homes
+ * while they can have {@link Strays}, and otherwise reads nothing.
+ */
+public record StraySiblings(Index index, StoreTransaction transaction, Context context) {
+  /** Whether only the common home of siblings keeps the values of an index unique. */
+  public static boolean concern(Index index) {
+    Locality locality = index.table().locality().orElse(null);
+    if (locality == null || !locality.isInherited() || !index.isUnique()) {
+      return false;
+    }
+    List<Integer> keys = index.shape().plainKeys();
+    return keys.contains(locality.parentColumn())
+        && !keys.contains(locality.column())
+        && !locality.needsClaims(index.table().definition(), index.definition());
+  }
+
+  /** Refuses rows that are older than the index, and have just got their entries. */
+  public void checkExisting(List<@Nullable Object[]> rows) {
+    List<@Nullable Object[]> duplicates = duplicates(rows);
+    if (!duplicates.isEmpty()) {
+      throw Violations.existingDuplicate(index, duplicates.get(0), context);
+    }
+  }
+
+  /**
+   * The {@link #duplicates} among edited rows. A deferred check must follow a row to its new key.
+   */
+  List<@Nullable Object[]> duplicatesAfter(List<RowEdit> edits) {
+    if (!concern(index)) {
+      return List.of();
+    }
+    List<@Nullable Object[]> rows = new ArrayList<>();
+    for (RowEdit edit : edits) {
+      if (edit.after() != null
+          && (edit.affects(index.inputs()) || (index.isDeferrable() && edit.affectsKey()))) {
+        rows.add(edit.after());
+      }
+    }
+    return duplicates(rows);
+  }
+
+  /** The written rows whose values a row in another home has. It locks the values there. */
+  List<@Nullable Object[]> duplicates(List<@Nullable Object[]> rows) {
+    if (!concern(index)) {
+      return List.of();
+    }
+    Map<String, List<String>> others = new HashMap<>();
+    Map<Key, @Nullable Object[]> wanted = new LinkedHashMap<>();
+    for (@Nullable Object[] row : rows) {
+      for (String home : others.computeIfAbsent(HomeKeys.homeOf(row), this::otherHomes)) {
+        uniqueKey(row)
+            .map(key -> HomeKeys.withHome(key, home))
+            .filter(KeyValues::fits)
+            .ifPresent(key -> wanted.put(key, row));
+      }
+    }
+    wanted.keySet().retainAll(reader().taken(index, List.copyOf(wanted.keySet()), Guard.LOCK));
+    return List.copyOf(wanted.values());
+  }
+
+  /**
+   * For {@code ON CONFLICT}, finds and locks the row in another home that has a new row's values.
+   */
+  Optional<@Nullable Object[]> lockDuplicate(@Nullable Object[] row, RowLockMode mode) {
+    for (String home : concern(index) ? otherHomes(HomeKeys.homeOf(row)) : List.<String>of()) {
+      @Nullable Object[] there = HomeKeys.withHome(index.table(), row, home);
+      var found =
+          new Duplicates(transaction, index.table())
+              .find(there, RowCodec.keyOf(there), List.of(index), mode, context::checkCancelled);
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Key> uniqueKey(@Nullable Object[] row) {
+    return index.isKey()
+        ? Optional.of(RowCodec.keyOf(row))
+        : index.entry(row).map(Row::key).filter(EntryCodec::isUnique);
+  }
+
+  private List<String> otherHomes(String own) {
+    return reader().homesOf(index.table()).around(List.of(own)).stream()
+        .filter(home -> !home.equals(own))
+        .toList();
+  }
+
+  private TableReader reader() {
+    return new TableReader(transaction, context);
+  }
+}
