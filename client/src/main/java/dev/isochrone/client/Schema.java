@@ -7,6 +7,7 @@ import dev.isochrone.api.v1.CreateTableRequest;
 import dev.isochrone.api.v1.DropDomainRequest;
 import dev.isochrone.api.v1.DropTableRequest;
 import dev.isochrone.api.v1.FollowingGrpc;
+import dev.isochrone.api.v1.GatherRowsRequest;
 import dev.isochrone.api.v1.ListDroppedTablesRequest;
 import dev.isochrone.api.v1.SetAttributesRequest;
 import dev.isochrone.api.v1.SetFollowUsersRequest;
@@ -298,6 +299,16 @@ public final class Schema {
             .setTableId(client.findCurrentTable(table).id())
             .setColumn(column)
             .build());
+  }
+
+  /**
+   * Moves the rows of a restored table with {@code home_of} to the present homes of their parents,
+   * and validates that foreign key. It waits, fails and answers like {@link #undropRows}.
+   */
+  public List<String> gatherRows(TableName table) throws RefusedException {
+    return backfill(
+        TablesGrpc.getGatherRowsMethod(),
+        GatherRowsRequest.newBuilder().setTableId(client.findCurrentTable(table).id()).build());
   }
 
   private <Q> List<String> backfill(MethodDescriptor<Q, UndropAnswer> method, Q request)

@@ -30,16 +30,26 @@ public record Sql(Connection connection) implements AutoCloseable {
 
   /** The rows of a query, with blanks between their values. */
   public List<String> rows(String query) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      return read(statement.executeQuery(query));
+    }
+  }
+
+  /** The same for a statement that may have no result. */
+  public List<String> rowsIfAny(String text) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      return statement.execute(text) ? read(statement.getResultSet()) : List.of();
+    }
+  }
+
+  private static List<String> read(ResultSet result) throws SQLException {
     List<String> rows = new ArrayList<>();
-    try (Statement statement = connection.createStatement();
-        ResultSet result = statement.executeQuery(query)) {
-      while (result.next()) {
-        StringJoiner row = new StringJoiner(" ");
-        for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
-          row.add(result.getString(i));
-        }
-        rows.add(row.toString());
+    while (result.next()) {
+      StringJoiner row = new StringJoiner(" ");
+      for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+        row.add(result.getString(i));
       }
+      rows.add(row.toString());
     }
     return rows;
   }

@@ -31,7 +31,9 @@ import dev.isochrone.model.table.Ttl;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.wire.backup.Catalog;
 import java.io.IOException;
 import java.time.Instant;
@@ -415,6 +417,7 @@ public final class Restore {
   private List<Restored> finish(List<Job> jobs)
       throws RefusedException, InterruptedException, BackupException {
     define(jobs);
+    gatherRows(jobs);
     List<Restored> restored = new ArrayList<>();
     for (Job job : Lists.reverse(jobs)) {
       Ttl ttl = job.part.attributes().ttl();
@@ -460,6 +463,41 @@ public final class Restore {
     if (!defined.isEmpty()) {
       awaitDefinitions(defined);
     }
+  }
+
+  /** A parent that was not restored may have moved since the moment. */
+  private void gatherRows(List<Job> jobs) throws RefusedException {
+    Schema saved = selection.schema();
+    Schema live =
+        Schema.of(new StoredTables(0, client.refreshDirectory().sqlTables().inUse().toList()));
+    List<TableName> untied =
+        jobs.stream()
+            .map(Job::part)
+            .filter(
+                part ->
+                    !part.isCopy()
+                        && hasValidHomeKey(saved, part.table().spec().name())
+                        && !hasValidHomeKey(live, part.name()))
+            .map(Selection.Part::name)
+            .distinct()
+            .toList();
+    for (TableName table : untied) {
+      try {
+        notes.addAll(client.schema().gatherRows(table));
+      } catch (RefusedException e) {
+        notes.add(
+            "rows of %s may be away from their parents (%s); run ALTER TABLE ... VALIDATE CONSTRAINT, which moves them"
+                .formatted(table, e.refusal().message()));
+      }
+    }
+  }
+
+  private static boolean hasValidHomeKey(Schema schema, TableName table) {
+    return schema
+        .table(table)
+        .flatMap(found -> Reference.homeKey(schema, found))
+        .filter(key -> key.key().isValid())
+        .isPresent();
   }
 
   /** Calls find a table by its name. */

@@ -47,20 +47,24 @@ public record Backfill(Library library, Store store, Function<StoreTransaction, 
     return new Editor(library, context());
   }
 
-  /** The table with this stored id, if an undrop can write it. */
+  /** The table with this stored id. */
+  Table table(int tableId) {
+    return Schema.of(store.tables(), IndexFormulas::bind).tables().stream()
+        .filter(each -> each.spec().id() == tableId)
+        .findAny()
+        .orElseThrow(
+            () ->
+                SqlState.UNDEFINED_TABLE.error(
+                    "this is no table, or it was dropped or replaced meanwhile"));
+  }
+
+  /** The same, if an undrop can write it. */
   Table find(int tableId) {
     if (!store.isOn(FormatFeature.UNDROPS_FROM_HISTORY)) {
       throw SqlException.notSupported(
           "an undrop of rows or columns before 'isochrone upgrade finalize'");
     }
-    Table table =
-        Schema.of(store.tables(), IndexFormulas::bind).tables().stream()
-            .filter(each -> each.spec().id() == tableId)
-            .findAny()
-            .orElseThrow(
-                () ->
-                    SqlState.UNDEFINED_TABLE.error(
-                        "this is no table, or it was dropped or replaced meanwhile"));
+    Table table = table(tableId);
     RowWriter.checkNoView(table);
     if (Border.divides(table.spec())) {
       throw SqlException.notSupported(

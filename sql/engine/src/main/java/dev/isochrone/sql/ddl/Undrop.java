@@ -113,6 +113,19 @@ public final class Undrop {
     return failures;
   }
 
+  /**
+   * Validates the home key of a restored table, which moves its rows. Returns a note on a failure.
+   */
+  public static List<String> gatherRows(Backfill backfill, int tableId) {
+    Editor editor = backfill.editor();
+    Reference key = Reference.homeKey(editor.view().schema(), backfill.table(tableId)).orElse(null);
+    if (key == null || key.key().isValid()) {
+      return List.of();
+    }
+    Validation.fence(editor, key.child(), key.key());
+    return validate(editor, List.of(new Validation(key.child(), key.key(), Optional.empty())));
+  }
+
   /** The table has missed the changes of its types. */
   private Optional<String> checkTypes(Table undropped) {
     try {

@@ -73,7 +73,7 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
    * Stops the writers that don't know a part, in case the change that added it has failed to. A
    * transaction that has used the tables can't change them at once, so it closes them instead.
    */
-  private static void fence(Editor editor, Table table, Part part) {
+  static void fence(Editor editor, Table table, Part part) {
     List<Table> tables = new ArrayList<>(List.of(table));
     if (part instanceof Part.ForeignKey key) {
       editor.view().schema().table(key.parent()).ifPresent(tables::add);

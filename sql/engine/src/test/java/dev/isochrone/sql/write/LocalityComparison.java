@@ -278,7 +278,7 @@ public final class LocalityComparison {
     compare(
         "SELECT 't' || (id, n)::text FROM teams UNION ALL SELECT 'p' || p::text FROM projects p UNION ALL SELECT 'f' || f::text FROM files f");
     if (compare(
-                "SELECT conrelid::regclass FROM pg_constraint WHERE conname = 'parent' AND convalidated")
+                "SELECT conrelid::regclass FROM pg_constraint WHERE conname = 'parent' AND convalidated AND conrelid IN ('projects'::regclass, 'files'::regclass)")
             .size()
         == 2) {
       assertThat(spread.run(region, STRAYS)).as(this::describe).isEmpty();

@@ -9,7 +9,6 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.sql.schema.Locality;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.ObjectDefinition.Entries;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -46,8 +45,9 @@ final class LocalCopies {
   /** By the id of an index. A statement must get the same answer each time. */
   private final Map<Integer, Boolean> usable = new HashMap<>();
 
-  /** The latest {@link Locality#tiedAt} of the announced tables. */
-  private HlcTimestamp tiedAt = HlcTimestamp.MIN;
+  // The latest times of the announced tables; see HomeTies.
+  private HlcTimestamp validatedAt = HlcTimestamp.MIN;
+  private HlcTimestamp publishedAt = HlcTimestamp.MIN;
 
   LocalCopies(StoreContext context, PlainRows plain, StoreTransaction.Options options) {
     this.context = context;
@@ -78,11 +78,11 @@ final class LocalCopies {
     Optional<HlcTimestamp> before = plain.moment();
     usable.clear();
     reads.forEach((table, ranges) -> announced.put(table.id(), ranges));
-    tiedAt =
-        reads.keySet().stream()
-            .flatMap(table -> ObjectDefinition.rowHomesOf(table).stream())
-            .map(Locality::tiedAt)
-            .reduce(tiedAt, HlcTimestamp::max);
+    for (TableSpec table : reads.keySet()) {
+      validatedAt = validatedAt.max(HomeTies.validatedAt(table));
+      publishedAt =
+          publishedAt.max(HomeTies.publishedAt(table, context.node().clock().offsetMax()));
+    }
     if (moment().isEmpty()) {
       plain.setMoment(
           level.equals(ReadLevel.EVENTUAL)
@@ -151,7 +151,7 @@ final class LocalCopies {
 
   /** Whether the rows of a table have the homes that reads of their parents find. */
   boolean hasSnapshotOf(TableSpec table) {
-    return hasMomentFor(table) && isAfter(tiedAt);
+    return hasMomentFor(table) && isAfter(validatedAt) && !publishedAt.isAfter(readAt());
   }
 
   private boolean hasMomentFor(TableSpec table) {

@@ -10,6 +10,7 @@ import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -102,6 +103,8 @@ final class NodeTransaction implements StoreTransaction {
   private final OwnerLocks namedLocks;
   private final TableWaits closed;
   private final Set<Key> largeRows = new HashSet<>();
+  private final LastResult<Directory, Boolean> hasNewTies =
+      new LastResult<>(now -> HomeTies.haveChanged(begun().atBegin(), now));
 
   /** Fixed at the begin, so that no statement sees it change. */
   private final boolean hasLockModes;
@@ -229,7 +232,14 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public boolean hasSnapshotOf(TableSpec table) {
-    return isStrong() || copies.hasSnapshotOf(table);
+    if (!isStrong()) {
+      return copies.hasSnapshotOf(table);
+    }
+    Directory now = context.directory();
+    return !isValidated()
+        || begun == null
+        || begun.atBegin().version() == now.version()
+        || !hasNewTies.apply(now);
   }
 
   @Override

@@ -80,6 +80,12 @@ public final class Undrops implements DefinedUndrops, AutoCloseable {
     return DefinedTables.on(pool, () -> ColumnUndrop.run(backfill, tableId, column));
   }
 
+  @Override
+  public CompletableFuture<Outcome<List<String>>> gatherRows(Caller caller, int tableId) {
+    Backfill backfill = backfill(stores.storeOf(caller.copy()), tableId);
+    return DefinedTables.on(pool, () -> Undrop.gatherRows(backfill, tableId));
+  }
+
   private Backfill backfill(Store store) {
     return new Backfill(engine.library(), store, transaction -> engine.context(store, transaction));
   }

@@ -22,4 +22,7 @@ public interface DefinedUndrops {
 
   /** Like {@link #undropRows}, for a dropped column. */
   CompletableFuture<Outcome<List<String>>> undropColumn(Caller caller, int tableId, String column);
+
+  /** Like {@link #undropRows}, for restored rows that must move to the homes of their parents. */
+  CompletableFuture<Outcome<List<String>>> gatherRows(Caller caller, int tableId);
 }

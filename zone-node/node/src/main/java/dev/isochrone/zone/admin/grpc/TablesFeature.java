@@ -105,6 +105,9 @@ public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements N
     permissions.declare(
         TablesGrpc.getUndropColumnMethod(),
         (rows, q) -> toChange(SCHEMA, q.getColumn()).on(rows.table(q.getTableId())));
+    permissions.declare(
+        TablesGrpc.getGatherRowsMethod(),
+        (rows, q) -> toChange(SCHEMA).on(rows.table(q.getTableId())));
     permissions.filtered(
         TablesGrpc.getListDroppedTablesMethod(), Demand.KNOWN_CALLER, TablesFeature::visible);
     permissions.needs(
@@ -178,6 +181,10 @@ public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements N
         request ->
             undrops.undropColumn(
                 AccessInterceptor.CALLER.get(), request.getTableId(), request.getColumn()),
+        toAnswer);
+    clients.add(
+        TablesGrpc.getGatherRowsMethod(),
+        request -> undrops.gatherRows(AccessInterceptor.CALLER.get(), request.getTableId()),
         toAnswer);
   }
 

@@ -28,6 +28,7 @@ import dev.isochrone.zone.sql.PatchRecovery;
 import dev.isochrone.zone.sql.SpilledWrites;
 import dev.isochrone.zone.sql.StoreContext;
 import dev.isochrone.zone.sql.Undrops;
+import dev.isochrone.zone.sql.UntiedTables;
 import dev.isochrone.zone.sql.fragment.FragmentThreads;
 import dev.isochrone.zone.sql.fragment.Fragments;
 import dev.isochrone.zone.sql.index.CopyIndexes;
@@ -117,6 +118,7 @@ final class StoreFeature implements NodeFeature {
     this.fragmentThreads = new FragmentThreads(node, parts.replicas());
     this.checks = new FailoverChecks(stores, engine, parts.access().callerOfNode());
     node.stalls().addSource(checks::listDamages);
+    node.stalls().addSource(new UntiedTables(stores, engine)::list);
     long keptBytesMax = node.config().memory().writeBytes();
     this.fragments =
         parts
