@@ -39,7 +39,7 @@ public final class LocalityComparison {
   private static final String SCHEMA =
       """
       BEGIN;
-      CREATE TABLE teams (id int PRIMARY KEY, n int, place text);
+      CREATE TABLE teams (id int PRIMARY KEY, n int, place text DEFAULT current_region());
       CREATE TABLE projects (id int PRIMARY KEY, team int, n int, name int, reviewer int REFERENCES teams DEFERRABLE,
         UNIQUE (team, name));
       CREATE TABLE files (id int NOT NULL, project int NOT NULL, n int, %s);
