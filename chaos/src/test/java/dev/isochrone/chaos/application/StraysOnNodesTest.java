@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Children that are away from their parents, on real nodes in two regions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("ci")
 class StraysOnNodesTest {
   private Cluster cluster;
   private Sql eu;
@@ -46,6 +45,7 @@ class StraysOnNodesTest {
     cluster.close();
   }
 
+  @Tag("full")
   @ForSeeds(5)
   void randomStatements_withAndWithoutLocalities_haveEqualResults(long seed) throws SQLException {
     try (var spread = new Namespace("spread" + seed);
@@ -55,6 +55,7 @@ class StraysOnNodesTest {
     }
   }
 
+  @Tag("ci")
   @Test
   void restore_parentHasMovedSince_takesTheRowsToItsHome(@TempDir Path dir) throws Exception {
     createShop("restored");
@@ -70,6 +71,7 @@ class StraysOnNodesTest {
         .containsExactly("us-east", "us-east");
   }
 
+  @Tag("full")
   @Test
   void snapshots_fromBeforeAKeyBecameValid_findItsStrays() throws Exception {
     createShop("validated");
@@ -92,6 +94,23 @@ class StraysOnNodesTest {
     assertThat(eu.rows(count.formatted("AS OF SYSTEM TIME '" + beforeCommit + "'")))
         .containsExactly("1");
     assertThat(status()).doesNotContain("validated.orders ask all regions");
+  }
+
+  /** A validation that has read the stray under its old id would not find it again. */
+  @Tag("full")
+  @Test
+  void update_givesAStrayAnotherId_takesItToItsParent() throws Exception {
+    createShop("renumbered");
+    eu.run(
+        "ALTER TABLE orders DROP CONSTRAINT parent",
+        "UPDATE customers SET sql_home = 'us-east'",
+        "INSERT INTO orders (customer) VALUES (2)",
+        "ALTER TABLE orders ADD CONSTRAINT parent FOREIGN KEY (customer) REFERENCES customers NOT VALID");
+
+    eu.run("UPDATE orders SET id = -id");
+
+    assertThat(eu.rows("SELECT sql_home FROM orders ORDER BY customer"))
+        .containsExactly("us-east", "eu-west");
   }
 
   @AfterEach
@@ -154,6 +173,11 @@ class StraysOnNodesTest {
                   .formatted(name, table, moment),
               any -> {})
           .requireDone();
+    }
+
+    @Override
+    public void undropTable(String table) {
+      cluster.run(US, "table undrop %s.%s".formatted(name, table), any -> {}).requireDone();
     }
 
     @Override

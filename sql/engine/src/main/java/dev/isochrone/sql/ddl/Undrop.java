@@ -295,7 +295,9 @@ public final class Undrop {
     Schema schema = edit.schema();
     for (Table child : schema.tables()) {
       for (Reference reference : schema.referencesFrom(child)) {
-        if (wasDropped(child) && !isSameDrop(child.object(), reference.parent().object())) {
+        if (wasDropped(child)
+            && (!isSameDrop(child.object(), reference.parent().object())
+                || (reference.givesHome() && !reference.key().isValid()))) {
           enforce(reference);
         }
       }

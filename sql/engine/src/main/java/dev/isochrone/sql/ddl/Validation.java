@@ -53,7 +53,10 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     }
   }
 
-  /** {@code VALIDATE CONSTRAINT}: checks the rows of a foreign key or check that is not valid. */
+  /**
+   * {@code VALIDATE CONSTRAINT}: checks the rows of a foreign key or check that is not valid. It
+   * also checks a valid home key, because a failover or release 0.4.0 can have left strays.
+   */
   static void repeat(Editor editor, Table before, String name) {
     Table table = editor.view().current(before);
     Part part = table.constraint(name).orElseThrow(() -> Constraints.undefined(table, name));
@@ -63,7 +66,7 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
           name, table.name());
     } else if (!part.isValid() && table.spec().isMultiMaster()) {
       throw Workspace.notClosable(table);
-    } else if (!part.isValid()) {
+    } else if (!part.isValid() || isHomeKey(editor.view(), table, part)) {
       fence(editor, table, part);
       new Validation(table, part, Optional.empty()).attempt(editor);
     }
@@ -97,9 +100,22 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
 
   /** Like {@link #run}, but a failure leaves the part enforced and not valid. */
   void attempt(Editor editor) {
-    DomainTasks.validate(
-        editor, new Validation(editor.view().current(table), get(editor.view()), notNull));
-    editor.run(this::finish);
+    Edit view = editor.view();
+    boolean movesRows = isHomeKey(view, table, get(view));
+    DomainTasks.validate(editor, new Validation(view.current(table), get(view), notNull));
+    editor.run(
+        edit -> {
+          // If another session has dropped the home key, this key has become that too late.
+          if (!movesRows && isHomeKey(edit, table, get(edit))) {
+            throw gone();
+          }
+          finish(edit);
+        });
+  }
+
+  private static boolean isHomeKey(Edit edit, Table table, Part part) {
+    return edit.schema().referencesFrom(edit.current(table)).stream()
+        .anyMatch(each -> each.key().equals(part) && each.isHomeKey(edit.schema()));
   }
 
   /** Checks or indexes the rows of this residency domain. */

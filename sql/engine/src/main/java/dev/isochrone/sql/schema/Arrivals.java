@@ -426,7 +426,9 @@ public final class Arrivals {
               .table(key.parent())
               .filter(parent -> new Reference(child, key, parent).isEnforceable())
               .isPresent()) {
-            next = next.with(key.with(key.name(), isArriving && key.isValid()));
+            next =
+                next.with(
+                    key.with(key.name(), isArriving && key.isValid() && keepsHomes(body, key)));
           } else {
             next = next.without(key);
             noteLoss(object, "the foreign key " + key.name());
@@ -434,6 +436,16 @@ public final class Arrivals {
         }
       }
       return next;
+    }
+
+    /** Under a second key on the {@code home_of} column, rows can be with that key's parents. */
+    private boolean keepsHomes(TableDefinition body, Part.ForeignKey key) {
+      return body.locality()
+              .filter(own -> key.columns().equals(List.of(own.parentColumn())))
+              .isEmpty()
+          || Iterables.all(
+              Iterables.filter(body.parts(), Part.ForeignKey.class),
+              other -> !other.columns().equals(key.columns()) || ids.containsKey(other.parent()));
     }
 
     private void noteLoss(SqlObject table, String what) {

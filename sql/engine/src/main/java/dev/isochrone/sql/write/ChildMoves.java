@@ -102,14 +102,20 @@ final class ChildMoves {
   private void follow(Reference reference, List<RowEdit> moves) {
     context.locks().lockTable(reference.child().spec(), LockMode.ROW_EXCLUSIVE);
     Map<List<Object>, @Nullable Object[]> parents = presentParents(reference, moves);
+    List<@Nullable Object[]> former = RowEdit.oldRows(moves);
+    ReferenceReader references = new ReferenceReader(reference);
+    PendingChecks.Check ofRemoved = PendingChecks.Check.ofParents(reference);
+    if (writer.isDeferred(ofRemoved)) {
+      // A parent that is gone can return. The check of its removal knows only its last home.
+      writer.postpone(ofRemoved, references.absentFrom(parents, former));
+    }
     if (!reference.tiesHomes(context.schema())) {
       parents
           .values()
           .removeIf(parent -> !reference.child().homes().contains(HomeKeys.homeOf(parent)));
     }
-    List<@Nullable Object[]> former = RowEdit.oldRows(moves);
     Guard guard = new ChildSearch(context, reference).begin(former);
-    move(reference, new ReferenceReader(reference).leftBehind(former, reader(), guard), parents);
+    move(reference, references.leftBehind(former, reader(), guard), parents);
   }
 
   /** A trigger or cascade may have moved a parent again, or given its values to another row. */
@@ -130,10 +136,7 @@ final class ChildMoves {
                     references.ofParent(row), RowCodec.only(row, reference.parentColumns())));
       }
     }
-    List<@Nullable Object[]> missing =
-        RowEdit.oldRows(moves).stream()
-            .filter(row -> !parents.containsKey(references.ofParent(row)))
-            .toList();
+    List<@Nullable Object[]> missing = references.absentFrom(parents, RowEdit.oldRows(moves));
     parents.putAll(references.find(references.successorsOf(missing), reader(), Guard.PRESENCE));
     return parents;
   }

@@ -141,7 +141,8 @@ final class ForeignKeys {
     // has another key.
     boolean hidesNewKeys = !context.transaction().canUnlock(reference.child().spec());
     boolean isHomeKey = reference.isHomeKey(schema);
-    List<@Nullable Object[]> moved = new ArrayList<>();
+    // The parents of these children are locked and followed, but may be missing.
+    List<@Nullable Object[]> rekeyed = new ArrayList<>();
     for (RowEdit change : changes) {
       @Nullable Object[] child = change.after();
       if (child == null
@@ -153,24 +154,22 @@ final class ForeignKeys {
       if (change.affects(check.columns()) || (isMove && isHomeKey)) {
         children.add(RowCodec.only(child, check.columns()));
       } else if (isMove && change.isOnlyMove()) {
-        moved.add(child);
+        if (hidesNewKeys) {
+          rekeyed.add(child);
+        }
       } else if ((hasUnchecked || hidesNewKeys) && change.affectsKey()) {
         children.add(RowCodec.only(child, check.columns()));
+      } else if (isHomeKey && !reference.key().isValid() && change.affectsKey()) {
+        rekeyed.add(child); // A running validation would look for a stray under its old key.
       }
     }
-    if (hidesNewKeys) {
-      var unused = lockParents(reference, moved); // A move is no reason to refuse an orphan.
-    }
+    var unused = lockParents(reference, rekeyed);
     // Many children wait in the log too, which bounds the memory of COPY.
-    if (isDeferred(check)
+    if (writer.isDeferred(check)
         || (children.size() >= PendingChecks.BATCH_ROWS_MAX && writer.pending().isPresent())) {
       writer.postpone(check, children);
       children.clear();
     }
-  }
-
-  private boolean isDeferred(PendingChecks.Check check) {
-    return writer.pending().filter(all -> all.modes().isDeferred(check)).isPresent();
   }
 
   /**
@@ -264,7 +263,6 @@ final class ForeignKeys {
   /** Only the check of NO ACTION can be deferred. */
   private void act(Removal removal, EditSpool changes) {
     Reference reference = removal.reference();
-
     if (reference.parent().isGlobal() && Border.divides(reference.child().spec())) {
       checkOtherDomains(reference, changes);
     }
@@ -272,7 +270,7 @@ final class ForeignKeys {
     Action action = acts ? removal.action() : Action.NO_ACTION;
     closeChildrenOfMany(context.transaction(), reference, changes.size());
     PendingChecks.Check check = PendingChecks.Check.ofParents(reference);
-    if (action == Action.NO_ACTION && isDeferred(check)) {
+    if (action == Action.NO_ACTION && writer.isDeferred(check)) {
       forParents(changes, parents -> writer.postpone(check, parents));
     } else if (action == Action.NO_ACTION) {
       forParents(changes, parents -> checkRemoved(reference, parents));
@@ -283,7 +281,6 @@ final class ForeignKeys {
     } else {
       cascade(removal, changes);
       if (reference.givesHome() && !reference.child().triggers().isEmpty()) {
-
         // A trigger may have kept a child.
         forParents(changes, parents -> checkRemoved(reference, parents));
       }

@@ -111,6 +111,12 @@ public final class ReferenceReader {
     return found;
   }
 
+  /** The former parents for which {@link #find} has found no row. */
+  List<@Nullable Object[]> absentFrom(
+      Map<List<Object>, @Nullable Object[]> found, List<@Nullable Object[]> parents) {
+    return unmatched(parents, parentColumns, found, (former, present) -> {});
+  }
+
   private List<@Nullable Object[]> unmatched(
       List<@Nullable Object[]> rows,
       List<Integer> columns,

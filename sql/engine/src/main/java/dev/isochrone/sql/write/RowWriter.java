@@ -240,6 +240,10 @@ public final class RowWriter {
     return SessionTransaction.checksOf(context.transaction());
   }
 
+  boolean isDeferred(PendingChecks.Check check) {
+    return pending().filter(all -> all.modes().isDeferred(check)).isPresent();
+  }
+
   /** Leaves a check to {@link #pending}, which must be present. */
   void postpone(PendingChecks.Check check, List<@Nullable Object[]> rows) {
     pending().orElseThrow().add(library, context, check, rows);

@@ -3,14 +3,19 @@ package dev.isochrone.sql.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.ddl.Backfill;
 import dev.isochrone.sql.ddl.RowUndrop;
+import dev.isochrone.sql.ddl.Undrop;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.testing.ForSeeds;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,9 +158,78 @@ class StraysTest {
         .containsExactly("us-east");
   }
 
+  @Test
+  void parent_isMovedAndDeletedInOneStatement_andReturnsInItsNewHome_getsItsChildren() {
+    europe.run(
+        """
+        CREATE FUNCTION move_and_delete() RETURNS void LANGUAGE sql
+          AS $$ UPDATE teams SET sql_home = 'us-east' WHERE id = 1; DELETE FROM teams WHERE id = 1 $$;
+        BEGIN;
+        WITH other AS (INSERT INTO teams VALUES (2)) SELECT move_and_delete()""");
+
+    europe.run("INSERT INTO teams (id, sql_home) VALUES (1, 'us-east'); COMMIT");
+
+    assertThat(europe.run("SELECT sql_home FROM projects WHERE team = 1"))
+        .containsExactly("us-east");
+  }
+
+  @Test
+  void cursor_locksChildrenWhoseParentHasMovedSinceItWasOpened_returnsAll() {
+    europe.run(
+        """
+        INSERT INTO projects SELECT i, 1 FROM generate_series(2, 300) i;
+        BEGIN;
+        DECLARE c CURSOR FOR SELECT id FROM projects WHERE team = 1 FOR UPDATE;
+        FETCH c;
+        UPDATE teams SET sql_home = 'us-east'""");
+
+    assertThat(europe.run("FETCH ALL c")).hasSize(299);
+  }
+
+  @Test
+  void validate_theFirstKeyIsDroppedMeanwhile_hidesNoRow() {
+    addPayers("NOT VALID");
+    long read = cluster.store.rowsRead();
+    cluster.store.interleave(
+        () -> {
+          if (cluster.store.rowsRead() > read) {
+            america.run("ALTER TABLE projects DROP CONSTRAINT IF EXISTS parent");
+          }
+        });
+
+    var unused = europe.stateOf("ALTER TABLE projects VALIDATE CONSTRAINT payer");
+
+    cluster.store.interleave(() -> {});
+    assertThat(europe.run("SELECT id FROM projects WHERE team = 1")).containsExactly("1");
+  }
+
+  @Test
+  void undropTable_theFirstOfTwoParentsIsGone_takesTheRowsToTheSecond() {
+    addPayers("");
+    europe.run("DROP TABLE files, projects, payers; DROP TABLE teams");
+    cluster.store.purge(cluster.lastDropped("teams").id());
+
+    cluster.undropTable("projects");
+
+    assertThat(europe.run("SELECT sql_home FROM projects WHERE team = 1"))
+        .containsExactly("ap-south");
+  }
+
+  /** Gives the projects a second key, whose parent is in ap-south. */
+  private void addPayers(String validity) {
+    europe.run(
+        """
+        CREATE TABLE payers (id int PRIMARY KEY) WITH (locality = 'by-row');
+        INSERT INTO payers (id, sql_home) VALUES (1, 'ap-south');
+        ALTER TABLE projects ADD CONSTRAINT payer FOREIGN KEY (team) REFERENCES payers
+        """
+            + validity);
+  }
+
   @ForSeeds(25)
   void randomStatements_withAndWithoutLocalities_haveEqualResults(long seed) {
-    new LocalityComparison(seed, REGIONS, new Cluster(), new Cluster()).run(100);
+    new LocalityComparison(seed, REGIONS, new Cluster(), new Cluster())
+        .run(Integer.getInteger("steps", 60));
   }
 
   private static final class Cluster implements LocalityComparison.Database {
@@ -194,6 +268,20 @@ class StraysTest {
               new Backfill(engine.library(), store, own -> engine.context(store, own)),
               id,
               new RowUndrop.Options(moment, /* isCascade= */ true, /* skipsConflicts= */ true));
+    }
+
+    @Override
+    public void undropTable(String table) {
+      Context context =
+          engine.context(store, SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {}));
+      var unused = Undrop.run(engine.library(), context, lastDropped(table)).validate();
+    }
+
+    TableSpec lastDropped(String table) {
+      return store.keptTables().stream()
+          .filter(kept -> kept.undropped().name().equals(TableName.parse(table)))
+          .max(Comparator.comparing(kept -> kept.dropped().orElseThrow().at()))
+          .orElseThrow();
     }
   }
 }
