@@ -158,7 +158,10 @@ public enum FormatFeature {
   LARGE_VALUES(4),
 
   /** DDL is transactional, and transactions can be large. */
-  STAGED_COMMITS(4);
+  STAGED_COMMITS(4),
+
+  /** Nodes check once that rows with {@code home_of} are in the homes of their parents. */
+  VERIFIED_HOMES(5);
 
   private final int level;
 

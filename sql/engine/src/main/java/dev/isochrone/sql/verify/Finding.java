@@ -19,7 +19,8 @@ public record Finding(String name, Problem problem, long found, long repaired, K
     DIVERGED(
         "differing replicas", "update or delete the row in a region that has it, then " + REPAIR),
     INCOMPLETE("incomplete large values", "remove the row with 'isochrone delete'"),
-    ORPHAN("orphans", "insert the parent, or change or delete the row");
+    ORPHAN("orphans", "insert the parent, or change or delete the row"),
+    STRAY("strays", "run ALTER TABLE ... VALIDATE CONSTRAINT, which moves them to their parents");
 
     private final String label;
     private final String next;

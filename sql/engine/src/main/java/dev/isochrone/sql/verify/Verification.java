@@ -118,17 +118,16 @@ public final class Verification {
     forEachBatch(
         rows -> {
           for (Reference reference : references) {
-            Consumer<@Nullable Object[]> onOrphan =
-                row -> report(reference.key().name(), Problem.ORPHAN, RowCodec.keyOf(row));
+            String name = reference.key().name();
             ReferenceReader.StrayListener onStray =
                 (row, parent) -> {
                   if (reference.tiesHomes(context.schema())) {
-                    onOrphan.accept(row);
+                    report(name, Problem.STRAY, RowCodec.keyOf(row));
                   }
                 };
             new ReferenceReader(reference)
                 .orphans(rows, reader, Guard.NONE, onStray)
-                .forEach(onOrphan);
+                .forEach(row -> report(name, Problem.ORPHAN, RowCodec.keyOf(row)));
           }
         });
   }

@@ -109,6 +109,23 @@ class VerificationTest {
   }
 
   @Test
+  void verifyForeignKeys_childIsAwayFromItsParent_findsIt_untilTheValidKeyIsValidatedAgain() {
+    sql.run(
+        """
+        CREATE TABLE teams (id int PRIMARY KEY) WITH (locality = 'by-row');
+        CREATE TABLE projects (team int CONSTRAINT parent REFERENCES teams, id int, PRIMARY KEY (team, id)) WITH (home_of = 'team');
+        INSERT INTO teams VALUES (1);
+        INSERT INTO projects VALUES (1, 1)""");
+    tear("projects", "UPDATE teams SET sql_home = 'us-east'", key -> true);
+    assertThat(call("verify_foreign_keys('projects')")).containsExactly("parent|strays|1|0");
+
+    sql.run("ALTER TABLE projects VALIDATE CONSTRAINT parent");
+
+    assertThat(call("verify_foreign_keys('projects')")).isEmpty();
+    assertThat(sql.run("SELECT sql_home FROM projects WHERE team = 1")).containsExactly("us-east");
+  }
+
+  @Test
   void verifyIndexes_globalRowsDiffer_countsEachOnce_untilTheyAreWrittenAgain() {
     sql.run("ALTER TABLE users SET (locality = 'global')");
     tear(
@@ -154,13 +171,16 @@ class VerificationTest {
 
   /** Runs statements, and takes back what they did to some stored rows of users. */
   private void tear(String statements, Predicate<Key> isLost) {
-    TableSpec users =
-        Schema.of(store.tables()).table(TableName.parse("users")).orElseThrow().spec();
-    List<Row> before = scan(users, isLost);
+    tear("users", statements, isLost);
+  }
+
+  private void tear(String name, String statements, Predicate<Key> isLost) {
+    TableSpec table = Schema.of(store.tables()).table(TableName.parse(name)).orElseThrow().spec();
+    List<Row> before = scan(table, isLost);
     sql.run(statements);
     StoreTransaction undo = begin();
-    scan(users, isLost).forEach(row -> undo.delete(users, row.key()));
-    before.forEach(row -> undo.put(users, row));
+    scan(table, isLost).forEach(row -> undo.delete(table, row.key()));
+    before.forEach(row -> undo.put(table, row));
     undo.commit();
   }
 

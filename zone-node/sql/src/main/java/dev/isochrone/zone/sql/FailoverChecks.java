@@ -1,6 +1,7 @@
 package dev.isochrone.zone.sql;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.Streams;
 import com.google.common.primitives.Longs;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
@@ -18,6 +19,8 @@ import dev.isochrone.server.disk.DurableFile;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Locality;
+import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.Store;
@@ -53,11 +56,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each node keeps a file with the last events and the tables that it has not found clean since.
  * So a restart or an election can repeat a check, but never skips one.
+ *
+ * <p>The upgrade from 0.4.0 is such an event for tables with {@code home_of}, because that release
+ * could leave rows away from their parents.
  */
 public final class FailoverChecks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverChecks.class);
 
   private static final String FILE = "unverified-tables";
+  private static final String UPGRADE = "level-5";
   private static final Duration PAUSE_MIN = Duration.ofSeconds(5);
 
   // The pause between two checks of a table, as a multiple of the last one's duration.
@@ -128,7 +135,8 @@ public final class FailoverChecks implements AutoCloseable {
             each ->
                 new Stall(
                     "table " + each.table() + " in " + node.region().region(),
-                    "after a failover, %s has %s".formatted(each.table(), each.problems()),
+                    "after a failover or upgrade, %s has %s"
+                        .formatted(each.table(), each.problems()),
                     Duration.ofNanos(node.ticker().nanos() - each.sinceNanos()),
                     "'isochrone verify --indexes --foreign-keys' names the rows, and what to do",
                     /* isFailure= */ true))
@@ -189,14 +197,16 @@ public final class FailoverChecks implements AutoCloseable {
   }
 
   /**
-   * Changes with each failover, return on older disks, restore of the directory and lost region.
+   * Changes with each failover, return on older disks, restore of the directory and lost region,
+   * and with the upgrade.
    */
   private String listEvents(Store store) {
-    return Stream.concat(
+    return Streams.concat(
             store.setbacks().versions().stream().map(String::valueOf),
             stores.context().directory().departures().stream()
                 .filter(Departure::wasLost)
-                .map(lost -> "lost-" + lost.origin().number()))
+                .map(lost -> "lost-" + lost.origin().number()),
+            Stream.of(UPGRADE).filter(any -> store.isOn(FormatFeature.VERIFIED_HOMES)))
         .collect(Collectors.joining(" "));
   }
 
@@ -210,6 +220,10 @@ public final class FailoverChecks implements AutoCloseable {
     stores.context().directory().tables().values().stream()
         .filter(
             table -> table.attributes().hasDefinition() && !table.attributes().links().isInternal())
+        .filter(
+            table ->
+                !events.equals(UPGRADE)
+                    || ObjectDefinition.rowHomesOf(table).filter(Locality::isInherited).isPresent())
         .filter(
             table ->
                 !saved.contains("after " + events)
