@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.server.encryption.WrappingKeys;
 import dev.isochrone.sql.write.LocalityComparison;
 import dev.isochrone.testing.ForSeeds;
@@ -111,6 +112,23 @@ class StraysOnNodesTest {
 
     assertThat(eu.rows("SELECT sql_home FROM orders ORDER BY customer"))
         .containsExactly("us-east", "eu-west");
+  }
+
+  @Tag("full")
+  @ForSeeds(3)
+  void concurrentTransactions_atEachIsolationLevel_loseAndHideNoRow(long seed) throws Exception {
+    String schema = "busy" + seed;
+    try (var setup = new Namespace(schema)) {
+      assertThat(setup.run(EU.name(), ConcurrentMoves.SCHEMA)).isEmpty();
+      ConcurrentMoves.run(
+          seed,
+          List.of(EU.name(), US.name()),
+          region -> {
+            Sql sql = cluster.connectSql(new Region(region));
+            sql.run("SET search_path = " + schema);
+            return sql;
+          });
+    }
   }
 
   @AfterEach
