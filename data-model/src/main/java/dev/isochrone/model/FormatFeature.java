@@ -161,7 +161,9 @@ public enum FormatFeature {
   STAGED_COMMITS(4),
 
   /** Nodes check once that rows with {@code home_of} are in the homes of their parents. */
-  VERIFIED_HOMES(5);
+  VERIFIED_HOMES(5),
+  /** A commit in one phase gets a later time than the rows that its transaction has read. */
+  WRITES_AFTER_READS(5);
 
   private final int level;
 

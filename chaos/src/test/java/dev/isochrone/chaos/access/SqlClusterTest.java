@@ -35,12 +35,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** SQL over pgJDBC in two regions, under access control. Each test has tables of its own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -99,6 +102,44 @@ class SqlClusterTest {
         .containsExactly("user0", "user1", "user2");
     assertThat(us.rows("SELECT id FROM users WHERE region = 'mars' AND id = 1")).isEmpty();
     assertThat(us.state("INSERT INTO users VALUES ('mars', 1, 'x')")).isEqualTo("23514");
+  }
+
+  @Test
+  void commit_hasCopiedARowThatNoStandbyHas_waitsForItUntilItsTimeout() throws Exception {
+    us.run("CREATE TABLE payments (id int PRIMARY KEY)");
+    eu.run("CREATE TABLE shipments (payment int PRIMARY KEY)");
+    String ship = "INSERT INTO shipments TABLE payments";
+    cluster.administer("replication pause --from us-east --to eu-west");
+    try (Sql impatient = connect(EU, "root")) {
+      us.run("INSERT INTO payments VALUES (1)");
+      impatient.run("SET statement_timeout = '1s'");
+
+      assertThat(impatient.state(ship)).isEqualTo("57014");
+    } finally {
+      cluster.administer("replication resume --from us-east --to eu-west");
+    }
+    assertThat(eu.rows(ship + " RETURNING payment")).containsExactly("1");
+  }
+
+  @ParameterizedTest
+  @Tag("full")
+  @ValueSource(
+      strings = {
+        "INSERT INTO copies TABLE originals",
+        "BEGIN; TABLE originals; CREATE TABLE conclusions (); COMMIT",
+        "SET default_transaction_isolation = serializable; COMMIT; INSERT INTO copies TABLE originals"
+      })
+  void commit_hasCopiedARowThatNoStandbyGets_failsWithoutATimeout(String copy) throws Exception {
+    us.run("CREATE TABLE IF NOT EXISTS originals (id uuid PRIMARY KEY)");
+    eu.run("CREATE TABLE IF NOT EXISTS copies (id uuid PRIMARY KEY)");
+    cluster.administer("replication pause --from us-east --to eu-west");
+    try (Sql copier = connect(EU, "root")) {
+      us.run("INSERT INTO originals VALUES (gen_random_uuid())");
+
+      assertThat(copier.start(copy).get(1, TimeUnit.MINUTES)).isEqualTo("40001");
+    } finally {
+      cluster.administer("replication resume --from us-east --to eu-west");
+    }
   }
 
   @Test

@@ -103,11 +103,21 @@ public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) 
    *   this region and one other      2  prepare, deputy
    *   this region and two others     3  also decide in the third
    *   this region and more           4  also the standbys of a region that was only searched
+   *   a region that was only read    +1 ask whether its standbys have those rows
    *   several regions, not this one  +2 prepare and commit at the primary
    * </pre>
    */
   public int commitRoundTrips() {
     List<Need> committed = all.stream().filter(need -> need.committedKeys() > 0).toList();
+    Set<Region> onlyRead = new TreeSet<>();
+    all.stream()
+        .filter(need -> need.per() != Per.SEQUENCE_BLOCK)
+        .forEach(need -> onlyRead.addAll(others(need)));
+    committed.forEach(need -> onlyRead.removeAll(need.regions()));
+    return roundTripsOf(committed) + (committed.isEmpty() || onlyRead.isEmpty() ? 0 : 1);
+  }
+
+  private int roundTripsOf(List<Need> committed) {
     List<Need> far = committed.stream().filter(need -> !others(need).isEmpty()).toList();
     if (far.isEmpty()) {
       return 0;

@@ -36,6 +36,7 @@ public final class ForwardedRun {
           SqlState.SERIALIZATION_FAILURE,
           SqlState.DEADLOCK_DETECTED,
           SqlState.LOCK_NOT_AVAILABLE,
+          SqlState.QUERY_CANCELED,
           SqlState.INSUFFICIENT_PRIVILEGE);
 
   private final ForwardedStatement statement;

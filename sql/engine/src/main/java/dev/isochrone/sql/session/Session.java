@@ -39,6 +39,9 @@ public final class Session implements AutoCloseable {
   /** How often a request runs again after conflicts. */
   private static final int REPEATS_MAX = 10;
 
+  /** A request that lacks a leader or standby does not run again once it has lasted so long. */
+  private static final Duration OUTAGE_MAX = Duration.ofSeconds(10);
+
   private final Client client;
   private final Settings settings;
   private final SessionDatabase database;
@@ -55,6 +58,13 @@ public final class Session implements AutoCloseable {
 
   private int repeats;
   private long lockMark;
+  private long requestNanos;
+
+  /** The statements that this run of the request has completed. */
+  private int completed;
+
+  /** The position of the furthest statement that has failed in an earlier run; -1 for none. */
+  private int furthestFailed;
 
   /**
    * Opens a session.
@@ -168,6 +178,9 @@ public final class Session implements AutoCloseable {
 
     isRepeatable = transactions.state() == TransactionBlocks.State.IDLE;
     repeats = 0;
+    requestNanos = context.engine().ticker().nanos();
+    completed = 0;
+    furthestFailed = -1;
     lockMark = context.locks().mark();
   }
 
@@ -275,6 +288,7 @@ public final class Session implements AutoCloseable {
     OptionalLong rows = OptionalLong.empty();
     try {
       Optional<String> tag = run(portal, rowsMax, isLast);
+      completed++;
       rows = OptionalLong.of(tag.map(Session::rowsOf).orElse(rowsMax));
       return tag;
     } finally {
@@ -335,7 +349,7 @@ public final class Session implements AutoCloseable {
   /** Begins any step of a statement. */
   private void enter(Optional<Statement> statement) {
     transactions.ensureBegun();
-    if (repeats == 0) { // Repeats count towards the timeout.
+    if (completed > furthestFailed) { // Repeats count towards the timeout of the failed statement.
       context.startTimeout();
     }
     if (statement.isEmpty() || isExit(statement.get())) {
@@ -369,11 +383,7 @@ public final class Session implements AutoCloseable {
 
   /** Undoes the request if it failed by a conflict and can run again. Otherwise does nothing. */
   public boolean prepareRepeat(SqlException error) {
-    // A deadlock over a lock of the session would only form again.
-    boolean isConflict =
-        error.state() == SqlState.SERIALIZATION_FAILURE
-            || (error.state() == SqlState.DEADLOCK_DETECTED && !context.locks().hasSessionLocks());
-    if (!isConflict
+    if (!mayPass(error)
         || !isRepeatable
         || context.hasRunElsewhere()
         || repeats >= REPEATS_MAX
@@ -381,10 +391,22 @@ public final class Session implements AutoCloseable {
       return false;
     }
     repeats++;
+    furthestFailed = Math.max(furthestFailed, completed);
+    completed = 0;
     fail();
     statements.undoRequest();
-
     return true;
+  }
+
+  private boolean mayPass(SqlException error) {
+    return switch (error.state()) {
+      case SERIALIZATION_FAILURE ->
+          error.isConflict()
+              || context.engine().ticker().nanos() - requestNanos < OUTAGE_MAX.toNanos();
+      // A deadlock over a lock of the session would only form again.
+      case DEADLOCK_DETECTED -> !context.locks().hasSessionLocks();
+      default -> false;
+    };
   }
 
   /** Ends a request, and returns the letter of {@code ReadyForQuery}. */

@@ -236,14 +236,25 @@ class SessionContext implements Context {
             : OptionalLong.of(engine.ticker().nanos() + timeout.toNanos());
   }
 
-  void stopTimeout() {
+  /**
+   * Runs a commit, and passes it the check of the timeout. Nothing times out after a commit, but
+   * the deadline returns if that fails, because the request may run again.
+   */
+  void commit(Consumer<Runnable> commit) {
+    OptionalLong deadline = deadlineNanos;
     deadlineNanos = OptionalLong.empty();
+    try {
+      commit.accept(() -> checkTimeout(deadline));
+    } catch (SqlException e) {
+      deadlineNanos = deadline;
+      throw e;
+    }
   }
 
   /** Keeps a transaction that has committed elsewhere from seeming to fail. */
   void onRunElsewhere() {
     hasRunElsewhere = true;
-    stopTimeout();
+    deadlineNanos = OptionalLong.empty();
   }
 
   boolean hasRunElsewhere() {
@@ -270,11 +281,16 @@ class SessionContext implements Context {
     SqlException reason = interruption.get();
     if (reason != null && !hasRunElsewhere) {
       throw reason;
-    } else if (deadlineNanos.isPresent()
-        && engine.ticker().nanos() - deadlineNanos.getAsLong() > 0) {
-      throw SqlState.QUERY_CANCELED.error("canceling statement due to statement timeout");
-    } else if (functionDeadline != null && functionDeadline.isExpired()) {
+    }
+    checkTimeout(deadlineNanos);
+    if (functionDeadline != null && functionDeadline.isExpired()) {
       throw SqlState.QUERY_CANCELED.error("a function has run for too long");
+    }
+  }
+
+  private void checkTimeout(OptionalLong deadline) {
+    if (deadline.isPresent() && engine.ticker().nanos() - deadline.getAsLong() > 0) {
+      throw SqlState.QUERY_CANCELED.error("canceling statement due to statement timeout");
     }
   }
 

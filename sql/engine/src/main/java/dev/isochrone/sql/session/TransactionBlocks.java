@@ -359,15 +359,18 @@ final class TransactionBlocks {
     if (!context.hasRunElsewhere()) {
       context.store().locks().checkHeld();
     }
-    context.stopTimeout();
+    context.commit(this::commitStore);
+    reset(/* isCommitted= */ true);
+  }
+
+  private void commitStore(Runnable checkTimeout) {
     if (store != null) {
       if (context.workspace().temporary().hasActions()) {
         store.runDeferredChecks();
         TemporaryObjects.beforeCommit(context.library(), context);
       }
-      store.commit();
+      store.commit(checkTimeout);
     }
-    reset(/* isCommitted= */ true);
   }
 
   /**
@@ -375,8 +378,7 @@ final class TransactionBlocks {
    */
   void commitRowsIfAlone() {
     if (isAlone && store != null) {
-      context.stopTimeout();
-      store.commit();
+      context.commit(store::commit);
       roundTrips = roundTrips();
       store = null;
     }

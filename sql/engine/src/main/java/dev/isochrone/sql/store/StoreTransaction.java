@@ -414,7 +414,16 @@ public interface StoreTransaction {
    */
   void validate();
 
-  void commit();
+  /**
+   * Commits. As in PostgreSQL, the work of a commit has no timeout.
+   *
+   * @param checkTimeout throws to end a wait for a closed table, or to prevent a further attempt
+   */
+  void commit(Runnable checkTimeout);
+
+  default void commit() {
+    commit(() -> {});
+  }
 
   /** Does nothing if the transaction has ended. */
   void rollBack();

@@ -795,7 +795,7 @@ public final class SessionTransaction implements StoreTransaction {
   }
 
   @Override
-  public void commit() {
+  public void commit(Runnable checkTimeout) {
     try {
       runDeferredChecks();
       workspace
@@ -803,7 +803,7 @@ public final class SessionTransaction implements StoreTransaction {
           .commit(
               () -> {
                 workspace.channels().flush(inner).ifPresent(queue -> validated.add(queue.id()));
-                unsent.commitAfter(this::commitToCluster);
+                unsent.commitAfter(() -> commitToCluster(checkTimeout));
               });
       workspace.onCommitted();
     } finally {
@@ -811,10 +811,10 @@ public final class SessionTransaction implements StoreTransaction {
     }
   }
 
-  private void commitToCluster() {
+  private void commitToCluster(Runnable checkTimeout) {
     isCommitting = true;
     if (!workspace.needsStages()) {
-      inner.commit();
+      inner.commit(checkTimeout);
       return;
     } else if (!store.isOn(FormatFeature.STAGED_COMMITS)) {
       enlarge(store.tables().all().stream().filter(this::hasHeld).toList());

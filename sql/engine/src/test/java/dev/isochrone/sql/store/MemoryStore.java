@@ -110,6 +110,7 @@ public final class MemoryStore implements Store {
   private volatile boolean canReadAllHomes = true;
   private volatile boolean hasMovedRows;
   private volatile Runnable interleaved = () -> {};
+  volatile Runnable beforeWrite = () -> {};
 
   /** A cluster of the regions eu-west, which has this node, and us-east. */
   public MemoryStore() {
@@ -470,6 +471,11 @@ public final class MemoryStore implements Store {
    */
   public void interleave(Runnable action) {
     interleaved = action;
+  }
+
+  /** Runs an action when a commit is about to write rows. If it throws, the commit fails. */
+  public void beforeWrite(Runnable action) {
+    beforeWrite = action;
   }
 
   synchronized void onStep() {

@@ -377,7 +377,7 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   @Override
-  public void commit() {
+  public void commit(Runnable checkTimeout) {
     store.onStep();
     synchronized (store) {
       Preconditions.checkState(isOpen, "the transaction has ended");
@@ -395,6 +395,7 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   private void apply() {
+    store.beforeWrite.run();
     writes.forEach((table, rows) -> rows.keySet().forEach(key -> lock(new RowId(table, key))));
     while (writes.entrySet().stream()
         .anyMatch(each -> !each.getValue().isEmpty() && store.closed.contains(each.getKey()))) {

@@ -72,10 +72,12 @@ public final class SqlException extends RuntimeException {
     return state.code().startsWith("2");
   }
 
-  /** Whether it is a 40001 that a new snapshot may avoid, unlike that of a missing leader. */
+  /** Whether it is a 40001 that a new snapshot may avoid, unlike one that only time can end. */
   public boolean isConflict() {
     return state == SqlState.SERIALIZATION_FAILURE
-        && refusal.map(cause -> cause.kind() == RefusalKind.READ_AGAIN).orElse(true);
+        && refusal
+            .map(cause -> cause.kind() == RefusalKind.READ_AGAIN && cause.retryAfter().isZero())
+            .orElse(true);
   }
 
   public Map<Field, String> fields() {

@@ -3,6 +3,9 @@ package dev.isochrone.sql.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.testing.TestPorts;
@@ -14,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -21,6 +25,8 @@ import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Logins, limits, cancels and the end of connections. */
 @Tag("ci")
@@ -168,6 +174,57 @@ class SqlServerTest {
 
     assertThat(waiter.answers()).isEqualTo("T E(57014) Z(I)");
     assertThat(waiter.query("SELECT n FROM t")).contains("D(0)");
+  }
+
+  /** Each commit fails after four seconds. A delay marks the lack of a leader or standby. */
+  @ParameterizedTest
+  @CsvSource({"5s, 0, 57014, 2", "5s, 20, 57014, 2", "0, 20, 40001, 3", "0, 0, 40001, 11"})
+  void request_commitKeepsFailing_runsAgainUntilItsDeadline(
+      String timeout, int delayMillis, String state, int commits) throws IOException {
+    RawClient client = session();
+    client.query("CREATE TABLE t (k int PRIMARY KEY); SET statement_timeout = '" + timeout + "'");
+    Duration delay = Duration.ofMillis(delayMillis);
+    store.beforeWrite(
+        () -> {
+          nanos.addAndGet(Duration.ofSeconds(4).toNanos());
+          throw errorOf(Refusal.later(RefusalCode.TRANSACTION_CONFLICT, "refused", delay));
+        });
+
+    assertThat(client.query("INSERT INTO t VALUES (1)")).isEqualTo("E(" + state + ") Z(I)");
+    assertThat(Duration.ofNanos(nanos.get())).isEqualTo(Duration.ofSeconds(4L * commits));
+  }
+
+  @Test
+  void statementTimeout_passesDuringACommit_letsItSucceed() throws IOException {
+    RawClient client = session();
+    client.query("CREATE TABLE t (k int PRIMARY KEY); SET statement_timeout = '1s'");
+    store.beforeWrite(() -> nanos.addAndGet(Duration.ofSeconds(4).toNanos()));
+
+    assertThat(client.query("INSERT INTO t VALUES (1)")).isEqualTo("C(INSERT 0 1) Z(I)");
+  }
+
+  @Test
+  void statementTimeout_afterARepeatAndACommit_holdsForTheNextStatement() throws IOException {
+    RawClient client = session();
+    client.query("CREATE TABLE t (k int PRIMARY KEY); SET statement_timeout = '2s'");
+    AtomicInteger failures = new AtomicInteger(3);
+    store.interleave(
+        () -> {
+          if (failures.getAndDecrement() > 0) {
+            throw errorOf(Refusal.of(RefusalCode.NOT_READY, "no leader"));
+          }
+        });
+    // After the commit, it takes three seconds to begin a transaction.
+    store.beforeWrite(
+        () -> store.interleave(() -> nanos.addAndGet(Duration.ofSeconds(3).toNanos())));
+
+    assertThat(client.query("INSERT INTO t VALUES (1); COMMIT; TABLE t"))
+        .contains("C(COMMIT)")
+        .endsWith("E(57014) Z(I)");
+  }
+
+  private static SqlException errorOf(Refusal refusal) {
+    return SqlState.SERIALIZATION_FAILURE.error("%s", refusal.message()).causedBy(refusal);
   }
 
   @Test

@@ -74,7 +74,7 @@ public final class Transactions {
     this.reads = new SnapshotReads(homes, replicas, environment);
     this.lockRecovery =
         new LockRecovery(calls, self, replicas, gateway.writes().locks(), () -> namedLocks);
-    this.participant = new Participant(homes, replicas, environment, lockRecovery, random);
+    this.participant = new Participant(homes, replicas, clock, environment, lockRecovery, random);
     this.recovery = new Recovery(calls, self, replicas, gateway.writes().locks());
     this.cuts = new Cuts(homes, replicas, new Verdicts(calls), environment);
     this.coordinator =

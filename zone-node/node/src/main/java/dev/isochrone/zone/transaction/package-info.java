@@ -73,6 +73,9 @@
  *       any more.
  * </ul>
  *
+ * <p>With READ COMMITTED, a transaction can read in a region that takes no part in its commit.
+ * {@code ReadSources} waits for the standbys of that region, too.
+ *
  * <h2>Invariants</h2>
  *
  * <ol>
@@ -92,6 +95,9 @@
  *       were prepared.
  *   <li>With a deputy, no row is written before two regions have the verdict, or one of the two is
  *       failed over. So a commit survives one failover to the standbys.
+ *   <li>A commit's time is later than all versions that it has read. In other regions than its only
+ *       one, no cut can revert these any more. So no surviving transaction has read from a lost
+ *       one.
  * </ol>
  *
  * <h2>Example: the coordinator dies</h2>

@@ -37,10 +37,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Europe fails, and Asia inherits its accounts: docs/adr/0077. */
 @Tag("ci")
@@ -99,6 +101,69 @@ class FailoverTracesTest extends BankFixture {
 
     assertThat(inAsia(ann)).containsExactly(10L);
     assertThat(conflicts()).isEqualTo(150);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"get", "scan", "lock"})
+  void commit_readCommittedHasCopiedARowThatNoStandbyHas_isRefused(String read) {
+    banks.unlinked.addAll(banks.eu.replicas);
+    done(commit(transfer(banks.eu, ann, amy)));
+    Transaction copy = banks.asia.beginReadCommitted();
+    switch (read) {
+      case "get" -> done(get(copy, false, amy));
+      case "scan" -> assertThat(scan(copy, 0)).contains(11L);
+      default -> {
+        done(get(copy, true, amy));
+        done(copy.locking().unlockSince(0));
+      }
+    }
+    put(copy, chen, 11);
+
+    assertThat(codeOf(commit(copy))).isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
+
+    loseEurope();
+    assertThat(inAsia(amy, chen)).containsExactly(10L, 10L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void commit_readCommittedHasReadBeforeAFailover_needsTheCutToKeepTheRow(boolean isLost) {
+    banks.unlinked.addAll(isLost ? banks.eu.replicas : List.of());
+    done(commit(transfer(banks.eu, ann, amy)));
+    banks.pass(Duration.ofSeconds(1));
+    Transaction copy = banks.asia.beginReadCommitted();
+    put(copy, chen, done(get(copy, false, amy)).get(0));
+
+    loseEurope();
+
+    assertThat(banks.await(commit(copy)).toOptional().isEmpty()).isEqualTo(isLost);
+    assertThat(inAsia(amy, chen)).containsOnly(isLost ? 10L : 11L);
+  }
+
+  @Test
+  void commit_readCommittedHasReadInAnotherRegion_asksOnceForEachNewRow() {
+    done(commit(transfer(banks.eu, ann, amy)));
+    for (int i = 0; i < 3; i++) {
+      Transaction copy = banks.asia.beginReadCommitted();
+      put(copy, chen, done(get(copy, false, amy)).get(0));
+      done(commit(copy));
+
+      assertThat(copy.roundTrips()).isEqualTo(i == 0 ? 2 : 1);
+    }
+  }
+
+  /** Otherwise a cut between the two times would keep the copy, and revert the original. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void commit_readCommittedHasReadFromAFasterClock_takesALaterTime(int partitions) {
+    banks.eu.offsetMillis = 400;
+    HlcTimestamp original = done(commit(transfer(banks.eu, ann, amy))).time();
+    Transaction copy = banks.eu.begin(/* waivesStandbys= */ true, /* isReadCommitted= */ true);
+    done(get(copy, false, amy));
+    IntStream.range(0, partitions)
+        .forEach(i -> put(copy, banks.account(TwoRegions.ASIA, i, 0), 11));
+
+    assertThat(done(commit(copy)).time()).isGreaterThan(original);
   }
 
   @Test

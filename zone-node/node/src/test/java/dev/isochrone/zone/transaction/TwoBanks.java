@@ -192,14 +192,19 @@ final class TwoBanks implements AutoCloseable {
     }
 
     Transaction begin(boolean waivesStandbys) {
+      return begin(waivesStandbys, /* isReadCommitted= */ false);
+    }
+
+    Transaction beginReadCommitted() {
+      return begin(/* waivesStandbys= */ false, /* isReadCommitted= */ true);
+    }
+
+    Transaction begin(boolean waivesStandbys, boolean isReadCommitted) {
       return transactions
           .coordinator()
           .begin(
               new Transaction.Options(
-                  Optional.empty(),
-                  /* locksAll= */ false,
-                  waivesStandbys,
-                  /* isReadCommitted= */ false))
+                  Optional.empty(), /* locksAll= */ false, waivesStandbys, isReadCommitted))
           .toOptional()
           .orElseThrow();
     }
@@ -254,19 +259,6 @@ final class TwoBanks implements AutoCloseable {
                 links.onApplied(peer.region.origin(), applied.cursor());
                 links.onResolved(peer.region.origin(), applied.resolved());
               });
-    }
-
-    Transaction beginReadCommitted() {
-      return transactions
-          .coordinator()
-          .begin(
-              new Transaction.Options(
-                  Optional.empty(),
-                  /* locksAll= */ false,
-                  /* waivesStandbys= */ false,
-                  /* isReadCommitted= */ true))
-          .toOptional()
-          .orElseThrow();
     }
 
     boolean isClean() {

@@ -256,26 +256,43 @@ final class NodeLocks {
    *   an election, a split, another commit       pause
    * </pre>
    */
-  Outcome<Transaction.Committed> commit(WriteConcern concern) {
-    Waiter toEnd = waiter.uncancellable();
+  Outcome<Transaction.Committed> commit(WriteConcern concern, Waiter timed) {
     for (int attempt = 0; ; attempt++) {
-      long rows = transaction.commitRows();
       Outcome<Transaction.Committed> outcome =
-          toEnd.repeat(
-              toEnd.deadline(rows),
+          timed.repeatBlocking(
+              timed.deadline(transaction.commitRows()),
               refusal ->
                   transaction.isOpen() && !needsRepair(refusal) && !Refusals.isClosed(refusal),
-              any -> transaction.tryCommit(concern, toEnd.deadline(rows)));
+              () -> awaitCommit(deadline -> transaction.tryCommit(concern, deadline), timed));
       if (!(outcome instanceof Outcome.Refused<?> refused)
           || !transaction.isOpen()
           || !needsRepair(refused.refusal())
           || attempt == REPAIRS_MAX) {
         return outcome;
-      } else if (Refusals.is(Refusals.CHANGED, refused.refusal())) {
+      }
+      timed.checkCancelled().run();
+      if (Refusals.is(Refusals.CHANGED, refused.refusal())) {
         shareParents(/* waits= */ attempt >= IMPATIENT_REPAIRS);
       } else if (findsOrphans()) {
         return outcome;
       }
+    }
+  }
+
+  /** Commits without repairs. A conflict ends the transaction. */
+  Outcome<Transaction.Committed> commitOnce(WriteConcern concern, Waiter timed) {
+    return awaitCommit(deadline -> transaction.commit(concern, deadline), timed);
+  }
+
+  /** An attempt may take effect, so a cancellation or timeout only prevents the next one. */
+  private Outcome<Transaction.Committed> awaitCommit(
+      Waiter.Attempt<Transaction.Committed> commit, Waiter timed) {
+    var outcome = timed.start(commit, timed.deadline(transaction.commitRows()));
+    try {
+      return timed.await(outcome);
+    } catch (SqlException cancelled) {
+      transaction.stopRepeats();
+      return timed.uncancellable().await(outcome);
     }
   }
 

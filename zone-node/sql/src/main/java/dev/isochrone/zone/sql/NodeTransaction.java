@@ -935,16 +935,21 @@ final class NodeTransaction implements StoreTransaction {
     } else if (begun != null && isHeld) {
       closed.repeat(List::of, waiter, () -> SqlErrors.valueOf(begun().locks().validate()));
     }
+    if (begun != null
+        && options.isReadCommitted()) { // Other levels close all tables that they read.
+      Step.Ok unused = valueOf(begun.transaction().staging().awaitStandbys(waiter.deadline()));
+    }
   }
 
   @Override
-  public void commit() {
+  public void commit(Runnable checkTimeout) {
     try {
       plain.commit(options.concern());
       if (begun != null && isHeld && !plain.hasWrites()) {
         namedLocks.guard(begun.transaction());
+        Waiter timed = waiter.with(checkTimeout);
         Transaction.Committed committed =
-            closed.repeat(begun.transaction()::closedTables, waiter, this::tryCommit);
+            closed.repeat(begun.transaction()::closedTables, timed, () -> tryCommit(timed));
         committed.versions().forEach(version -> seen.updateAndGet(token -> token.with(version)));
       }
     } finally {
@@ -952,14 +957,12 @@ final class NodeTransaction implements StoreTransaction {
     }
   }
 
-  private Transaction.Committed tryCommit() {
-    Transaction transaction = begun().transaction();
-    Waiter toEnd = waiter.uncancellable();
+  private Transaction.Committed tryCommit(Waiter timed) {
+    NodeLocks locks = begun().locks();
     return SqlErrors.valueOf(
         isFlexible
-            ? begun().locks().commit(options.concern())
-            : toEnd.await(
-                transaction.commit(options.concern(), toEnd.deadline(transaction.commitRows()))));
+            ? locks.commit(options.concern(), timed)
+            : locks.commitOnce(options.concern(), timed));
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Blocks the thread of a connection until the node has an answer.
@@ -49,16 +50,24 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
     return new Waiter(ticker, () -> {}, usedNanos);
   }
 
-  /** A waiter whose waits for locks fail at this limit. */
-  Waiter withLockTimeout(TimeLimit limit) {
-    Runnable check =
+  /** A waiter whose waits also end if this check throws. */
+  Waiter with(Runnable check) {
+    Runnable both =
         () -> {
           checkCancelled.run();
+          check.run();
+        };
+    return new Waiter(ticker, both, usedNanos);
+  }
+
+  /** A waiter whose waits for locks fail at this limit. */
+  Waiter withLockTimeout(TimeLimit limit) {
+    return with(
+        () -> {
           if (limit.isExpired()) {
             throw SqlState.LOCK_NOT_AVAILABLE.error("canceling statement due to lock timeout");
           }
-        };
-    return new Waiter(ticker, check, usedNanos);
+        });
   }
 
   /** Notes that the connection is not idle. */
@@ -122,8 +131,14 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
   /** Repeats a request while its refusal is retryable, until shortly before the deadline. */
   public <T> Outcome<T> repeat(
       TimeLimit deadline, Predicate<Refusal> isRetryable, Attempt<T> attempt) {
+    return repeatBlocking(deadline, isRetryable, () -> await(start(attempt, deadline)));
+  }
+
+  /** The same for attempts that wait for their outcome themselves. */
+  <T> Outcome<T> repeatBlocking(
+      TimeLimit deadline, Predicate<Refusal> isRetryable, Supplier<Outcome<T>> attempt) {
     for (long pauseMillis = 1; ; pauseMillis = Math.min(2 * pauseMillis, POLL_MILLIS)) {
-      Outcome<T> outcome = await(start(attempt, deadline));
+      Outcome<T> outcome = attempt.get();
       if (!(outcome instanceof Outcome.Refused<T> refused)
           || !isRetryable.test(refused.refusal())
           || deadline.remaining().toMillis() < 5 * POLL_MILLIS) {

@@ -2,6 +2,7 @@ package dev.isochrone.zone.transaction.coordinator;
 
 import com.google.common.collect.Comparators;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -142,6 +143,8 @@ final class Acquisition {
   }
 
   private Step<List<Reply.Locked>> onLocked(Reply.Locked reply) {
+    Origin region = batches.get(replies.size()).partition().origin();
+    statements.reads().sources().add(region, reply.rows().since());
     replies.add(reply);
     waits.end();
     timeout = statements.calls().in(request.timeout());

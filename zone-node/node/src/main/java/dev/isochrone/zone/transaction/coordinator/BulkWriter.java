@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import dev.isochrone.conflict.merge.Edit;
 import dev.isochrone.conflict.merge.Edits;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
@@ -203,7 +204,7 @@ public final class BulkWriter implements AutoCloseable {
     }
     // A repeated write takes no locks.
     var write = new RowCommand.Write(Optional.empty(), ImmutableList.copyOf(part.block()));
-    return new Call.Write(node.newId().orThrow(), write, /* isRepeated= */ true);
+    return new Call.Write(node.newId().orThrow(), write, /* isRepeated= */ true, HlcTimestamp.MIN);
   }
 
   private static Version covering(Version one, Version other) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.transaction.coordinator;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
@@ -36,7 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -63,7 +64,7 @@ import java.util.stream.Stream;
  * tokens hold.
  *
  * @param id names this attempt. If it differs from the owner of the locks, an abort keeps them
- * @param waitsForTables whether it waits for closed tables, instead of leaving that to its caller
+ * @param isWorthRepeating whether to begin again after a refusal without effect
  */
 record Commit(
     TransactionId id,
@@ -72,7 +73,7 @@ record Commit(
     HeldLocks locks,
     WriteSessions sessions,
     boolean waivesStandbys,
-    boolean waitsForTables,
+    Predicate<Refusal> isWorthRepeating,
     TimeLimit deadline) {
   /**
    * How long a refused prepare is repeated. The other prepares hold locks meanwhile, and may hold
@@ -92,8 +93,7 @@ record Commit(
       Reads reads, WriteBuffer writes, TransactionMemory memory, WriteConcern concern) {
     return calls
         .repeatUnlessAway(
-            refusal ->
-                Refusals.isTransient(refusal) && (waitsForTables || !Refusals.isClosed(refusal)),
+            isWorthRepeating,
             deadline,
             () -> memory.committing(reads, writes, () -> attempt(reads, writes, concern)))
         .mapRefusal(refusal -> isOutdated(refusal) ? Refusals.CHANGED : refusal)
@@ -125,9 +125,15 @@ record Commit(
       requireReachable(routes, intent.getKey(), "a standby", intent.getValue());
     }
     plan.shares().keySet().forEach(locks::add);
-    return plan.isOnePhase() && !locks.needsLease()
-        ? inOnePhase(plan)
-        : awaitStandbys(routes, plan, reads).then(awaited -> inTwoPhases(plan, reads, awaited));
+    Step<HlcTimestamp> safe =
+        waivesStandbys || writes.isEmpty()
+            ? Step.done(HlcTimestamp.MIN)
+            : awaitStandbys(routes, plan, reads);
+    return safe.then(
+        awaited ->
+            plan.isOnePhase() && !locks.needsLease()
+                ? inOnePhase(plan, reads.latest())
+                : inTwoPhases(plan, reads.latest(), awaited));
   }
 
   /** Refuses a commit that needs a region which is away, before it waits or prepares elsewhere. */
@@ -145,32 +151,22 @@ record Commit(
   }
 
   /**
-   * No cut may take away what the transaction has read. Waits for that in the regions whose
-   * prepares can't, and returns the time for which the prepares must wait.
+   * Waits for the standbys of the regions whose prepares can't, and returns the time for which the
+   * prepares must wait: see {@link ReadSources}.
    */
-  private Step<HlcTimestamp> awaitStandbys(Routes routes, CommitPlan plan, Reads reads) {
-    HlcTimestamp read = reads.latest();
-    Set<Origin> regions = new TreeSet<>(reads.parents().regions());
-    plan.shares().keySet().forEach(partition -> regions.add(partition.origin()));
-    if (waivesStandbys || regions.size() == 1 || read.equals(HlcTimestamp.MIN)) {
-      return Step.done(HlcTimestamp.MIN);
+  private Step<HlcTimestamp> awaitStandbys(Routes routes, CommitPlan plan, Reads reads)
+      throws RefusedException {
+    Set<Origin> regions = plan.regions();
+    HlcTimestamp read = regions.size() == 1 ? HlcTimestamp.MIN : reads.latest();
+    Step<?> others = reads.sources().awaitSafe(routes, regions, deadline);
+    if (read.equals(HlcTimestamp.MIN) || calls.isOn(FormatFeature.SHORT_COMMITS)) {
+      return others.map(any -> read);
     }
-    boolean canPreparesWait = calls.isOn(FormatFeature.SHORT_COMMITS);
-    regions.removeIf(region -> canPreparesWait && !plan.in(region).isEmpty());
-    TimeLimit limit = calls.attempt(deadline);
-    Call await = new Call.AwaitStandbys(read);
-    return trips
-        .together(
-            regions.stream()
-                .flatMap(region -> routes.anyPartition(region).stream())
-                .map(
-                    partition ->
-                        calls.repeat(
-                            Refusals::isTransient,
-                            limit,
-                            () -> trips.send(partition, await, limit))))
-        .mapRefusal(refusal -> Refusals.conflict(refusal.message()))
-        .map(any -> canPreparesWait ? read : HlcTimestamp.MIN);
+    return others
+        .then(
+            any ->
+                reads.sources().awaitStandbys(routes, Maps.toMap(regions, each -> read), deadline))
+        .map(any -> HlcTimestamp.MIN);
   }
 
   private static void checkConcern(Routes routes, CommitPlan plan, WriteConcern concern)
@@ -187,19 +183,18 @@ record Commit(
     }
   }
 
-  private Step<Applied> inOnePhase(CommitPlan plan) {
+  private Step<Applied> inOnePhase(CommitPlan plan, HlcTimestamp read) {
     SessionSequence session = sessions.take();
     RowCommand.Write write =
         new RowCommand.Write(Optional.of(session), plan.share(plan.primary()).mutations());
+    HlcTimestamp after = calls.isOn(FormatFeature.WRITES_AFTER_READS) ? read : HlcTimestamp.MIN;
+    Call.Write call = new Call.Write(locks.owner(), write, /* isRepeated= */ false, after);
     return trips
-        .send(
-            plan.primary(),
-            new Call.Write(locks.owner(), write, /* isRepeated= */ false),
-            calls.attempt(deadline))
+        .send(plan.primary(), call, calls.attempt(deadline))
         .orElse(
             refusal -> {
               if (refusal.kind() == RefusalKind.UNKNOWN) {
-                return repeatWrite(plan.primary(), write, refusal);
+                return repeatWrite(plan.primary(), call, refusal);
               }
               sessions.giveBack(session);
               return Step.refused(refusal);
@@ -216,17 +211,12 @@ record Commit(
    * The session remembers only a write and a failed condition. Other refusals say nothing about the
    * first attempt.
    */
-  private Step<Reply> repeatWrite(
-      OriginPartition partition, RowCommand.Write write, Refusal unknown) {
-    return insist(partition, new Call.Write(locks.owner(), write, /* isRepeated= */ true))
+  private Step<Reply> repeatWrite(OriginPartition partition, Call.Write write, Refusal unknown) {
+    return insist(partition, write.repeated())
         .mapRefusal(refusal -> isOutdated(refusal) ? refusal : unknown);
   }
 
-  private Step<Applied> inTwoPhases(CommitPlan plan, Reads reads, HlcTimestamp awaited) {
-    // The partitions of deleted children take no part, but a cut must not separate them from their
-    // parent.
-    HlcTimestamp after = plan.parents().isEmpty() ? HlcTimestamp.MIN : reads.latest();
-
+  private Step<Applied> inTwoPhases(CommitPlan plan, HlcTimestamp read, HlcTimestamp awaited) {
     List<Call.Prepare> parts = plan.prepares(id, locks.owner(), plan.primary(), awaited);
     return trips
         .send(plan.primary(), parts.get(0), deadline)
@@ -236,7 +226,7 @@ record Commit(
                     ? Step.refused(refusal)
                     : abort(List.of(plan.primary()), refusal))
         .then(first -> prepareRest(plan, parts.subList(1, parts.size()), timeOf(first), awaited))
-        .then(prepared -> commit(plan, parts.size(), prepared.max(after)));
+        .then(prepared -> commit(plan, parts.size(), prepared.max(read)));
   }
 
   /** Returns the latest time of all prepares. */
@@ -277,7 +267,7 @@ record Commit(
         partition -> calls.tell(partition, new Call.Conclude(TransactionCommand.Decide.abort(id))));
     return Step.refused(
         Refusals.isTransientOrUnknown(cause)
-            ? Refusals.conflict("a partition did not prepare the commit: " + cause.message())
+            ? Refusals.gaveUp("a partition did not prepare the commit: " + cause.message())
             : cause);
   }
 

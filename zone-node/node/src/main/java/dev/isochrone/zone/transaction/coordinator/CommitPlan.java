@@ -31,7 +31,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -186,6 +188,13 @@ record CommitPlan(
   /** The participants besides the primary. */
   List<OriginPartition> others() {
     return shares.keySet().stream().filter(partition -> !partition.equals(primary())).toList();
+  }
+
+  /** The regions of the participants. */
+  SortedSet<Origin> regions() {
+    SortedSet<Origin> regions = new TreeSet<>();
+    shares.keySet().forEach(partition -> regions.add(partition.origin()));
+    return regions;
   }
 
   /** The participants in a region. */

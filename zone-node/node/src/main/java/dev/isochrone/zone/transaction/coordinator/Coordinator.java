@@ -9,6 +9,7 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TickResult;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Slot;
@@ -43,6 +44,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -68,6 +70,7 @@ public final class Coordinator {
   private final NewLeaders newLeaders;
   private final AtomicLongMap<Ending> endings = AtomicLongMap.create();
   private final AtomicLong latestSeen = new AtomicLong();
+  private final ConcurrentMap<Origin, HlcTimestamp> promised = new ConcurrentHashMap<>();
   private volatile TemporaryFile.Factory files =
       () -> {
         throw Refusal.of(RefusalCode.DISK_FULL, "this node has no temporary files").asException();
@@ -320,6 +323,10 @@ public final class Coordinator {
 
   TransactionMemory memory() {
     return memory;
+  }
+
+  ReadSources newReadSources(RoundTrips trips) {
+    return new ReadSources(calls, trips, promised);
   }
 
   WriteBuffer newWriteBuffer() {

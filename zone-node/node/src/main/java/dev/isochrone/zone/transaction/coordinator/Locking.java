@@ -216,7 +216,6 @@ public final class Locking {
     reads.parents().addChildren(children, node.calls().routes());
     Transaction.View view = transaction.newView();
     view.statements.reads().notBefore(lockedAt);
-    view.statements.reads().reportRegionsTo(reads.parents().regions()::add);
     return view;
   }
 

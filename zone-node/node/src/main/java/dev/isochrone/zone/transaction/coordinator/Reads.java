@@ -22,7 +22,6 @@ import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
-import dev.isochrone.zone.transaction.protocol.Confirmed;
 import dev.isochrone.zone.transaction.protocol.HomesVersion;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
@@ -42,7 +41,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -73,6 +72,7 @@ final class Reads {
 
   private final Calls calls;
   private final RoundTrips trips;
+  private final ReadSources sources;
 
   /** The version of each row that was read; empty if the row was never written. */
   private final SortedMap<StoredKey, Optional<Version>> rows = new TreeMap<>();
@@ -89,7 +89,6 @@ final class Reads {
 
   private final Set<Origin> contended;
   private final RemovedParents parents = new RemovedParents();
-  private Consumer<Origin> onRegion = any -> {};
   private HlcTimestamp snapshot;
   private HlcTimestamp latest = HlcTimestamp.MIN;
   private long count;
@@ -101,9 +100,16 @@ final class Reads {
   /**
    * The snapshot is at least {@code notBefore}.
    *
+   * @param sources those of all views of the transaction
    * @param contended regions in which the first read pins it. If it fails to move, it adds its own
    */
-  Reads(Calls calls, RoundTrips trips, HlcTimestamp notBefore, Set<Origin> contended) {
+  Reads(
+      Calls calls,
+      RoundTrips trips,
+      ReadSources sources,
+      HlcTimestamp notBefore,
+      Set<Origin> contended) {
+    this.sources = sources;
     this.contended = contended;
     this.calls = calls;
     this.trips = trips;
@@ -114,7 +120,8 @@ final class Reads {
    * Reads of tables that can't change. They are not remembered, and their snapshot moves freely.
    */
   static Reads untracked(Calls calls, RoundTrips trips) {
-    Reads reads = new Reads(calls, trips, HlcTimestamp.MIN, Set.of());
+    var sources = new ReadSources(calls, trips, new ConcurrentHashMap<>());
+    Reads reads = new Reads(calls, trips, sources, HlcTimestamp.MIN, Set.of());
     reads.isTracked = false;
     return reads;
   }
@@ -199,9 +206,8 @@ final class Reads {
     return parents;
   }
 
-  /** Passes on each region that answers from now on. */
-  void reportRegionsTo(Consumer<Origin> listener) {
-    onRegion = listener;
+  ReadSources sources() {
+    return sources;
   }
 
   /** Whether a read has found no version of the row, not even a deletion. */
@@ -352,7 +358,7 @@ final class Reads {
             replies -> {
               for (int i = 0; i < asked.size(); i++) {
                 for (Reply.Rows reply : replies.get(i)) {
-                  noteFirstTime(asked.get(i), reply.confirmed(), reply.at());
+                  timesOf(asked.get(i)).add(reply.confirmed(), reply.at());
                 }
               }
               return moveTo(
@@ -399,20 +405,17 @@ final class Reads {
   }
 
   private Step<List<Reply.Rows>> read(List<RoundTrips.Request> requests, TimeLimit deadline) {
-    return trips.sendAll(requests, deadline).map(replies -> noteFirstTimes(requests, replies));
+    return trips.sendAll(requests, deadline).map(replies -> noteTimes(requests, replies));
   }
 
-  private List<Reply.Rows> noteFirstTimes(List<RoundTrips.Request> requests, List<Reply> replies) {
+  private List<Reply.Rows> noteTimes(List<RoundTrips.Request> requests, List<Reply> replies) {
     List<Reply.Rows> all = replies.stream().map(Reply.Rows.class::cast).toList();
     for (int i = 0; i < all.size(); i++) {
-      noteFirstTime(requests.get(i).to().origin(), all.get(i).confirmed(), all.get(i).at());
+      Origin region = requests.get(i).to().origin();
+      timesOf(region).add(all.get(i).confirmed(), all.get(i).at());
+      sources.add(region, all.get(i).since());
     }
     return all;
-  }
-
-  private void noteFirstTime(Origin region, Confirmed confirmed, HlcTimestamp at) {
-    onRegion.accept(region);
-    timesOf(region).add(confirmed, at);
   }
 
   /** Raises a snapshot that is not fixed yet above the writes of partitions that it will read. */
@@ -429,7 +432,8 @@ final class Reads {
    * Notes the rows that a fragment has read. Without their digests, they can't be checked again.
    */
   Step<?> remember(Origin region, HomesVersion homes, Reply.Computed reply, TimeLimit deadline) {
-    noteFirstTime(region, reply.confirmed(), reply.at());
+    timesOf(region).add(reply.confirmed(), reply.at());
+    sources.add(region, reply.since());
     adopt(reply.at());
     if (hasRoomFor(
         reply.covered().isEmpty()
@@ -537,7 +541,7 @@ final class Reads {
     return checked.mapRefusal(
         refusal -> {
           contended.addAll(regions());
-          return Refusals.conflict(refusal.message());
+          return Refusals.asConflict(refusal);
         });
   }
 

@@ -1,7 +1,6 @@
 package dev.isochrone.zone.transaction.coordinator;
 
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
@@ -10,8 +9,6 @@ import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The rows that a transaction removes after it has looked for their children. The commit of a new
@@ -24,7 +21,6 @@ final class RemovedParents {
 
   private final Map<StoredKey, HlcTimestamp> searchedAt = new HashMap<>();
   private final Map<Integer, Searched> childTables = new HashMap<>();
-  private final Set<Origin> regions = new TreeSet<>();
 
   /** The earliest search counts, because each foreign key has its own. */
   void add(StoredKey parent, HlcTimestamp at) {
@@ -38,11 +34,6 @@ final class RemovedParents {
   void addChildren(TableSpec table, Routes routes) {
     TableSpec current = routes.directory().table(table.id()).orElse(table);
     childTables.putIfAbsent(table.id(), new Searched(routes.homes(), Routes.lastPatch(current)));
-  }
-
-  /** The regions that were searched. No failover may bring their deleted children back. */
-  Set<Origin> regions() {
-    return regions;
   }
 
   Map<StoredKey, HlcTimestamp> searchedAt() {

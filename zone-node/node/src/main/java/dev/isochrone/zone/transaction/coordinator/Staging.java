@@ -17,6 +17,7 @@ import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +77,17 @@ public final class Staging {
                   statements.writes().schemas().check(calls.routes());
                   return statements.reads().validate(deadline).then(any -> findNeeded(deadline));
                 }));
+  }
+
+  /** Waits until no failover can lose what it has read in tables that were open. */
+  public CompletableFuture<Outcome<Step.Ok>> awaitStandbys(TimeLimit deadline) {
+    ReadSources sources = statements.reads().sources();
+    return transaction.statement(
+        () ->
+            calls.repeatUnlessAway(
+                refusal -> !Refusals.is(Refusals.REVERTED, refusal),
+                deadline,
+                () -> sources.awaitSafe(calls.routes(), Set.of(), deadline).then(any -> Step.OK)));
   }
 
   private Step<Step.Ok> findNeeded(TimeLimit deadline) {

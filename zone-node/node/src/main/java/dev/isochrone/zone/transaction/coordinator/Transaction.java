@@ -202,6 +202,7 @@ public final class Transaction {
   private int fragmentCount;
   private volatile TimeLimit expiry;
   private volatile boolean canExpire = true;
+  private volatile boolean canRepeatCommit = true;
   private volatile Refusal ended = Refusals.ENDED;
 
   /** How a rollback counts: as the failure of the last statement, if that had one. */
@@ -219,7 +220,8 @@ public final class Transaction {
     this.failsAlone = options.failsAlone();
     this.trips = new RoundTrips(node.calls());
     this.locks = new HeldLocks(id, node.calls(), trips, node.newLeaders());
-    this.reads = new Reads(node.calls(), trips, node.latestSeen(), contended);
+    this.reads =
+        new Reads(node.calls(), trips, node.newReadSources(trips), node.latestSeen(), contended);
     this.writes = node.newWriteBuffer();
     this.savepoints = new Savepoints(writes);
     this.memory = node.memory().newShare();
@@ -336,7 +338,8 @@ public final class Transaction {
   public View newView() {
     return new View(
         isReadCommitted
-            ? statements.with(new Reads(node.calls(), trips, node.latestSeen(), contended))
+            ? statements.with(
+                new Reads(node.calls(), trips, reads.sources(), node.latestSeen(), contended))
             : statements);
   }
 
@@ -607,6 +610,11 @@ public final class Transaction {
             });
   }
 
+  /** Lets a running commit end with its present attempt. Thread-safe. */
+  public void stopRepeats() {
+    canRepeatCommit = false;
+  }
+
   private boolean mayPass(Refusal refusal) {
     if (Refusals.is(Refusals.CHANGED, refusal)) {
       return !reads.needed().isEmpty() && !reads.isFixed();
@@ -635,9 +643,16 @@ public final class Transaction {
                         locks,
                         node.sessions(),
                         waivesStandbys,
-                        /* waitsForTables= */ !failsAlone,
+                        this::isWorthRepeating,
                         deadline)
                     .run(reads, writes, node.memory(), concern));
+  }
+
+  /** A caller that survives failed statements waits for closed tables itself. */
+  private boolean isWorthRepeating(Refusal ofCommit) {
+    return canRepeatCommit
+        && Refusals.isTransient(ofCommit)
+        && !(failsAlone && Refusals.isClosed(ofCommit));
   }
 
   /** The outcome is null after an exception. */

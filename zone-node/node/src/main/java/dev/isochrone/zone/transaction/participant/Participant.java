@@ -2,7 +2,10 @@ package dev.isochrone.zone.transaction.participant;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
+import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
@@ -21,6 +24,7 @@ import dev.isochrone.zone.partition.PeerQuorum;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import dev.isochrone.zone.partition.transaction.TransactionHandler;
 import dev.isochrone.zone.routing.Answers;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.LocatedRow;
@@ -61,7 +65,7 @@ public final class Participant {
 
   private final Homes homes;
   private final LocalReplicas replicas;
-
+  private final HybridClock clock;
   private final SnapshotReads reads;
   private final LockQueue locks;
   private final LockCalls lockCalls;
@@ -71,12 +75,13 @@ public final class Participant {
   public Participant(
       Homes homes,
       LocalReplicas replicas,
+      HybridClock clock,
       TransactionEnvironment environment,
       LockRecovery recovery,
       LongSupplier random) {
     this.homes = homes;
     this.replicas = replicas;
-
+    this.clock = clock;
     this.reads = new SnapshotReads(homes, replicas, environment);
     this.locks = homes.gateway().writes().locks();
     this.lockCalls = new LockCalls(homes, locks, recovery, reads, environment);
@@ -146,6 +151,10 @@ public final class Participant {
       throws RefusedException {
     Routes routes = homes.routes();
     homes.admit(write.command().mutations(), leader);
+    if (write.after().isAfter(clock.latest())
+        && clock.observe(new ClockReading(write.after())) instanceof ObserveResult.TooFarAhead) {
+      return Step.refused(TransactionHandler.CLOCK_BEHIND);
+    }
     Step<?> locked =
         write.isRepeated()
             ? lockCalls.checkFences(leader, write.id(), write.command().mutations())
@@ -175,7 +184,7 @@ public final class Participant {
     Duration wait = Comparators.min(STANDBY_WAIT_MAX, Answers.timeToAnswer(deadline).remaining());
     TimeLimit limit = TimeLimit.in(wait, deadline.ticker());
     return awaitStandbys(leader, upTo, limit)
-        .mapRefusal(refusal -> limit.isExpired() ? Refusals.conflict(refusal.message()) : refusal);
+        .mapRefusal(refusal -> limit.isExpired() ? Refusals.gaveUp(refusal.message()) : refusal);
   }
 
   private Step<Reply> prepare(PartitionReplica leader, Call.Prepare prepare, TimeLimit deadline)
@@ -203,7 +212,7 @@ public final class Participant {
     Step.require(LockCalls.checkUnchecked(leader, prepare.unchecked()));
     return reads
         .validate(leader, prepare.ranges())
-        .mapRefusal(refusal -> Refusals.conflict(refusal.message()))
+        .mapRefusal(Refusals::asConflict)
         .map(any -> new Reply.Done(preparedAt));
   }
 

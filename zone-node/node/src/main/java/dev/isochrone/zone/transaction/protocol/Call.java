@@ -216,8 +216,14 @@ public sealed interface Call {
    * Commits in one phase. Answers with {@link Reply.Done}.
    *
    * @param isRepeated whether an earlier attempt may have been applied
+   * @param after the write gets a later time. Any other than MIN needs {@code WRITES_AFTER_READS}
    */
-  record Write(TransactionId id, RowCommand.Write command, boolean isRepeated) implements Call {}
+  record Write(TransactionId id, RowCommand.Write command, boolean isRepeated, HlcTimestamp after)
+      implements Call {
+    public Write repeated() {
+      return new Write(id, command, /* isRepeated= */ true, after);
+    }
+  }
 
   /**
    * Writes rows of a staged commit or load, past row locks. Answers with {@link Reply.Done}. After

@@ -32,7 +32,7 @@ import java.util.Optional;
  * Encodes calls and replies between nodes.
  *
  * <p>Calls from 16 on need format level 4, as do the optional last fields of gets, scans, prepares
- * and conclusions.
+ * and conclusions. That of a write needs level 5.
  */
 public final class CallCodec {
   private static final List<Covers> COVERS =
@@ -44,7 +44,7 @@ public final class CallCodec {
     ByteWriter out = new ByteWriter(256);
     if (call instanceof Call.Get get) {
       write(keys(out.u8(1), get.keys()), get.moment());
-      Optional.of(get.lastPatch()).filter(at -> at.isAfter(HlcTimestamp.MIN)).ifPresent(out::hlc);
+      writeLast(out, get.lastPatch());
     } else if (call instanceof Call.Scan scan) {
       write(out.u8(2), scan);
     } else if (call instanceof Call.Recheck recheck) {
@@ -56,6 +56,7 @@ public final class CallCodec {
       unlock.id().write(out.u8(5));
     } else if (call instanceof Call.Write write) {
       write.id().write(out.u8(6)).raw(write.command().encode()).u8(write.isRepeated() ? 1 : 0);
+      writeLast(out, write.after());
     } else if (call instanceof Call.Bulk bulk) {
       bulk.block().write(bulk.homes().write(out.u8(21).string(bulk.commit())));
     } else if (call instanceof Call.Prepare prepare) {
@@ -103,11 +104,7 @@ public final class CallCodec {
     int kind = in.u8();
     Call call =
         switch (kind) {
-          case 1 ->
-              new Call.Get(
-                  in.list(1, CallCodec::key),
-                  moment(in),
-                  last(in, ByteReader::hlc).orElse(HlcTimestamp.MIN));
+          case 1 -> new Call.Get(in.list(1, CallCodec::key), moment(in), lastTime(in));
           case 2 -> scan(in);
           case 3 ->
               new Call.Recheck(MutationCodec.read(in), in.list(1, CallCodec::rangeRead), in.hlc());
@@ -115,7 +112,10 @@ public final class CallCodec {
           case 5 -> new Call.Unlock(TransactionId.read(in));
           case 6 ->
               new Call.Write(
-                  TransactionId.read(in), command(in, RowCommand.Write.class), in.u8() != 0);
+                  TransactionId.read(in),
+                  command(in, RowCommand.Write.class),
+                  in.u8() != 0,
+                  lastTime(in));
           case 7 -> prepare(in);
           case 8 ->
               new Call.Conclude(
@@ -251,6 +251,17 @@ public final class CallCodec {
   private static <T> Optional<T> last(ByteReader in, ByteReader.Decoder<T> field)
       throws FormatException {
     return in.remaining() == 0 ? Optional.empty() : Optional.of(field.read(in));
+  }
+
+  /** A last time is absent if it is MIN. */
+  private static void writeLast(ByteWriter out, HlcTimestamp time) {
+    if (time.isAfter(HlcTimestamp.MIN)) {
+      out.hlc(time);
+    }
+  }
+
+  private static HlcTimestamp lastTime(ByteReader in) throws FormatException {
+    return last(in, ByteReader::hlc).orElse(HlcTimestamp.MIN);
   }
 
   private static <T extends Command> T command(ByteReader in, Class<T> type)

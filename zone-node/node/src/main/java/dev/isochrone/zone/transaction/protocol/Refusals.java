@@ -16,6 +16,8 @@ public final class Refusals {
       conflict("a table of the transaction was dropped, or replaced by a load");
   public static final Refusal RANGE_MOVED =
       conflict("rows that the transaction scanned have moved");
+  public static final Refusal REVERTED =
+      conflict("a failover may have lost rows that the transaction read");
   public static final Refusal SKIPPED =
       conflict(
           "another session may have locked a table of the transaction while this node was cut off");
@@ -37,6 +39,19 @@ public final class Refusals {
 
   public static Refusal conflict(String cause) {
     return Refusal.of(RefusalCode.TRANSACTION_CONFLICT, cause);
+  }
+
+  /**
+   * Ends a transaction that has waited in vain for a leader or standby. The delay sets it apart
+   * from a conflict that a new snapshot would avoid.
+   */
+  public static Refusal gaveUp(String cause) {
+    return Refusal.later(RefusalCode.TRANSACTION_CONFLICT, cause, Duration.ofMillis(20));
+  }
+
+  /** Turns a refusal into one that ends the transaction, and lets its caller begin again. */
+  public static Refusal asConflict(Refusal cause) {
+    return isTransient(cause) ? gaveUp(cause.message()) : conflict(cause.message());
   }
 
   public static Refusal tooLarge(String limit) {

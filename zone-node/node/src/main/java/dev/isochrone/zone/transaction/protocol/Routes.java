@@ -13,6 +13,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
@@ -296,6 +297,18 @@ public record Routes(Directory directory) {
         .regionName(origin)
         .filter(name -> versions().isForced(name, homeVersion + 1))
         .isPresent();
+  }
+
+  /** Whether a cut after a home version may have reverted the region's versions up to a time. */
+  public boolean mayHaveReverted(Origin origin, HlcTimestamp upTo, int homeVersion) {
+    for (Cut cut : versions().cuts()) {
+      if (cut.since() > homeVersion
+          && directory.regionName(origin).equals(Optional.of(cut.region()))
+          && cut.at().filter(at -> !at.equals(HlcTimestamp.MAX) && !upTo.isAfter(at)).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public boolean hasOpenCut(Origin origin) {
