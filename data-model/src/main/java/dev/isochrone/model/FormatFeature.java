@@ -163,7 +163,9 @@ public enum FormatFeature {
   /** Nodes check once that rows with {@code home_of} are in the homes of their parents. */
   VERIFIED_HOMES(5),
   /** A commit in one phase gets a later time than the rows that its transaction has read. */
-  WRITES_AFTER_READS(5);
+  WRITES_AFTER_READS(5),
+  /** A new table takes its parents' heirs, and those of regions that have left its domain. */
+  FORMER_HOMES(5);
 
   private final int level;
 

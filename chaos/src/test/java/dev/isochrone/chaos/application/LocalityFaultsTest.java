@@ -121,11 +121,14 @@ class LocalityFaultsTest {
     assertThat(us.rows("INSERT INTO shops DEFAULT VALUES RETURNING region"))
         .containsExactly("south");
     assertThat(eu.rows("SELECT region FROM shops")).containsExactlyInAnyOrder("north", "south");
-    String child = "CREATE TABLE tills (shop bigint REFERENCES shops) WITH (home_of = 'shop')";
-    assertThat(eu.state(child)).isEqualTo("55000");
     eu.run(
-        "ALTER TABLE shops SET (home = 'eu-west')",
-        "ALTER TABLE shops SET (locality = 'by-row')",
-        child);
+        "CREATE TABLE tills (id serial PRIMARY KEY, shop bigint REFERENCES shops) WITH (home_of = 'shop')",
+        "ALTER TABLE shops SET (locality = 'by-row')");
+    assertThat(eu.rows("INSERT INTO tills (shop) SELECT id FROM shops RETURNING sql_home"))
+        .containsExactlyInAnyOrder("north", "south");
+    assertThat(
+            us.rows(
+                "WITH s AS (INSERT INTO shops DEFAULT VALUES RETURNING id) INSERT INTO tills (shop) TABLE s RETURNING sql_home"))
+        .containsExactly("south");
   }
 }

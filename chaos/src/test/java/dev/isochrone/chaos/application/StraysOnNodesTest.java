@@ -131,6 +131,22 @@ class StraysOnNodesTest {
     }
   }
 
+  @Test
+  void setLocality_parentGainsAHome_takesItsChildrenAlong() throws Exception {
+    cluster.run(EU, "residency create growing --regions eu-west", any -> {}).requireDone();
+    eu.run(
+        "CREATE TABLE clubs (id serial PRIMARY KEY) WITH (locality = 'by-row', residency = 'growing')",
+        "CREATE TABLE fans (id serial PRIMARY KEY, club int REFERENCES clubs) WITH (home_of = 'club')");
+    cluster.run(EU, "residency alter growing --regions eu-west,us-east", any -> {}).requireDone();
+
+    us.run("ALTER TABLE clubs SET (locality = 'by-row')", "SET isochrone.regions = 'local'");
+
+    assertThat(
+            us.rows(
+                "WITH c AS (INSERT INTO clubs DEFAULT VALUES RETURNING id) INSERT INTO fans (club) TABLE c RETURNING sql_home"))
+        .containsExactly("us-east");
+  }
+
   @AfterEach
   void resetSessions() throws SQLException {
     eu.run("ROLLBACK", "RESET ALL");

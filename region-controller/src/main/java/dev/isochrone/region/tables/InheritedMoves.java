@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -34,6 +35,16 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
 
   List<MovedScope> all() {
     return select(this::includes);
+  }
+
+  /** The moved values of a rule by region column that name none of these regions. */
+  List<MovedScope> valuesOutside(Set<Region> regions) {
+    return select(
+        moved ->
+            moved.scope().kind() == ScopeId.Kind.VALUE
+                && HomeScopes.ruleHome(old, moved.scope())
+                    .filter(named -> !regions.contains(named))
+                    .isPresent());
   }
 
   private List<MovedScope> select(Predicate<MovedScope> isInherited) {

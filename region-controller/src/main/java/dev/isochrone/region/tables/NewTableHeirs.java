@@ -1,7 +1,9 @@
 package dev.isochrone.region.tables;
 
+import com.google.common.collect.Streams;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.table.DomainName;
@@ -29,9 +31,11 @@ import java.util.stream.Stream;
 record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
   /** The same version of the directory, with the table's heirs. */
   GlobalDirectoryState assign() {
-    return FormatFeature.NEW_TABLES_INHERIT.isOn(state.formatLevel())
-        ? new NewTableHeirs(withHeirsOfRemoved(), table).withHeirsOfFailed()
-        : state;
+    if (!FormatFeature.NEW_TABLES_INHERIT.isOn(state.formatLevel())) {
+      return state;
+    }
+    GlobalDirectoryState next = new NewTableHeirs(withHeirsOfRemoved(), table).withFormerMembers();
+    return new NewTableHeirs(next, table).withHeirsOfFailed();
   }
 
   /** Whether a failback would move the rows to a region that has never been their home. */
@@ -45,16 +49,31 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
         || !(table.placement().rule() instanceof HomeRule.ByRegionColumn)) {
       return state;
     }
-    Set<DomainName> domains = table.placement().domains();
     Map<Region, Region> heirs = new TreeMap<>();
-    models()
-        .filter(model -> domains.isEmpty() || model.placement().domains().equals(domains))
+    modelsOfResidency()
         .forEach(model -> state.departures().heirs(model).forEach(heirs::putIfAbsent));
     return state.copy(
         next ->
             heirs.forEach(
                 (removed, heir) ->
                     next.departures = next.departures.withHeir(table.id(), removed, heir)));
+  }
+
+  /** The rows that name a region which has left their domain have a moved value. */
+  private GlobalDirectoryState withFormerMembers() {
+    if (!FormatFeature.FORMER_HOMES.isOn(state.formatLevel())
+        || !(table.placement().rule() instanceof HomeRule.ByRegionColumn)) {
+      return state;
+    }
+    HomeScopes scopes = new HomeScopes(state);
+    Set<Region> members = scopes.ruleHomes(table);
+    Map<Bytes, MovedScope> values = new TreeMap<>();
+    modelsOfResidency()
+        .filter(model -> scopes.haveSameRule(model, table))
+        .flatMap(model -> new InheritedMoves(state, model, table).valuesOutside(members).stream())
+        .forEach(value -> values.putIfAbsent(value.scope().token(), value));
+    values.keySet().removeAll(scopes.moved(table).keySet());
+    return with(List.copyOf(values.values()));
   }
 
   private GlobalDirectoryState withHeirsOfFailed() {
@@ -66,7 +85,11 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
             .ifPresent(heir -> taken.add(beginningAt(heir, rows)));
       }
     }
-    return taken.isEmpty() ? state : state.copy(next -> next.homes = next.homes.with(taken));
+    return with(taken);
+  }
+
+  private GlobalDirectoryState with(List<MovedScope> moved) {
+    return moved.isEmpty() ? state : state.copy(next -> next.homes = next.homes.with(moved));
   }
 
   /** The rows have no former home, so they wait for nothing. A failback moves them like others. */
@@ -90,7 +113,13 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
         .findFirst();
   }
 
-  /** The table that the new one replaces or belongs to, and then all tables. */
+  private Stream<TableSpec> modelsOfResidency() {
+    Set<DomainName> domains = table.placement().domains();
+    return models()
+        .filter(model -> domains.isEmpty() || model.placement().domains().equals(domains));
+  }
+
+  /** The table that the new one replaces or belongs to, then its parents, and then all tables. */
   private Stream<TableSpec> models() {
     Optional<TableSpec> closest =
         table
@@ -100,6 +129,10 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
             .map(LoadState.Open::table)
             .or(() -> table.attributes().links().owner())
             .map(name -> state.tables().get(name));
-    return Stream.concat(closest.stream(), state.tables().values().stream());
+    Stream<TableSpec> parents =
+        table.attributes().links().parents().stream()
+            .filter(any -> FormatFeature.FORMER_HOMES.isOn(state.formatLevel()))
+            .flatMap(name -> Stream.ofNullable(state.tables().get(name)));
+    return Streams.concat(closest.stream(), parents, state.tables().values().stream());
   }
 }

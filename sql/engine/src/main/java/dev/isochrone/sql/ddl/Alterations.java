@@ -93,8 +93,11 @@ final class Alterations {
       alter
           .actions()
           .forEach(action -> Identities.alterSequence(editor, view.table(alter.name()), action));
-      SequenceHomes.follow(
-          editor, view.table(alter.name()), view.schema(), setsPlacement(editor, alter));
+      boolean isPlaced = setsPlacement(editor, alter);
+      SequenceHomes.follow(editor, view.table(alter.name()), view.schema(), isPlaced);
+      if (isPlaced) {
+        ChildHomes.followParent(editor, view.table(alter.name()));
+      }
       for (var set : Iterables.filter(alter.actions(), Alteration.SetOptions.class)) {
         Residencies.apply(editor, view.table(alter.name()), set.options());
       }

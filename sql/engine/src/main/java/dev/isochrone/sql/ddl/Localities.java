@@ -2,7 +2,6 @@ package dev.isochrone.sql.ddl;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
-import dev.isochrone.model.Region;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableSpec.Placement;
 import dev.isochrone.sql.error.SqlException;
@@ -98,16 +97,15 @@ record Localities(TableOptions options) {
 
   /** The column that names the homes of the rows already. */
   private Optional<SqlColumn> presentColumn(Table table) {
-    return table.columns().stream()
-        .filter(
-            column ->
-                !options.isGlobal()
-                    && table
-                        .spec()
-                        .placement()
-                        .rule()
-                        .equals(new HomeRule.ByRegionColumn(column.field())))
-        .findAny();
+    HomeRule rule = table.spec().placement().rule();
+    if (options.isGlobal()) {
+      return Optional.empty();
+    }
+    return table.locality().isPresent()
+        ? Optional.of(table.columns().get(table.homePosition()))
+        : table.columns().stream()
+            .filter(column -> rule.equals(new HomeRule.ByRegionColumn(column.field())))
+            .findAny();
   }
 
   private static String anchorOf(Edit edit, Table table) {
@@ -141,7 +139,6 @@ record Localities(TableOptions options) {
   }
 
   private void spread(Edit edit, Table table, String name, boolean isHidden) {
-    checkNotMapped(table);
     SqlColumn column = Columns.get(table, name);
     if (!column.type().is(Types.TEXT) && !column.type().is(Types.VARCHAR)) {
       throw SqlState.DATATYPE_MISMATCH.error(
@@ -149,13 +146,17 @@ record Localities(TableOptions options) {
     }
     Placement placement =
         options.placementOf(table, Optional.of(new HomeRule.ByRegionColumn(column.field())));
-    List<String> homes =
-        edit.store().possibleHomes(Layouts.placed(table.spec(), placement)).stream()
-            .map(Region::name)
-            .toList();
     Residencies.checkKnown(edit, table, placement);
-    String anchor = options.names("arbiter").stream().findFirst().orElse(anchorOf(edit, table));
-    if (options.has("arbiter") && !homes.contains(anchor)) {
+    int parentColumn = options.parentColumn(table).map(SqlColumn::number).orElse(0);
+    HomeNames names =
+        options.isGlobal()
+            ? HomeNames.global(edit.store(), table, placement)
+            : HomeNames.byRow(
+                edit.store(), table, placement, homesOfParents(edit, table, parentColumn));
+    List<String> homes = names.homes();
+    Optional<String> anchor =
+        names.find(options.names("arbiter").stream().findFirst().orElse(anchorOf(edit, table)));
+    if (options.has("arbiter") && anchor.isEmpty()) {
       throw SqlState.INVALID_PARAMETER_VALUE.error("the arbiter must be one of %s", homes);
     }
     Locality locality =
@@ -163,9 +164,9 @@ record Localities(TableOptions options) {
             options.isGlobal(),
             column.number(),
             isHidden,
-            options.parentColumn(table).map(SqlColumn::number).orElse(0),
+            parentColumn,
             homes,
-            homes.contains(anchor) ? anchor : homes.get(0),
+            anchor.orElse(homes.get(0)),
             options.flag("random_ids").orElse(false),
             HlcTimestamp.MIN);
     if (table.locality().filter(old -> keepsHomes(old, locality)).isEmpty()) {
@@ -175,27 +176,20 @@ record Localities(TableOptions options) {
         edit,
         table,
         table.definition().with(column.withNotNull(true)).withLocality(Optional.of(locality)),
-        placement,
+        names.applyTo(placement),
         0);
     if (locality.isInherited()) {
       Table parent = parentOf(edit, edit.current(table));
-      checkNotMapped(parent);
       // A writer of the parents that does not know of these children would move without them.
       edit.change(parent, TableDefinition::revised);
     }
   }
 
-  /** New homes have the present names of the regions, and parents and children must agree. */
-  static void checkNotMapped(Table table) {
-    if (table.isByRow()
-        && table.spec().placement().rule() instanceof HomeRule.ByValue rule
-        && !table.homes().stream()
-            .allMatch(home -> new Region(home).equals(rule.regions().get(home)))) {
-      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
-          .error("the homes of \"%s\" have their names from before a restore", table.name())
-          .withHint(
-              "Run ALTER TABLE ... SET (home = ...) on its children and on it. Then set their localities again.");
-    }
+  private static List<HomeNames> homesOfParents(Edit edit, Table table, int column) {
+    return edit.schema().referencesFrom(table).stream()
+        .filter(key -> key.key().columns().equals(List.of(column)) && key.parent().isByRow())
+        .map(key -> HomeNames.of(key.parent()))
+        .toList();
   }
 
   private static boolean keepsHomes(Locality old, Locality next) {

@@ -86,7 +86,7 @@ final class Residencies {
 
   private static void checkChange(Edit view, Table table, Placement next) {
     Edit.checkTransactional(table.spec());
-    Localities.checkNotMapped(table);
+    checkNotMapped(table);
     checkKnown(view, table, next);
     if (!next.domains().containsAll(table.spec().placement().domains())) {
       throw SqlState.INSUFFICIENT_PRIVILEGE
@@ -107,6 +107,19 @@ final class Residencies {
               "residency by home for \"%s\" in a transaction that has changed its rows"
                   .formatted(table.name()))
           .withHint("Commit first.");
+    }
+  }
+
+  /** The new homes have the present names of the regions. */
+  private static void checkNotMapped(Table table) {
+    if (table.isByRow()
+        && table.spec().placement().rule() instanceof HomeRule.ByValue rule
+        && !table.homes().stream()
+            .allMatch(home -> new Region(home).equals(rule.regions().get(home)))) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+          .error("the homes of \"%s\" have their names from before a restore", table.name())
+          .withHint(
+              "Run ALTER TABLE ... SET (home = ...) on its children and on it. Then set their localities again.");
     }
   }
 

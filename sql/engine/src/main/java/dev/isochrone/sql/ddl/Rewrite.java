@@ -196,7 +196,8 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     RowChecks checks = RowChecks.of(edit.library(), context, after);
     transaction.checkNothingPending(before, "rewrite");
     transaction.close(after);
-    boolean isPlaced = !after.locality().equals(before.locality());
+    boolean hasNewLocality = !after.locality().equals(before.locality());
+    boolean isPlaced = hasNewLocality && !keepsHomes(after);
     Reference.ofHomes(edit.schema(), after)
         .filter(any -> isPlaced)
         .map(Reference::parent)
@@ -223,7 +224,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
             checks.checkExisting(next, context);
             rows.add(after.codec().withKey(next, () -> hiddenKey(row, context)));
           }
-          if (isPlaced) {
+          if (hasNewLocality) {
             rows.forEach(row -> homes.check(after, row));
           }
           insert(after, rows, transaction, context);
@@ -238,6 +239,14 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
       throw Violations.existingDuplicate(
           after.primary(), after.codec().decode(repeated.get(), Document.EMPTY), context);
     }
+  }
+
+  /** Whether each row stays in its home. A row that moved here would leave its children behind. */
+  private boolean keepsHomes(Table after) {
+    return before.isByRow()
+        && after.isByRow()
+        && before.homePosition() == after.homePosition()
+        && before.parentPosition().equals(after.parentPosition());
   }
 
   private static void insert(

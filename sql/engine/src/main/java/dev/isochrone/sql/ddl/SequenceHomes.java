@@ -110,6 +110,16 @@ final class SequenceHomes {
     }
   }
 
+  /** Gives the regional sequences of a table its new homes. Other sequences stay where they are. */
+  static void followHomes(Editor editor, Table table) {
+    Edit view = editor.view();
+    for (Sequence sequence : view.schema().sequencesOf(view.current(table))) {
+      if (sequence.definition().homes().isPresent() && editor.transaction().isPresent()) {
+        followLocality(editor, sequence);
+      }
+    }
+  }
+
   /**
    * Makes a sequence regional if its table has homes by row or is multi-master, and its settings
    * allow it. If the table has one home, a sequence with one home moves there.

@@ -100,6 +100,7 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
 
   /** Like {@link #run}, but a failure leaves the part enforced and not valid. */
   void attempt(Editor editor) {
+    ChildHomes.followKey(editor, table, get(editor.view()));
     Edit view = editor.view();
     boolean movesRows = isHomeKey(view, table, get(view));
     DomainTasks.validate(editor, new Validation(view.current(table), get(view), notNull));

@@ -15,6 +15,7 @@ import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.error.SqlException;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
@@ -143,6 +144,12 @@ public interface Store {
    * The regions that the rule and residency of a table allow as homes, also if they have failed.
    */
   SortedSet<Region> possibleHomes(TableSpec table);
+
+  /**
+   * The names of removed regions, and of those that have left the table's domain, which a new table
+   * by region column accepts. Each has a region that serves its rows.
+   */
+  SortedMap<String, Region> formerHomes(TableSpec table);
 
   /** The number of a region's partitions. */
   default int partitionCount(Region region) {

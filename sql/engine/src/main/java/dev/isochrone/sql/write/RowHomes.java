@@ -1,12 +1,15 @@
 package dev.isochrone.sql.write;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Locality;
 import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Tenant;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
@@ -216,8 +219,32 @@ public final class RowHomes {
           .withHint(
               table.locality().orElseThrow().homes().contains(HomeKeys.homeOf(row))
                   ? "That home is in another residency domain. Insert the rows through a node there; to move them, then delete them here."
-                  : "To add a new region, set the table's locality again.");
+                  : hintForNewHome(table));
     }
+  }
+
+  /** Names the statement that gives a table, its ancestors and their descendants all regions. */
+  private String hintForNewHome(Table table) {
+    Schema schema = context.schema();
+    return Lists.reverse(Reference.homeLineage(schema, table)).stream()
+        .filter(
+            each -> each.parentPosition().isEmpty() || Reference.ofHomes(schema, each).isPresent())
+        .findFirst()
+        .map(root -> "To add a region, run: " + statementOfLocality(root))
+        .orElse("To add a region, validate the key of home_of, and set the locality again.");
+  }
+
+  private static String statementOfLocality(Table table) {
+    String option =
+        table.parentPosition().stream()
+            .mapToObj(at -> "home_of = '" + table.columns().get(at).name().replace("'", "''") + "'")
+            .findAny()
+            .orElse(table.isGlobal() ? "locality = 'global'" : "locality = 'by-row'");
+    return "ALTER TABLE %s SET (%s%s)"
+        .formatted(
+            SqlObject.textOf(table.schema(), table.name()),
+            option,
+            table.locality().orElseThrow().trustsUuids() ? ", random_ids = true" : "");
   }
 
   /** Whether it has found the parent of a child in the child's home, so that no check is needed. */

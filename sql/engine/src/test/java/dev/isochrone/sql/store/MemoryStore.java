@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -87,6 +88,7 @@ public final class MemoryStore implements Store {
   private final Listeners listeners = new Listeners();
 
   private final List<Region> regions;
+  private final SortedMap<String, Region> heirs = new TreeMap<>();
   private final Map<Integer, NavigableMap<Bytes, Version>> rows = new HashMap<>();
   private final Map<Integer, TableSpec> specs = new TreeMap<>();
   private volatile StoredTables tables = new StoredTables(1, List.of());
@@ -119,6 +121,12 @@ public final class MemoryStore implements Store {
 
   public void addRegion(String name) {
     regions.add(new Region(name));
+  }
+
+  /** The first region inherits its rows. */
+  public void removeRegion(String name) {
+    regions.remove(new Region(name));
+    heirs.put(name, region());
   }
 
   /** This store, as a node of another region sees it. */
@@ -275,6 +283,11 @@ public final class MemoryStore implements Store {
   @Override
   public SortedSet<Region> possibleHomes(TableSpec table) {
     return homes(table, Optional.empty());
+  }
+
+  @Override
+  public SortedMap<String, Region> formerHomes(TableSpec table) {
+    return new TreeMap<>(heirs);
   }
 
   @Override
@@ -462,7 +475,11 @@ public final class MemoryStore implements Store {
 
   private Optional<Region> homeOf(TableSpec table, Key key) {
     KeyPart name = key.parts().get(table.key().indexOf(table.placement().rule().columns().get(0)));
-    return regions.stream().filter(each -> name.equals(new KeyPart.Text(each.name()))).findFirst();
+    String text = ((KeyPart.Text) name).value();
+    return regions.stream()
+        .filter(each -> each.name().equals(text))
+        .findFirst()
+        .or(() -> Optional.ofNullable(heirs.get(text)));
   }
 
   /**

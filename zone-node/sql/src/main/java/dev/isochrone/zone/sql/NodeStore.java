@@ -49,6 +49,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -266,6 +267,11 @@ final class NodeStore implements Store {
   @Override
   public SortedSet<Region> possibleHomes(TableSpec table) {
     return context.directory().homes(table);
+  }
+
+  @Override
+  public SortedMap<String, Region> formerHomes(TableSpec table) {
+    return FormerHomes.of(context.directory(), table, isOn(FormatFeature.FORMER_HOMES));
   }
 
   @Override
