@@ -165,7 +165,12 @@ public enum FormatFeature {
   /** A commit in one phase gets a later time than the rows that its transaction has read. */
   WRITES_AFTER_READS(5),
   /** A new table takes its parents' heirs, and those of regions that have left its domain. */
-  FORMER_HOMES(5);
+  FORMER_HOMES(5),
+  /**
+   * Heirs keep receipts of the writes that they complete, versions name a patch as their cause, and
+   * the directory records the gaps in a failed region's late writes.
+   */
+  EXACT_LOSSES(5);
 
   private final int level;
 

@@ -1,7 +1,6 @@
 package dev.isochrone.chaos.application;
 
 import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -168,7 +167,7 @@ final class Operator implements AutoCloseable {
     run("region failover " + victim + " --isolated");
   }
 
-  private void failBack() throws IOException, RefusedException, InterruptedException {
+  private void failBack() throws IOException {
     cluster.restart(victim);
     run("replication resume --from %s --to %s".formatted(victim, other));
     Cluster.patiently()
@@ -177,17 +176,9 @@ final class Operator implements AutoCloseable {
     run("region failback " + victim);
     serving = REGIONS;
     awaitLinks();
-    var replay =
-        cluster.run(other, "lost replay --all", attempt -> System.out.print(attempt.output()));
-    if (!replay.isDone()) {
-      // The heir has applied the decided migration of a round's last life again, so its rows are
-      // not lost.
-      assertThat(client(other).lostTransactions().list("", /* withSettled= */ false))
-          .as("%s", replay)
-          .flatMap(lost -> lost.rows().keySet())
-          .isNotEmpty()
-          .allMatch(table -> table.matches("seed\\d*0\\..*"));
-    }
+    cluster
+        .run(other, "lost replay --all", attempt -> System.out.print(attempt.output()))
+        .requireDone();
   }
 
   void awaitLinks() {

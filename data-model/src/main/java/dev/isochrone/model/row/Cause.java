@@ -12,7 +12,9 @@ public enum Cause {
   RE_HOME(5),
   ADOPTED_TENTATIVE(6),
   /** A deletion that also hides the earlier versions, and removes the conflict records. */
-  ERASURE(7);
+  ERASURE(7),
+  /** A write of a staged commit that is decided. An heir repeats it, so no failover loses it. */
+  PATCH(8);
 
   private static final List<Cause> BY_NUMBER = List.of(values());
 
@@ -22,7 +24,7 @@ public enum Cause {
     this.number = number;
   }
 
-  /** The number in stored records; 1 to 7, in the order of declaration. */
+  /** The number in stored records; 1 to 8, in the order of declaration. */
   public int number() {
     return number;
   }

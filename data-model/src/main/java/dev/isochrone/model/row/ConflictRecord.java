@@ -35,7 +35,10 @@ public record ConflictRecord(
   public enum State {
     /** The version is lost, as far as its region knows. */
     RECORDED(1),
-    /** The version was not lost: a writer in another region had read it before replacing it. */
+    /**
+     * The version was not lost: a writer in another region had read it before replacing it, or an
+     * heir has completed its commit.
+     */
     WITHDRAWN(2),
     /**
      * The version's region has not decided yet. The record stays in the region that made it,
@@ -80,6 +83,11 @@ public record ConflictRecord(
   /** Whether the record belongs to the conflict log, which all regions share. */
   public boolean isDecided() {
     return state != State.UNDECIDED;
+  }
+
+  /** Whether it says that a failover has not lost a write. Users don't see such a record. */
+  public boolean isWithdrawnLate() {
+    return state == State.WITHDRAWN && arrivedLate.isPresent();
   }
 
   /** A copy with this state. */

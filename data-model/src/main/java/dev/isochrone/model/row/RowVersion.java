@@ -41,6 +41,7 @@ public record RowVersion(
   public record CauseOf(Cause cause, Bytes id) {
     public static final CauseOf WRITE = new CauseOf(Cause.WRITE, Bytes.EMPTY);
     public static final CauseOf ERASURE = new CauseOf(Cause.ERASURE, Bytes.EMPTY);
+    public static final CauseOf PATCH = new CauseOf(Cause.PATCH, Bytes.EMPTY);
 
     public CauseOf {
       if (cause == Cause.WRITE && !id.isEmpty()) {

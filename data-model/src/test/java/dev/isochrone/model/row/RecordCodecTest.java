@@ -173,11 +173,11 @@ class RecordCodecTest {
   /** Repeats the stored numbers, because changing them would make existing data unreadable. */
   @Test
   void causes_keepTheirNumbers() {
-    assertThat(Cause.values()).extracting(Cause::number).containsExactly(1, 2, 3, 4, 5, 6, 7);
+    assertThat(Cause.values()).extracting(Cause::number).containsExactly(1, 2, 3, 4, 5, 6, 7, 8);
     assertThat(Cause.values())
         .allSatisfy(cause -> assertThat(Cause.numbered(cause.number())).contains(cause));
     assertThat(Cause.numbered(0)).isEmpty();
-    assertThat(Cause.numbered(8)).isEmpty();
+    assertThat(Cause.numbered(9)).isEmpty();
   }
 
   private static StoredKey lyon() throws FormatException {

@@ -53,12 +53,14 @@ enum Action {
   UNDROP(6, run -> run.operator().undrop()),
 
   // Only runs that name them have the following ones.
+  FAIL_OVER_BEHIND(4, run -> run.operator().failOverBehind(run.site())),
   LOSE_STANDBY(20, OperatorRun::beginLossOfStandby),
   LOSE_HEIR(20, OperatorRun::continueLossOfHeir);
 
   static final Set<Action> AROUND_ONE_FAILOVER =
       Sets.immutableEnumSet(
           FAIL_OVER_TO_STANDBYS,
+          FAIL_OVER_BEHIND,
           LEASES,
           SPLIT,
           MERGE,
@@ -101,7 +103,7 @@ enum Action {
     boolean relocates = this == RELOCATE || this == CANCEL_RELOCATION;
     if (this == DROP || this == UNDROP) {
       return play == Play.DROPS;
-    } else if (this == LOSE_STANDBY || this == LOSE_HEIR) {
+    } else if (compareTo(FAIL_OVER_BEHIND) >= 0) {
       return false;
     }
     return switch (play) {
@@ -136,6 +138,7 @@ enum Action {
   boolean canLoseWrites() {
     return this == FAIL_OVER
         || this == FAIL_OVER_TO_STANDBYS
+        || this == FAIL_OVER_BEHIND
         || this == LOSE_STANDBY
         || this == LOSE_HEIR
         || this == FORGET

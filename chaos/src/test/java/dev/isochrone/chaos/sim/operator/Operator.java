@@ -143,6 +143,16 @@ final class Operator extends Server {
     }
   }
 
+  /** The same a moment after the region's links have stopped, so that the heirs lack commits. */
+  void failOverBehind(Site site) {
+    if (world.global().homes().versions().cuts().isEmpty()) {
+      world.members().stream()
+          .filter(to -> to != site)
+          .forEach(to -> pauseLink(site, to, /* isPaused= */ true));
+      scheduler.after(scheduler.between(1, 2_000), () -> failOverAlone(site));
+    }
+  }
+
   /** Asks what the region's open cut waits for, and keeps all if the answer says so. */
   void askAboutCut(Site site) {
     keepAllIfCutWaitsFor(site, "--keep-all");

@@ -78,7 +78,9 @@ class RandomTransactionsTest {
     }
     assertThat(counts).containsKey("seeds with whole losses");
     if (seeds >= 50) {
-      assertThat(counts).containsKeys("transactions lost whole", "checked counts of transactions");
+      assertThat(counts)
+          .containsKeys(
+              "transactions lost whole", "rows listed as lost", "checked counts of transactions");
     }
   }
 

@@ -27,10 +27,7 @@ record StandbyLoss(World world, Operator operator, Site home, long untilMillis) 
       scheduler.count(
           "failovers that avoid %s regions, next %s"
               .formatted(now.avoided().size(), now.next().size()));
-      world.members().stream()
-          .filter(to -> to != home)
-          .forEach(to -> operator.pauseLink(home, to, /* isPaused= */ true));
-      scheduler.after(scheduler.between(1, 2_000), () -> operator.failOverAlone(home));
+      operator.failOverBehind(home);
       return;
     } else if (isStep && now.avoided().contains(standby.region()) && !now.isChanging()) {
       scheduler.after(

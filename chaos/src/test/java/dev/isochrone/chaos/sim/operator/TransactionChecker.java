@@ -1,6 +1,8 @@
 package dev.isochrone.chaos.sim.operator;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import dev.isochrone.chaos.check.Verdict;
 import dev.isochrone.chaos.check.transaction.BankChecker;
 import dev.isochrone.chaos.check.transaction.ListAppendChecker;
@@ -8,6 +10,7 @@ import dev.isochrone.chaos.check.transaction.ListTransaction;
 import dev.isochrone.chaos.check.transaction.PhantomChecker;
 import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.row.ConflictRecord;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,6 +34,7 @@ record TransactionChecker(World world, TransactionClients clients) {
     if (!losses.isEmpty() && !losses.mayTear()) {
       world.scheduler().count("seeds with whole losses");
       checkWhole(finalLists);
+      lists.forEach(row -> checkRecords(row, losses.areRecorded()));
     }
     Losses.Lists spared =
         losses.spared(new Losses.Lists(clients.appends().history(), finalLists), lists);
@@ -66,6 +70,37 @@ record TransactionChecker(World world, TransactionClients clients) {
     }
     if (world.history().ousters().size() == 1) {
       checkPreview(world.history().previews(world.history().ousters().get(0)), lost);
+    }
+  }
+
+  /**
+   * The transactions that {@code isochrone lost} lists and those that have survived are disjoint,
+   * and together they are all acknowledged ones. A version is that of its last element's writer.
+   */
+  private void checkRecords(Row row, boolean areLossesRecorded) {
+    List<Long> kept = Appends.elements(finalContent(row));
+    Set<Long> listed = new LinkedHashSet<>();
+    for (ConflictRecord record : Copy.all(world, row).get(0).conflicts()) {
+      listed.add(Iterables.getLast(Appends.elements(Row.content(record.loser()))));
+    }
+    for (ListTransaction each : clients.appends().history()) {
+      Optional<Long> last =
+          Streams.findLast(
+              each.appends().stream()
+                  .filter(append -> append.key().equals(row.toString()))
+                  .map(ListTransaction.Append::element));
+      boolean hasSurvived = last.filter(kept::contains).isPresent();
+      if (last.filter(listed::contains).isPresent()) {
+        world.scheduler().count("rows listed as lost");
+        if (hasSurvived) {
+          throw new AssertionError(row + " is listed as lost, but has survived: " + each);
+        }
+      } else if (last.isPresent()
+          && !hasSurvived
+          && areLossesRecorded
+          && each.acknowledgedNanos() != ListTransaction.NEVER) {
+        throw new AssertionError(row + " is lost, but not listed: " + each);
+      }
     }
   }
 

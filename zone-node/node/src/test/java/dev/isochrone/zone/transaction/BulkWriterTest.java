@@ -201,7 +201,9 @@ class BulkWriterTest extends BankFixture {
     patch(COMMIT, banks.eu.clock.now());
     writer.write(table, key(chen), Optional.of(money(7)));
     assertThat(writer.finish()).hasSize(1);
-    var late = new RowCommand.Bulk(/* isHidden= */ false, ((Call.Bulk) banks.sent.get(0)).block());
+    var late =
+        new RowCommand.Bulk(
+            /* isHidden= */ false, /* isPatch= */ true, ((Call.Bulk) banks.sent.get(0)).block());
     banks.change(table);
 
     assertThat(banks.asia.replicas.get(0).write(late, banks.deadline()))

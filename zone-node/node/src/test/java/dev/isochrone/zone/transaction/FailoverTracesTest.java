@@ -24,6 +24,7 @@ import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.transaction.TwoBanks.Fate;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.Call;
@@ -326,6 +327,57 @@ class FailoverTracesTest extends BankFixture {
     assertThat(conflicts()).isZero();
   }
 
+  @ParameterizedTest
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void commitOverRegions_completedAndThenOverwritten_hasNoRecord(
+      boolean isPrimaryLost, boolean isDeletion) {
+    banks.unlinked.addAll(banks.eu.replicas);
+    Transaction writer = (isPrimaryLost ? banks.eu : banks.asia).begin();
+    done(
+        writer.write(
+            name(ann), Optional.of(money(9)).filter(any -> !isDeletion), banks.deadline()));
+    put(writer, chen, 11);
+    done(commit(writer));
+    write(banks.eu, ann, 8); // This one is lost.
+
+    loseEurope();
+    write(banks.asia, ann, 500);
+    returnEurope();
+
+    assertThat(inAsia(ann, chen)).containsExactly(500L, 11L);
+    assertThat(conflicts(banks.asia)).isEqualTo(1);
+    assertThat(conflicts(banks.eu)).isEqualTo(1);
+  }
+
+  /** Europe learns the verdict only when it returns, before or after it gets the heir's rows. */
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void commitOverRegions_onlyPreparedInEuropeAndThenOverwritten_hasNoRecord(boolean areRowsFirst) {
+    Transaction transfer = transfer(banks.eu, ann, chen);
+    banks.network =
+        call ->
+            call instanceof Call.Conclude last
+                    && last.command() instanceof TransactionCommand.Decide
+                ? Fate.REFUSE
+                : Fate.DELIVER;
+    banks.unlinked.addAll(banks.eu.replicas);
+    var unused = commit(transfer);
+    banks.pass(Duration.ofSeconds(1));
+
+    loseEurope();
+    if (!areRowsFirst) {
+      banks.unlinked.addAll(banks.asia.replicas);
+    }
+    write(banks.asia, ann, 500);
+    banks.pass(Duration.ofSeconds(1));
+    banks.heal();
+    banks.pass(Duration.ofSeconds(5));
+    returnEurope();
+
+    assertThat(inAsia(ann, chen)).containsExactly(500L, 11L);
+    assertThat(conflicts(banks.asia) + conflicts(banks.eu)).isZero();
+  }
+
   /** A node that has not heard of the failover would then forget a verdict that the heir needs. */
   @Test
   void awaitStandbys_regionIsFailedOver_confirmsNothing() {
@@ -397,6 +449,12 @@ class FailoverTracesTest extends BankFixture {
         banks.directory, table, key, Placement.place(banks.directory, table, key).orThrow());
   }
 
+  private void write(TwoBanks.Node region, String account, long amount) {
+    Transaction writer = region.begin();
+    put(writer, account, amount);
+    done(commit(writer));
+  }
+
   private void cutOffEurope() {
     banks.network = call -> Fate.REFUSE;
     banks.unlinked.addAll(banks.eu.replicas);
@@ -438,7 +496,11 @@ class FailoverTracesTest extends BankFixture {
   }
 
   private long conflicts() {
-    return banks.asia.replicas.stream()
+    return conflicts(banks.asia);
+  }
+
+  private long conflicts(TwoBanks.Node region) {
+    return region.replicas.stream()
         .mapToLong(
             replica ->
                 replica

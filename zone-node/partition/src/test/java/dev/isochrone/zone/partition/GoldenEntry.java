@@ -41,6 +41,7 @@ import dev.isochrone.zone.partition.outbox.RowStep;
 import dev.isochrone.zone.partition.preamble.PreambleCommand;
 import dev.isochrone.zone.partition.retention.RetentionCommand;
 import dev.isochrone.zone.partition.rows.AdvanceCursors;
+import dev.isochrone.zone.partition.rows.CompletedWrites;
 import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.Rewrite;
@@ -307,7 +308,9 @@ enum GoldenEntry {
                   new RowBlock.Row(Entries.key(9), lyon()),
                   new RowBlock.Row(Entries.key(200), Bytes.EMPTY)));
       return new LogEntry(
-          at(42), at(42), List.of(new RowCommand.Bulk(/* isHidden= */ true, block)));
+          at(42),
+          at(42),
+          List.of(new RowCommand.Bulk(/* isHidden= */ true, /* isPatch= */ false, block)));
     }
   },
   ADVANCE("advance", "e447d3e4e8a6cd75fc33622f720e134fa9a88e131e7a5b76498cc8f1ed3d6ff8") {
@@ -397,6 +400,22 @@ enum GoldenEntry {
               new TransactionCommand.Mark(),
               new TransactionCommand.Intent(id, 0, deciders, List.of(put(Condition.None.NONE))),
               new TransactionCommand.Revert(List.of(rewrite), List.of())));
+    }
+  },
+  EXACT_LOSSES("exact-losses", "66e1b24e43e43afd35737b99cb4a7d959a64d1573bd7feab94e01bbe3f2e265a") {
+    @Override
+    LogEntry entry() {
+      Mutation write = put(Condition.None.NONE);
+      TransactionId id = new TransactionId(at(7), new Origin(2), new NodeId("a"));
+      var receipt = CompletedWrites.receiptOf(write, id, new Stamp(at(40), new Origin(2)));
+      var deletion = new RowBlock.Row(Entries.key(200), Bytes.EMPTY);
+      RowBlock block = RowBlock.of(write.routedBy(), write.writtenBy(), List.of(deletion));
+      return new LogEntry(
+          at(42),
+          at(43),
+          List.of(
+              new TransactionCommand.Revert(List.of(), List.of(), List.of(receipt)),
+              new RowCommand.Bulk(/* isHidden= */ false, /* isPatch= */ true, block)));
     }
   },
   UNVERIFIED("unverified", "5a1aa69feb72e96da0495b7e3af2017465ce3644e0529513c79fd2ca24e02547") {

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.transaction.participant;
 
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
@@ -35,7 +36,9 @@ record BulkCalls(Homes homes, TransactionEnvironment environment) {
       return new Step<>(environment.after(PAUSE).thenApply(any -> Outcome.done(Step.Ok.OK)))
           .then(any -> serve(leader, call, deadline));
     }
-    RowCommand.Bulk command = new RowCommand.Bulk(table.isHidden(), call.block());
+    boolean isPatch =
+        !table.isHidden() && FormatFeature.EXACT_LOSSES.isOn(environment.formatLevel());
+    RowCommand.Bulk command = new RowCommand.Bulk(table.isHidden(), isPatch, call.block());
     return Participant.logged(leader.write(command, deadline))
         .then(
             at -> {

@@ -1,7 +1,9 @@
 package dev.isochrone.zone.transaction.recovery;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
@@ -21,6 +23,7 @@ import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.homes.LostVersions;
 import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.CompletedWrites;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.Rewrite;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
@@ -180,15 +183,25 @@ record CutRevert(
   }
 
   private Step<Step.Ok> complete(Redo redo) throws RefusedException {
+    boolean hasReceipts = FormatFeature.EXACT_LOSSES.isOn(environment.formatLevel());
+    Stamp committed = new Stamp(redo.at(), routes.region(cut.region()).origin());
     List<Rewrite> rewrites = new ArrayList<>();
+    List<KeyedRow> receipts = new ArrayList<>();
     for (Mutation write : redo.writes()) {
       Mutation.RoutedBy routedBy = Routes.routedBy(routes.locate(write.key()));
-      Rewrite.redo(write, redo.id(), redo.at(), leader.store().newest(write.key()), routedBy)
-          .ifPresent(rewrites::add);
+      Optional<StoredRow> newest = leader.store().newest(write.key());
+      Optional<Rewrite> rewrite = Rewrite.redo(write, redo.id(), redo.at(), newest, routedBy);
+      rewrite.ifPresent(rewrites::add);
+      KeyedRow receipt = CompletedWrites.receiptOf(write, redo.id(), committed);
+      if (hasReceipts
+          && (rewrite.isPresent()
+              || newest.orElseThrow().version().compareTo(receipt.row().version()) > 0)) {
+        receipts.add(receipt);
+      }
     }
-    return rewrites.isEmpty()
+    return rewrites.isEmpty() && receipts.isEmpty()
         ? Step.OK
-        : log(new TransactionCommand.Revert(rewrites, List.of()), redo.at());
+        : log(new TransactionCommand.Revert(rewrites, List.of(), receipts), redo.at());
   }
 
   /** An operator may have decided meanwhile to keep all. */

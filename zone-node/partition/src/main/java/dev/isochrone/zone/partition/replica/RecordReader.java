@@ -57,8 +57,8 @@ public record RecordReader(PartitionStore store) {
   }
 
   /**
-   * The decided records of a table, from all regions and with withdrawn ones; ascending by stored
-   * key and stamp.
+   * The decided records of a table, from all regions and with the withdrawn ones of multi-master
+   * rows; ascending by stored key and stamp.
    *
    * @param after the last record of the previous page; empty for the first page
    * @param max the page size; a shorter page is the last one
@@ -77,10 +77,8 @@ public record RecordReader(PartitionStore store) {
         List<StoredConflict> page = store.conflicts().list(tableId, from, max);
         for (StoredConflict conflict : page) {
           from = Optional.of(conflict.id());
-          if (records.size() < max
-              && rows.test(conflict.id().key())
-              && !ConflictCodec.isUndecided(conflict.record())) {
-            records.add(ConflictCodec.decode(conflict.id().key(), conflict.record()));
+          if (records.size() < max && rows.test(conflict.id().key())) {
+            decode(conflict).ifPresent(records::add);
           }
         }
         if (page.size() < max) {
@@ -96,14 +94,16 @@ public record RecordReader(PartitionStore store) {
   public Outcome<Optional<ConflictRecord>> conflict(ConflictId id) {
     try {
       Optional<StoredConflict> stored = store.conflicts().find(id);
-      return Outcome.done(
-          stored.isEmpty()
-              ? Optional.empty()
-              : Optional.of(ConflictCodec.decode(id.key(), stored.get().record()))
-                  .filter(ConflictRecord::isDecided));
+      return Outcome.done(stored.isEmpty() ? Optional.empty() : decode(stored.get()));
     } catch (FormatException | StoreException e) {
       return corrupt(e);
     }
+  }
+
+  /** Empty for a record that users don't see. */
+  private static Optional<ConflictRecord> decode(StoredConflict stored) throws FormatException {
+    return Optional.of(ConflictCodec.decode(stored.id().key(), stored.record()))
+        .filter(record -> record.isDecided() && !record.isWithdrawnLate());
   }
 
   private static <T> Outcome<T> corrupt(Exception cause) {

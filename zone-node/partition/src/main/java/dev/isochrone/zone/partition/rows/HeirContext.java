@@ -79,7 +79,7 @@ final class HeirContext {
     return winner.context().upTo().containsKey(stamp.origin())
             && !winner.context().covers(stamp)
             && !RepeatedVersions.isSameCommit(winner, loser)
-            && !RepeatedVersions.isRewrite(loser) // No client wrote it.
+            && RepeatedVersions.canFailoverLose(loser)
         ? Optional.of(ConflictRecord.late(key, loser, winner.version(), now))
         : Optional.empty();
   }

@@ -100,7 +100,7 @@ final class LateRows {
     }
     Version winner =
         wouldWin ? rewrite(key, own, late, candidate, batch) : own.orElseThrow().version();
-    if (!RepeatedVersions.isRewrite(late) // No client wrote it.
+    if (RepeatedVersions.canFailoverLose(late)
         && own.filter(row -> RepeatedVersions.isSameCommit(row, late)).isEmpty()
         && changes.conflict(new ConflictId(key, version.stamp())).isEmpty()) {
       changes.shareConflict(ConflictRecord.late(key, late, winner, now.at()));

@@ -35,6 +35,11 @@ public final class RepeatedVersions {
     return row.cause().cause() == Cause.RE_HOME;
   }
 
+  /** False for a rewrite, which no client wrote, and for a patch, which the heir applies again. */
+  static boolean canFailoverLose(RowVersion row) {
+    return !isRewrite(row) && row.cause().cause() != Cause.PATCH;
+  }
+
   /** Whether one commit has written both versions of a row, as when an heir has completed it. */
   static boolean isSameCommit(RowVersion one, RowVersion other) {
     return one.cause().cause() == Cause.TRANSACTION && one.cause().equals(other.cause());

@@ -87,7 +87,7 @@ public record RowApplier(
       if (refusal.isPresent()) {
         return new ApplyResult.Refused(refusal.get());
       }
-      StoredRow row = newRow(mutation, version, mutation.cause(), newest, rules);
+      StoredRow row = newRow(mutation, version, bulk.cause(), newest, rules);
       if (keepsHistory) {
         rows.history().append(key, newest, row);
       } else {
@@ -255,9 +255,15 @@ public record RowApplier(
     changes.apply();
   }
 
-  /** Writes rows for a cut, and records the versions that it takes back; all or none. */
+  /**
+   * Writes rows for a cut, and records the versions that it takes back or completes; all or none.
+   */
   public ApplyResult revert(
-      List<Rewrite> rewrites, List<KeyedRow> lost, RoutingRules rules, HlcTimestamp at) {
+      List<Rewrite> rewrites,
+      List<KeyedRow> lost,
+      List<KeyedRow> receipts,
+      RoutingRules rules,
+      HlcTimestamp at) {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     for (Rewrite rewrite : rewrites) {
       RowCommand.Write write = new RowCommand.Write(Optional.empty(), List.of(rewrite.mutation()));
@@ -267,7 +273,22 @@ public record RowApplier(
         return new ApplyResult.Refused(refused.get().refusal());
       }
     }
-    for (KeyedRow each : lost) {
+    if (!addRecords(changes, lost, ConflictRecord.State.RECORDED, rules, at)
+        || !addRecords(changes, receipts, ConflictRecord.State.WITHDRAWN, rules, at)) {
+      return new ApplyResult.Refused(OwnSlots.SPLITTING);
+    }
+    changes.apply();
+    return new ApplyResult.At(at);
+  }
+
+  /** Returns false if the partition lacks the row that has replaced one of the versions. */
+  private static boolean addRecords(
+      RowChangeSet changes,
+      List<KeyedRow> versions,
+      ConflictRecord.State state,
+      RoutingRules rules,
+      HlcTimestamp at) {
+    for (KeyedRow each : versions) {
       RowVersion loser = RepeatedVersions.decode(each.key(), each.row());
       Optional<Version> winner =
           changes
@@ -275,14 +296,13 @@ public record RowApplier(
               .map(StoredRow::version)
               .filter(newest -> newest.compareTo(loser.version()) > 0);
       if (winner.isEmpty() || !rules.identity().contains(each.key())) {
-        return new ApplyResult.Refused(OwnSlots.SPLITTING);
-      } else if (!RepeatedVersions.isRewrite(loser)
+        return false;
+      } else if (RepeatedVersions.canFailoverLose(loser)
           && changes.conflict(new ConflictId(each.key(), loser.version().stamp())).isEmpty()) {
-        changes.shareConflict(ConflictRecord.late(each.key(), loser, winner.get(), at));
+        changes.shareConflict(ConflictRecord.late(each.key(), loser, winner.get(), at).in(state));
       }
     }
-    changes.apply();
-    return new ApplyResult.At(at);
+    return true;
   }
 
   /** An heir rewrites a row with the same content when a late change arrives. */
@@ -545,7 +565,8 @@ public record RowApplier(
   /** This region may have applied the late version, which never was the row at the heir. */
   private static void noteLateVersion(
       RowChangeSet changes, ConflictRecord late, RoutingRules rules, HlcTimestamp at) {
-    if (!late.winner().stamp().origin().equals(rules.identity().self().origin())) {
+    if (!late.isWithdrawnLate()
+        && !late.winner().stamp().origin().equals(rules.identity().self().origin())) {
       changes.skipHistory(late.key(), at);
     }
   }

@@ -120,10 +120,15 @@ public final class RowChangeSet {
     appendToOutbox(sequence -> Change.withdrawn(sequence, id));
   }
 
-  /** Puts a record that need not be of this region's version. Peers receive it as it is. */
+  /**
+   * Puts a record that need not be of this region's version, unless an heir has completed that
+   * write. Peers receive it as it is.
+   */
   void shareConflict(ConflictRecord conflict) {
-    putConflict(conflict);
-    appendToOutbox(sequence -> Change.conflictCopy(sequence, conflict));
+    if (!new CompletedWrites(rows).refutes(conflict)) {
+      putConflict(conflict);
+      appendToOutbox(sequence -> Change.conflictCopy(sequence, conflict));
+    }
   }
 
   /** Merges a conflict record with the stored one, without sending it to peers. */
@@ -156,6 +161,9 @@ public final class RowChangeSet {
     conflicts.forEach(
         (id, conflict) ->
             conflict.ifPresentOrElse(rows::putConflict, () -> rows.removeConflict(id)));
+    for (Optional<ConflictRecord> conflict : conflicts.values()) {
+      conflict.ifPresent(new CompletedWrites(rows)::onStored);
+    }
     outboxChanges.forEach(outbox::append);
     erasures.forEach(this::removeConflicts);
   }

@@ -11,6 +11,7 @@ import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ChangeBatchCodec;
 import dev.isochrone.model.row.ConflictId;
+import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.Command;
@@ -147,10 +148,17 @@ public sealed interface RowCommand extends Command
    * then repeats them all. It needs {@code STAGED_COMMITS}.
    *
    * @param isHidden whether no reader can see the table yet
+   * @param isPatch whether the versions name a patch as their cause; needs {@code EXACT_LOSSES}
    */
-  record Bulk(boolean isHidden, RowBlock block) implements RowCommand {
+  record Bulk(boolean isHidden, boolean isPatch, RowBlock block) implements RowCommand {
 
     private static final CommandKind KIND = new CommandKind(41, "bulk", Bulk::read);
+    private static final int HIDDEN = 1;
+    private static final int PATCH = 2;
+
+    RowVersion.CauseOf cause() {
+      return isPatch ? RowVersion.CauseOf.PATCH : RowVersion.CauseOf.WRITE;
+    }
 
     @Override
     public boolean usesTimestamp() {
@@ -159,15 +167,16 @@ public sealed interface RowCommand extends Command
 
     @Override
     public Bytes encode() {
-      return KIND.frame(block.write(new ByteWriter().u8(isHidden ? 1 : 0)));
+      int flags = (isHidden ? HIDDEN : 0) | (isPatch ? PATCH : 0);
+      return KIND.frame(block.write(new ByteWriter().u8(flags)));
     }
 
     private static Bulk read(ByteReader in) throws FormatException {
       int flags = in.u8();
-      if (flags > 1) {
+      if ((flags & ~(HIDDEN | PATCH)) != 0) {
         throw new FormatException(Problem.NEWER_FORMAT, "block with the flags " + flags);
       }
-      return new Bulk(flags == 1, RowBlock.read(in));
+      return new Bulk((flags & HIDDEN) != 0, (flags & PATCH) != 0, RowBlock.read(in));
     }
 
     @Override

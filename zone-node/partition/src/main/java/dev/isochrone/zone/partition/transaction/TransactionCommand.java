@@ -253,15 +253,20 @@ public sealed interface TransactionCommand extends Command {
    *
    * @param lost versions that get conflict records. This command or an earlier one rewrites their
    *     rows
+   * @param receipts see {@code CompletedWrites}; they need format level 5
    */
-  record Revert(List<Rewrite> rewrites, List<KeyedRow> lost) implements TransactionCommand {
-    private static final CommandKind KIND =
-        new CommandKind(
-            40, "revert", in -> new Revert(in.list(3, Rewrite::read), in.list(2, Revert::readRow)));
+  record Revert(List<Rewrite> rewrites, List<KeyedRow> lost, List<KeyedRow> receipts)
+      implements TransactionCommand {
+    private static final CommandKind KIND = new CommandKind(40, "revert", Revert::read);
 
     public Revert {
       rewrites = List.copyOf(rewrites);
       lost = List.copyOf(lost);
+      receipts = List.copyOf(receipts);
+    }
+
+    public Revert(List<Rewrite> rewrites, List<KeyedRow> lost) {
+      this(rewrites, lost, List.of());
     }
 
     @Override
@@ -273,9 +278,23 @@ public sealed interface TransactionCommand extends Command {
     public Bytes encode() {
       ByteWriter out = new ByteWriter(256).varint(rewrites.size());
       rewrites.forEach(rewrite -> rewrite.write(out));
-      out.varint(lost.size());
-      lost.forEach(each -> out.bytes(each.key().bytes()).bytes(each.row().record()));
+      writeRows(out, lost);
+      if (!receipts.isEmpty()) {
+        writeRows(out, receipts);
+      }
       return KIND.frame(out);
+    }
+
+    private static void writeRows(ByteWriter out, List<KeyedRow> rows) {
+      out.varint(rows.size());
+      rows.forEach(each -> out.bytes(each.key().bytes()).bytes(each.row().record()));
+    }
+
+    private static Revert read(ByteReader in) throws FormatException {
+      return new Revert(
+          in.list(3, Rewrite::read),
+          in.list(2, Revert::readRow),
+          in.remaining() == 0 ? List.of() : in.list(2, Revert::readRow));
     }
 
     private static KeyedRow readRow(ByteReader in) throws FormatException {

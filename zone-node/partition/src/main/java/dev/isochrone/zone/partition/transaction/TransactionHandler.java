@@ -217,7 +217,12 @@ public final class TransactionHandler {
   ApplyResult revert(TransactionCommand.Revert revert) {
     return state.identity().isEmpty()
         ? ApplyResult.notInitialized()
-        : rows.revert(revert.rewrites(), revert.lost(), RoutingRules.of(state), state.commandAt());
+        : rows.revert(
+            revert.rewrites(),
+            revert.lost(),
+            revert.receipts(),
+            RoutingRules.of(state),
+            state.commandAt());
   }
 
   private ApplyResult end(TransactionId id, Optional<HlcTimestamp> committedAt) {
