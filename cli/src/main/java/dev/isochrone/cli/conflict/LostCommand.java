@@ -142,7 +142,10 @@ public final class LostCommand extends CommandGroup {
       },
       footer = "  isochrone lost replay --all")
   static final class Replay extends Settle {
-    @Option(names = "--overwrite", description = "Also replace rows that have changed.")
+    @Option(
+        names = "--overwrite",
+        description =
+            "Also replace rows that have changed, which destroys these changes. See 'isochrone lost show' first.")
     private boolean isOverwrite;
 
     @Option(

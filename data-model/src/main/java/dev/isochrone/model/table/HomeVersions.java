@@ -111,6 +111,17 @@ public record HomeVersions(
             .anyMatch(end -> !before.isAfter(end));
   }
 
+  /**
+   * Whether a region's open failover is known to get only a part of its late writes, because it has
+   * given up an outbox or has older disks. That is recorded as a later cut that keeps all.
+   */
+  public boolean hasGap(Region failed) {
+    int failedAt = failovers.getOrDefault(failed, Integer.MAX_VALUE);
+    return cuts.stream()
+        .filter(cut -> cut.region().equals(failed) && cut.since() > failedAt)
+        .anyMatch(cut -> !cut.isOpen());
+  }
+
   public List<Cut> openCuts() {
     return cuts.stream().filter(Cut::isOpen).toList();
   }

@@ -1,6 +1,7 @@
 package dev.isochrone.region.homes;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.home.HomeChange;
 import dev.isochrone.model.home.MoveReason;
@@ -227,9 +228,19 @@ final class HomeChanges {
 
   private CommandResult<GlobalDirectoryState> recordLoss(HomeCommand.RecordLoss loss) {
     Cut cut = Cut.begin(loss.region(), next.current()).withTime(HlcTimestamp.MAX);
-    return homes.versions().hasLoss(loss.region(), loss.before())
-        ? CommandResult.done(state)
-        : commit(next.with(cut.withEnd(loss.now().max(loss.before()))));
+    return isDue(loss)
+        ? commit(next.with(cut.withEnd(loss.now().max(loss.before()))))
+        : CommandResult.done(state);
+  }
+
+  /**
+   * The record would replace an open cut, so the region repeats its report until that has ended.
+   */
+  private boolean isDue(HomeCommand.RecordLoss loss) {
+    HomeVersions versions = homes.versions();
+    return homes.isFailedOver(loss.region()) && FormatFeature.EXACT_LOSSES.isOn(state.formatLevel())
+        ? !versions.hasGap(loss.region()) && versions.openCut(loss.region()).isEmpty()
+        : !versions.hasLoss(loss.region(), loss.before());
   }
 
   private CommandResult<GlobalDirectoryState> keepAll(Cut open) {

@@ -56,6 +56,22 @@ class CutStagesTest {
   }
 
   @Test
+  void recordLoss_duringAFailover_waitsForItsCutAndIsRecordedOnce() {
+    failOver(ASIA, /* keepsAll= */ false);
+    apply(new HomeCommand.RecordLoss(ASIA, AT, END));
+    assertThat(versions().hasGap(ASIA)).isFalse();
+    advance(AT);
+    advance(END);
+    assertThat(versions().hasGap(ASIA)).isFalse();
+
+    apply(new HomeCommand.RecordLoss(ASIA, AT, END));
+    apply(new HomeCommand.RecordLoss(ASIA, END.next(), END.next()));
+
+    assertThat(versions().hasGap(ASIA)).isTrue();
+    assertThat(versions().cuts()).hasSize(2);
+  }
+
+  @Test
   void failOver_regionWithoutTransactionalRows_hasNoCut() {
     failOver(US, /* keepsAll= */ false);
 

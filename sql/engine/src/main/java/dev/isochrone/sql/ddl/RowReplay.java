@@ -62,7 +62,7 @@ public final class RowReplay {
       Key key, Optional<Document> document, Optional<Document> base, boolean isChanged) {}
 
   private static final String CHANGED =
-      "has a row that has changed since, or that lacks an earlier lost transaction; replay that first, add --overwrite, or drop this one";
+      "has a row that has changed since, or that lacks an earlier lost transaction; replay that first. Compare the rows with those in 'isochrone lost show'. Then correct them with SQL and drop the transaction, or add --overwrite, which destroys all that was written to its rows since the failover";
   private static final String WRITTEN =
       "has changed, and all rows have their lost values already; if a replay was interrupted, --overwrite finishes it";
 

@@ -6,6 +6,7 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
@@ -116,11 +117,14 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
-  @GuardedBy("this") private @Nullable LinkSet links;
+  @GuardedBy("this")
+  private @Nullable LinkSet links;
 
-  @GuardedBy("this") private List<Peer> linked = List.of();
+  @GuardedBy("this")
+  private List<Peer> linked = List.of();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   /**
    * Creates the links of a partition.
@@ -191,11 +195,18 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   }
 
   private Outbox outboxFor(Origin peer) {
-    return outbox.forPeer(
-        peer,
-        slice ->
-            new HeirsFirst(source.region(), directory.get(), replica.metadata())
-                .findWait(peer, slice.changes()));
+    return outbox.forPeer(peer, slice -> findWait(peer, slice.changes()));
+  }
+
+  /** A failover must not end before the directory knows that late writes are missing. */
+  private Optional<String> findWait(Origin peer, List<Change> changes) {
+    PartitionMetadata log = replica.metadata();
+    HeirsFirst order = new HeirsFirst(source.region(), directory.get(), log);
+    if (order.skipsLateWrites(peer) && !context.losses().report(log.time().closed(), log)) {
+      return Optional.of(
+          "this region is failed over, and the controllers must first record that it has given up changes");
+    }
+    return order.findWait(peer, changes);
   }
 
   /**

@@ -389,7 +389,8 @@ public final class LostTransactions {
       return Optional.of("it is so old that records may be gone");
     } else if (directory.overrides().versions().cuts().stream()
         .anyMatch(cut -> cut.region().name().equals(region) && keepsParts(cut, group.time()))) {
-      return Optional.of(region + " was failed over with --keep-all, or had older disks");
+      return Optional.of(
+          region + " had older disks, gave up an outbox, or was failed over with --keep-all");
     } else if (has(group.rows(), State.DROPPED)) {
       return Optional.of("some of its records were dropped");
     }

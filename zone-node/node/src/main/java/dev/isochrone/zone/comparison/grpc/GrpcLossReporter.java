@@ -35,12 +35,14 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
     HomeVersions versions = directory.overrides().versions();
     Region region =
         directory.regionName(state.identity().orElseThrow().self().origin()).orElseThrow();
-    if (!FormatFeature.LOCALITIES.isOn(node.formatLevel())
-        || directory.tables().values().stream()
-            .map(table -> table.attributes().links())
-            .allMatch(links -> links.equals(Links.NONE) || links.equals(Links.NO_ROWS))) {
-      return true; // No counter runs ahead of another region, and no index or foreign key can tear.
-    } else if (versions.hasLoss(region, before)) {
+    boolean isGap =
+        versions.failovers().containsKey(region)
+            && directory.tables().values().stream()
+                .anyMatch(it -> it.attributes().isTransactional())
+            && FormatFeature.EXACT_LOSSES.isOn(node.formatLevel());
+    if (!isGap && !canLossDoHarm(directory)) {
+      return true;
+    } else if (isGap ? versions.hasGap(region) : versions.hasLoss(region, before)) {
       // The freeze refuses the blocks of nodes that don't know of the loss.
       return state.isDeparting() || state.parts().freeze().homeVersion() >= versions.current();
     }
@@ -52,6 +54,14 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
             .setNowHlc(node.clock().now().packed())
             .build());
     return false;
+  }
+
+  /** Whether a counter may run ahead of another region, or an index or foreign key can tear. */
+  private boolean canLossDoHarm(Directory directory) {
+    return FormatFeature.LOCALITIES.isOn(node.formatLevel())
+        && directory.tables().values().stream()
+            .map(table -> table.attributes().links())
+            .anyMatch(links -> !links.equals(Links.NONE) && !links.equals(Links.NO_ROWS));
   }
 
   private synchronized void send(RecordLossRequest request) {
@@ -66,7 +76,8 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
                   (why, never) -> {
                     if (!why.isEmpty() && !why.equals(logged)) {
                       LOG.warn(
-                          "partitions with older disks wait for the global directory: {}", why);
+                          "partitions that have lost changes wait for the global directory: {}",
+                          why);
                     }
                   });
     }

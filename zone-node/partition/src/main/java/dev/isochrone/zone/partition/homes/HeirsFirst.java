@@ -44,6 +44,22 @@ public record HeirsFirst(Region region, Directory directory, PartitionMetadata l
         heir -> "this region is failed over, and its last writes must reach " + heir + " first");
   }
 
+  /**
+   * Whether the peer has inherited transactional rows, and gets a copy of all rows instead of the
+   * changes that it lacks. A copy has only the last write of each row.
+   */
+  public boolean skipsLateWrites(Origin peer) {
+    PeerProgress progress = log.parts().peers().get(peer);
+    if (!isFailedOver(region) || progress == null || progress.hasAllRows()) {
+      return false;
+    }
+    Optional<Region> heir = directory.regionName(peer);
+    return directory.tables().values().stream()
+        .filter(table -> table.attributes().isTransactional())
+        .flatMap(table -> heir.map(directory.overrides().formerHomes(table)::get).stream())
+        .anyMatch(former -> former.containsKey(region));
+  }
+
   private Optional<RegionEntry> findHeir(Change change) {
     return directory
         .table(change.key().tableId())

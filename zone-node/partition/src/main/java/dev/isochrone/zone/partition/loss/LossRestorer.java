@@ -33,12 +33,15 @@ public final class LossRestorer {
   private static final Refusal DIRECTORY_BEHIND =
       Refusal.of(RefusalCode.NOT_READY, "it knows of moved homes that this node's directory lacks");
 
-  /** Tells the directory of losses, so that sequences skip the values that were lost. */
+  /**
+   * Tells the directory of losses, so that sequences skip the values that were lost, and lost
+   * transactions count as incomplete.
+   */
   @FunctionalInterface
   public interface Reporter {
     Reporter NONE = (before, state) -> true;
 
-    /** Reports lost writes from before a time. True once the partition may serve. Never blocks. */
+    /** Reports lost writes from before a time. True once the partition may go on. Never blocks. */
     boolean report(HlcTimestamp before, PartitionMetadata state);
   }
 
