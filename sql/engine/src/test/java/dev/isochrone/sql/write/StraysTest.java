@@ -215,6 +215,22 @@ class StraysTest {
         .containsExactly("ap-south");
   }
 
+  @Test
+  void setHomeOf_whileAParentHasReturnedElsewhere_leavesNoGrandchildBehind() {
+    europe.run(
+        """
+        ALTER TABLE projects DROP CONSTRAINT parent;
+        ALTER TABLE projects ADD FOREIGN KEY (team) REFERENCES teams INITIALLY DEFERRED;
+        BEGIN;
+        DELETE FROM teams;
+        INSERT INTO teams (id, sql_home) VALUES (1, 'us-east')""");
+
+    europe.run("ALTER TABLE projects SET (home_of = 'team'); COMMIT");
+
+    assertThat(europe.run("SELECT sql_home FROM projects UNION SELECT sql_home FROM files"))
+        .containsExactly("us-east");
+  }
+
   /** Gives the projects a second key, whose parent is in ap-south. */
   private void addPayers(String validity) {
     europe.run(
