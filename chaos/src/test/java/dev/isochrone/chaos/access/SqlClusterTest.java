@@ -126,12 +126,17 @@ class SqlClusterTest {
   @ValueSource(
       strings = {
         "INSERT INTO copies TABLE originals",
+        "INSERT INTO plain_copies SELECT count(*) FROM originals",
         "BEGIN; TABLE originals; CREATE TABLE conclusions (); COMMIT",
         "SET default_transaction_isolation = serializable; COMMIT; INSERT INTO copies TABLE originals"
       })
   void commit_hasCopiedARowThatNoStandbyGets_failsWithoutATimeout(String copy) throws Exception {
     us.run("CREATE TABLE IF NOT EXISTS originals (id uuid PRIMARY KEY)");
     eu.run("CREATE TABLE IF NOT EXISTS copies (id uuid PRIMARY KEY)");
+    if (copy.contains("plain_copies")) {
+      cluster.administer("table create plain_copies --key n:int64 --home eu-west");
+      await().atMost(DEADLINE).until(() -> eu.state("TABLE plain_copies"), DONE::equals);
+    }
     cluster.administer("replication pause --from us-east --to eu-west");
     try (Sql copier = connect(EU, "root")) {
       us.run("INSERT INTO originals VALUES (gen_random_uuid())");

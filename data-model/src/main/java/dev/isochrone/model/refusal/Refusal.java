@@ -16,7 +16,8 @@ import java.util.Optional;
  *     Longer messages are cut to {@value #MESSAGE_CHARACTERS_MAX} characters.
  * @param region ELSEWHERE: the region to send the request to
  * @param homeEpoch the epoch under which {@code region} is the row's home; 0 if it does not apply
- * @param retryAfter LATER: the delay after which a retry makes sense; zero for an immediate retry
+ * @param retryAfter LATER: the delay after which a retry makes sense; zero for an immediate retry.
+ *     READ_AGAIN: a delay says that the transaction has lacked a leader or standby
  * @param endpoint ELSEWHERE: the server to send the request to, if it is known
  * @param current CONDITION_FAILED: the current row, for callers that may read it
  */

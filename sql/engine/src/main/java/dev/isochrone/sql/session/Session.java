@@ -36,12 +36,6 @@ import org.jspecify.annotations.Nullable;
  * thrown. Only {@link #interrupt} may come from another thread.
  */
 public final class Session implements AutoCloseable {
-  /** How often a request runs again after conflicts. */
-  private static final int REPEATS_MAX = 10;
-
-  /** A request that lacks a leader or standby does not run again once it has lasted so long. */
-  private static final Duration OUTAGE_MAX = Duration.ofSeconds(10);
-
   private final Client client;
   private final Settings settings;
   private final SessionDatabase database;
@@ -56,15 +50,8 @@ public final class Session implements AutoCloseable {
   /** Whether a rollback would undo all that this request has done. */
   private boolean isRepeatable;
 
-  private int repeats;
+  private Repeats repeats;
   private long lockMark;
-  private long requestNanos;
-
-  /** The statements that this run of the request has completed. */
-  private int completed;
-
-  /** The position of the furthest statement that has failed in an earlier run; -1 for none. */
-  private int furthestFailed;
 
   /**
    * Opens a session.
@@ -103,6 +90,7 @@ public final class Session implements AutoCloseable {
     this.transactions = new TransactionBlocks(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
     this.recentPlans = new RecentPlans(context, statements);
+    this.repeats = new Repeats(context);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
     try {
       settings.logIn(context.authority().logIn(), database.database().state().settings());
@@ -177,10 +165,7 @@ public final class Session implements AutoCloseable {
     statements.beginRequest();
 
     isRepeatable = transactions.state() == TransactionBlocks.State.IDLE;
-    repeats = 0;
-    requestNanos = context.engine().ticker().nanos();
-    completed = 0;
-    furthestFailed = -1;
+    repeats = new Repeats(context);
     lockMark = context.locks().mark();
   }
 
@@ -288,7 +273,7 @@ public final class Session implements AutoCloseable {
     OptionalLong rows = OptionalLong.empty();
     try {
       Optional<String> tag = run(portal, rowsMax, isLast);
-      completed++;
+      repeats.onCompleted();
       rows = OptionalLong.of(tag.map(Session::rowsOf).orElse(rowsMax));
       return tag;
     } finally {
@@ -349,9 +334,7 @@ public final class Session implements AutoCloseable {
   /** Begins any step of a statement. */
   private void enter(Optional<Statement> statement) {
     transactions.ensureBegun();
-    if (completed > furthestFailed) { // Repeats count towards the timeout of the failed statement.
-      context.startTimeout();
-    }
+    repeats.onStep();
     if (statement.isEmpty() || isExit(statement.get())) {
       return;
     } else if (transactions.state() == TransactionBlocks.State.FAILED) {
@@ -383,30 +366,16 @@ public final class Session implements AutoCloseable {
 
   /** Undoes the request if it failed by a conflict and can run again. Otherwise does nothing. */
   public boolean prepareRepeat(SqlException error) {
-    if (!mayPass(error)
+    if (!repeats.mayPass(error)
         || !isRepeatable
         || context.hasRunElsewhere()
-        || repeats >= REPEATS_MAX
         || !context.locks().undoSince(lockMark)) {
       return false;
     }
-    repeats++;
-    furthestFailed = Math.max(furthestFailed, completed);
-    completed = 0;
+    repeats.beginNextRun();
     fail();
     statements.undoRequest();
     return true;
-  }
-
-  private boolean mayPass(SqlException error) {
-    return switch (error.state()) {
-      case SERIALIZATION_FAILURE ->
-          error.isConflict()
-              || context.engine().ticker().nanos() - requestNanos < OUTAGE_MAX.toNanos();
-      // A deadlock over a lock of the session would only form again.
-      case DEADLOCK_DETECTED -> !context.locks().hasSessionLocks();
-      default -> false;
-    };
   }
 
   /** Ends a request, and returns the letter of {@code ReadyForQuery}. */

@@ -90,6 +90,7 @@ class SessionContext implements Context {
   private Instant statementStart;
   private Instant transactionStart;
   private OptionalLong deadlineNanos = OptionalLong.empty();
+  private OptionalLong failedCommitNanos = OptionalLong.empty();
 
   /**
    * Creates a context.
@@ -228,6 +229,25 @@ class SessionContext implements Context {
     transactionStart = statementStart;
   }
 
+  /** What the running statement has left of its timeout. */
+  Optional<Duration> timeLeft() {
+    return deadlineNanos.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Duration.ofNanos(deadlineNanos.getAsLong() - engine.ticker().nanos()));
+  }
+
+  /** Continues the timeout of a statement that runs again. */
+  void resumeTimeout(Duration left) {
+    deadlineNanos = OptionalLong.of(engine.ticker().nanos() + left.toNanos());
+  }
+
+  /** When the last commit of this session began, if it has failed. Later calls get nothing. */
+  OptionalLong takeFailedCommit() {
+    OptionalLong began = failedCommitNanos;
+    failedCommitNanos = OptionalLong.empty();
+    return began;
+  }
+
   void startTimeout() {
     Duration timeout = settings.statementTimeout();
     deadlineNanos =
@@ -242,11 +262,13 @@ class SessionContext implements Context {
    */
   void commit(Consumer<Runnable> commit) {
     OptionalLong deadline = deadlineNanos;
+    long began = engine.ticker().nanos();
     deadlineNanos = OptionalLong.empty();
     try {
       commit.accept(() -> checkTimeout(deadline));
     } catch (SqlException e) {
       deadlineNanos = deadline;
+      failedCommitNanos = OptionalLong.of(began);
       throw e;
     }
   }

@@ -417,7 +417,7 @@ public interface StoreTransaction {
   /**
    * Commits. As in PostgreSQL, the work of a commit has no timeout.
    *
-   * @param checkTimeout throws to end a wait for a closed table, or to prevent a further attempt
+   * @param checkTimeout throws to end a wait between two attempts. A staged commit ignores it
    */
   void commit(Runnable checkTimeout);
 

@@ -92,7 +92,7 @@ public final class Sequences {
         context.currentValues().put(LAST_USED, oid);
         return value;
       } catch (SqlException e) {
-        if (e.state() != SqlState.SERIALIZATION_FAILURE || attempt == ATTEMPTS_MAX) {
+        if (!e.isConflict() || attempt == ATTEMPTS_MAX) {
           throw e;
         }
       }

@@ -112,6 +112,7 @@ public final class MemoryStore implements Store {
   private volatile boolean canReadAllHomes = true;
   private volatile boolean hasMovedRows;
   private volatile Runnable interleaved = () -> {};
+  volatile Runnable beforeStatement = () -> {};
   volatile Runnable beforeWrite = () -> {};
 
   /** A cluster of the regions eu-west, which has this node, and us-east. */
@@ -488,6 +489,11 @@ public final class MemoryStore implements Store {
    */
   public void interleave(Runnable action) {
     interleaved = action;
+  }
+
+  /** Runs an action when a statement first uses the store. */
+  public void beforeStatement(Runnable action) {
+    beforeStatement = action;
   }
 
   /** Runs an action when a commit is about to write rows. If it throws, the commit fails. */

@@ -83,6 +83,7 @@ final class MemoryTransaction implements StoreTransaction {
 
   @Override
   public void nextStatement() {
+    store.beforeStatement.run();
     if (options.isReadCommitted()) {
       snapshot = -1;
     }

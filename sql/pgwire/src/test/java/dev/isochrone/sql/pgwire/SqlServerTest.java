@@ -176,9 +176,9 @@ class SqlServerTest {
     assertThat(waiter.query("SELECT n FROM t")).contains("D(0)");
   }
 
-  /** Each commit fails after four seconds. A delay marks the lack of a leader or standby. */
+  /** Each commit fails after 4.9 s. A delay marks the lack of a leader or standby. */
   @ParameterizedTest
-  @CsvSource({"5s, 0, 57014, 2", "5s, 20, 57014, 2", "0, 20, 40001, 3", "0, 0, 40001, 11"})
+  @CsvSource({"5s, 0, 57014, 2", "4s, 20, 57014, 1", "0, 20, 40001, 2", "0, 0, 40001, 11"})
   void request_commitKeepsFailing_runsAgainUntilItsDeadline(
       String timeout, int delayMillis, String state, int commits) throws IOException {
     RawClient client = session();
@@ -186,12 +186,12 @@ class SqlServerTest {
     Duration delay = Duration.ofMillis(delayMillis);
     store.beforeWrite(
         () -> {
-          nanos.addAndGet(Duration.ofSeconds(4).toNanos());
+          nanos.addAndGet(Duration.ofMillis(4_900).toNanos());
           throw errorOf(Refusal.later(RefusalCode.TRANSACTION_CONFLICT, "refused", delay));
         });
 
     assertThat(client.query("INSERT INTO t VALUES (1)")).isEqualTo("E(" + state + ") Z(I)");
-    assertThat(Duration.ofNanos(nanos.get())).isEqualTo(Duration.ofSeconds(4L * commits));
+    assertThat(Duration.ofNanos(nanos.get())).isEqualTo(Duration.ofMillis(4_900L * commits));
   }
 
   @Test
@@ -221,6 +221,26 @@ class SqlServerTest {
     assertThat(client.query("INSERT INTO t VALUES (1); COMMIT; TABLE t"))
         .contains("C(COMMIT)")
         .endsWith("E(57014) Z(I)");
+  }
+
+  /** Three statements take 4 s each, of their 5 s. The first commit meets a short election. */
+  @Test
+  void request_isLongAndItsCommitFailsAtOnce_runsAgainWithATimeoutForEachStatement()
+      throws IOException {
+    RawClient client = session();
+    client.query("CREATE TABLE t (k int PRIMARY KEY); SET statement_timeout = '5s'");
+    AtomicInteger failures = new AtomicInteger(1);
+    store.beforeStatement(() -> nanos.addAndGet(Duration.ofSeconds(4).toNanos()));
+    store.beforeWrite(
+        () -> {
+          if (failures.getAndDecrement() > 0) {
+            throw errorOf(Refusal.of(RefusalCode.NOT_READY, "no leader"));
+          }
+        });
+
+    assertThat(client.query("TABLE t; TABLE t; INSERT INTO t VALUES (1); SELECT"))
+        .endsWith("C(SELECT 1) Z(I)");
+    assertThat(Duration.ofNanos(nanos.get())).isEqualTo(Duration.ofSeconds(24));
   }
 
   private static SqlException errorOf(Refusal refusal) {

@@ -95,9 +95,9 @@
  *       were prepared.
  *   <li>With a deputy, no row is written before two regions have the verdict, or one of the two is
  *       failed over. So a commit survives one failover to the standbys.
- *   <li>A commit's time is later than all versions that it has read. In other regions than its only
- *       one, no cut can revert these any more. So no surviving transaction has read from a lost
- *       one.
+ *   <li>A commit's time is later than all versions that it has read. Unless it stays in one region,
+ *       or waives the standbys, these have the versions before it commits. So no transaction that
+ *       survives a failover has read from a lost one.
  * </ol>
  *
  * <h2>Example: the coordinator dies</h2>

@@ -256,21 +256,21 @@ final class NodeLocks {
    *   an election, a split, another commit       pause
    * </pre>
    */
-  Outcome<Transaction.Committed> commit(WriteConcern concern, Waiter timed) {
+  Outcome<Transaction.Committed> commit(WriteConcern concern) {
     for (int attempt = 0; ; attempt++) {
       Outcome<Transaction.Committed> outcome =
-          timed.repeatBlocking(
-              timed.deadline(transaction.commitRows()),
+          waiter.repeatBlocking(
+              waiter.deadline(transaction.commitRows()),
               refusal ->
                   transaction.isOpen() && !needsRepair(refusal) && !Refusals.isClosed(refusal),
-              () -> awaitCommit(deadline -> transaction.tryCommit(concern, deadline), timed));
+              () -> awaitCommit(deadline -> transaction.tryCommit(concern, deadline)));
       if (!(outcome instanceof Outcome.Refused<?> refused)
           || !transaction.isOpen()
           || !needsRepair(refused.refusal())
           || attempt == REPAIRS_MAX) {
         return outcome;
       }
-      timed.checkCancelled().run();
+      waiter.checkCancelled().run();
       if (Refusals.is(Refusals.CHANGED, refused.refusal())) {
         shareParents(/* waits= */ attempt >= IMPATIENT_REPAIRS);
       } else if (findsOrphans()) {
@@ -280,19 +280,22 @@ final class NodeLocks {
   }
 
   /** Commits without repairs. A conflict ends the transaction. */
-  Outcome<Transaction.Committed> commitOnce(WriteConcern concern, Waiter timed) {
-    return awaitCommit(deadline -> transaction.commit(concern, deadline), timed);
+  Outcome<Transaction.Committed> commitOnce(WriteConcern concern) {
+    return awaitCommit(deadline -> transaction.commit(concern, deadline));
   }
 
   /** An attempt may take effect, so a cancellation or timeout only prevents the next one. */
-  private Outcome<Transaction.Committed> awaitCommit(
-      Waiter.Attempt<Transaction.Committed> commit, Waiter timed) {
-    var outcome = timed.start(commit, timed.deadline(transaction.commitRows()));
+  private Outcome<Transaction.Committed> awaitCommit(Waiter.Attempt<Transaction.Committed> commit) {
+    var outcome = waiter.start(commit, waiter.deadline(transaction.commitRows()));
     try {
-      return timed.await(outcome);
+      return waiter.await(outcome);
     } catch (SqlException cancelled) {
       transaction.stopRepeats();
-      return timed.uncancellable().await(outcome);
+      Outcome<Transaction.Committed> last = waiter.uncancellable().await(outcome);
+      if (last instanceof Outcome.Refused<?> refused && Refusals.isOutage(refused.refusal())) {
+        throw cancelled;
+      }
+      return last;
     }
   }
 

@@ -113,6 +113,7 @@ final class NodeTransaction implements StoreTransaction {
   private boolean isFlexible;
 
   private Duration lockTimeout = Duration.ZERO;
+  private Runnable checkCommitTimeout = () -> {};
   private @Nullable Begun begun;
   private Optional<Traffic> traffic = Optional.empty();
 
@@ -150,7 +151,7 @@ final class NodeTransaction implements StoreTransaction {
     this.grants = grants;
     this.transactions = transactions;
     this.options = options;
-    this.waiter = waiter;
+    this.waiter = waiter.with(() -> checkCommitTimeout.run());
     this.seen = seen;
     this.namedLocks = namedLocks;
     this.closed = closed;
@@ -935,21 +936,30 @@ final class NodeTransaction implements StoreTransaction {
     } else if (begun != null && isHeld) {
       closed.repeat(List::of, waiter, () -> SqlErrors.valueOf(begun().locks().validate()));
     }
-    if (begun != null
-        && options.isReadCommitted()) { // Other levels close all tables that they read.
+    if (options.isReadCommitted()) { // Other levels close all tables that they read.
+      awaitStandbys();
+    }
+  }
+
+  /** Protects the reads of a transaction whose writes take another way than its commit. */
+  private void awaitStandbys() {
+    if (begun != null) {
       Step.Ok unused = valueOf(begun.transaction().staging().awaitStandbys(waiter.deadline()));
     }
   }
 
   @Override
   public void commit(Runnable checkTimeout) {
+    checkCommitTimeout = checkTimeout;
     try {
+      if (plain.hasWrites()) {
+        awaitStandbys();
+      }
       plain.commit(options.concern());
       if (begun != null && isHeld && !plain.hasWrites()) {
         namedLocks.guard(begun.transaction());
-        Waiter timed = waiter.with(checkTimeout);
         Transaction.Committed committed =
-            closed.repeat(begun.transaction()::closedTables, timed, () -> tryCommit(timed));
+            closed.repeat(begun.transaction()::closedTables, waiter, this::tryCommit);
         committed.versions().forEach(version -> seen.updateAndGet(token -> token.with(version)));
       }
     } finally {
@@ -957,12 +967,10 @@ final class NodeTransaction implements StoreTransaction {
     }
   }
 
-  private Transaction.Committed tryCommit(Waiter timed) {
+  private Transaction.Committed tryCommit() {
     NodeLocks locks = begun().locks();
     return SqlErrors.valueOf(
-        isFlexible
-            ? locks.commit(options.concern(), timed)
-            : locks.commitOnce(options.concern(), timed));
+        isFlexible ? locks.commit(options.concern()) : locks.commitOnce(options.concern()));
   }
 
   @Override

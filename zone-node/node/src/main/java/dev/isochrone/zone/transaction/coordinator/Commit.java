@@ -267,7 +267,7 @@ record Commit(
         partition -> calls.tell(partition, new Call.Conclude(TransactionCommand.Decide.abort(id))));
     return Step.refused(
         Refusals.isTransientOrUnknown(cause)
-            ? Refusals.gaveUp("a partition did not prepare the commit: " + cause.message())
+            ? Refusals.asConflict("a partition did not prepare the commit: ", cause)
             : cause);
   }
 

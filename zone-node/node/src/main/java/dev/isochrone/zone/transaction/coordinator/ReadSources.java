@@ -6,6 +6,8 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
@@ -32,7 +34,7 @@ import java.util.concurrent.ConcurrentMap;
  * </pre>
  *
  * For example, a transaction copies a new payment in us-east into a shipment in eu-west. It commits
- * once the standby of us-east has the payment.
+ * once the standby of us-east has the payment. A commit that waives the standbys skips all this.
  */
 final class ReadSources {
   private final Calls calls;
@@ -68,15 +70,24 @@ final class ReadSources {
     SortedMap<Origin, HlcTimestamp> unsafe = new TreeMap<>();
     for (Map.Entry<Origin, HlcTimestamp> read : times.entrySet()) {
       Origin region = read.getKey();
-      if (routes.mayHaveReverted(region, read.getValue(), homeVersion)) {
-        throw Refusals.REVERTED.asException();
-      } else if (!participants.contains(region)
+      for (Cut cut : routes.cutsAfter(region, homeVersion)) {
+        requireKept(cut, read.getValue());
+      }
+      if (!participants.contains(region)
           && !routes.isFailedOver(region) // Its cut is known, and has kept the rows.
           && read.getValue().isAfter(promised.getOrDefault(region, HlcTimestamp.MIN))) {
         unsafe.put(region, read.getValue());
       }
     }
     return awaitStandbys(routes, unsafe, deadline);
+  }
+
+  /** A cut at MAX keeps whatever the heirs have, which may be anything. */
+  private static void requireKept(Cut cut, HlcTimestamp read) throws RefusedException {
+    HlcTimestamp at = cut.at().orElseThrow(HomeRefusals.REVERTING::asException);
+    if (read.isAfter(at) || at.equals(HlcTimestamp.MAX)) {
+      throw Refusals.REVERTED.asException();
+    }
   }
 
   /** Waits until the standbys of each region have its versions up to a time. */

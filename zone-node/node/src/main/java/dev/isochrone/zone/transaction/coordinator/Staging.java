@@ -85,7 +85,7 @@ public final class Staging {
     return transaction.statement(
         () ->
             calls.repeatUnlessAway(
-                refusal -> !Refusals.is(Refusals.REVERTED, refusal),
+                Refusals::isOutage,
                 deadline,
                 () -> sources.awaitSafe(calls.routes(), Set.of(), deadline).then(any -> Step.OK)));
   }

@@ -622,7 +622,8 @@ public final class Transaction {
       return reads.hasCutRanges();
     }
     return refusal.code() == RefusalCode.TRANSACTION_CONFLICT
-        && Stream.of(Refusals.SKIPPED, Refusals.TABLE_GONE, SchemaVersions.CHANGED)
+        && Stream.of(
+                Refusals.SKIPPED, Refusals.TABLE_GONE, Refusals.REVERTED, SchemaVersions.CHANGED)
             .noneMatch(lasting -> Refusals.is(lasting, refusal));
   }
 

@@ -51,7 +51,14 @@ public final class Refusals {
 
   /** Turns a refusal into one that ends the transaction, and lets its caller begin again. */
   public static Refusal asConflict(Refusal cause) {
-    return isTransient(cause) ? gaveUp(cause.message()) : conflict(cause.message());
+    return asConflict("", cause);
+  }
+
+  /** The same with some words before the message. */
+  public static Refusal asConflict(String prefix, Refusal cause) {
+    return isTransientOrUnknown(cause) && cause.code() != RefusalCode.LOCKED
+        ? gaveUp(prefix + cause.message())
+        : conflict(prefix + cause.message());
   }
 
   public static Refusal tooLarge(String limit) {
@@ -69,7 +76,15 @@ public final class Refusals {
     return refusal.kind() == RefusalKind.LATER || refusal.kind() == RefusalKind.ELSEWHERE;
   }
 
-  /** The same, unless its region is away: for calls that a statement can do without. */
+  /** Whether a call or transaction had no effect, and only needs more time. */
+  public static boolean isOutage(Refusal refusal) {
+    return isTransient(refusal)
+        || (refusal.kind() == RefusalKind.READ_AGAIN && !refusal.retryAfter().isZero());
+  }
+
+  /**
+   * As {@link #isTransient}, unless its region is away: for calls that a statement can do without.
+   */
   public static boolean isTransientUnlessAway(Refusal refusal) {
     return isTransient(refusal) && !AwayRefusals.isAway(refusal);
   }

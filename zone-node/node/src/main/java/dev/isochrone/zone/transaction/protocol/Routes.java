@@ -299,16 +299,12 @@ public record Routes(Directory directory) {
         .isPresent();
   }
 
-  /** Whether a cut after a home version may have reverted the region's versions up to a time. */
-  public boolean mayHaveReverted(Origin origin, HlcTimestamp upTo, int homeVersion) {
-    for (Cut cut : versions().cuts()) {
-      if (cut.since() > homeVersion
-          && directory.regionName(origin).equals(Optional.of(cut.region()))
-          && cut.at().filter(at -> !at.equals(HlcTimestamp.MAX) && !upTo.isAfter(at)).isEmpty()) {
-        return true;
-      }
-    }
-    return false;
+  /** The region's cuts after a home version. */
+  public List<Cut> cutsAfter(Origin origin, int homeVersion) {
+    return versions().cuts().stream()
+        .filter(cut -> cut.since() > homeVersion)
+        .filter(cut -> directory.regionName(origin).equals(Optional.of(cut.region())))
+        .toList();
   }
 
   public boolean hasOpenCut(Origin origin) {
