@@ -122,6 +122,30 @@ class HomesOfChildrenTest {
     run("verify --indexes");
   }
 
+  @Test
+  void lostRegion_failedOverAndThenForgotten_itsTenantsGetNewChildren(@TempDir Path dir)
+      throws Exception {
+    try (Cluster own = new Cluster(dir, Set.of(EU, US, ASIA), 1);
+        Sql heir = own.connectSql(EU)) {
+      heir.run(
+          "CREATE TABLE customers (id serial PRIMARY KEY) WITH (locality = 'by-row')",
+          "INSERT INTO customers (sql_home) VALUES ('us-east')");
+      own.kill(US);
+      String child =
+          CHILD + "; INSERT INTO %1$s SELECT n * 1024, id FROM customers, generate_series(0, 2) n";
+
+      own.run(EU, "region failover us-east --to eu-west --isolated", any -> {}).requireDone();
+      heir.run(child.formatted("orders", "customers"));
+      own.run(EU, "region forget us-east --lost --yes", any -> {}).requireDone();
+      heir.run(child.formatted("reviews", "customers"), AGAIN);
+
+      assertThat(heir.rows("SELECT DISTINCT o.sql_home, r.sql_home FROM orders o, reviews r"))
+          .singleElement()
+          .asString()
+          .matches("us-east.us-east");
+    }
+  }
+
   private void createShop(String schema, String options) throws SQLException {
     eu.run(
         "CREATE SCHEMA " + schema,
