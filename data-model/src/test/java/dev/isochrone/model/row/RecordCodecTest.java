@@ -93,7 +93,7 @@ class RecordCodecTest {
     "18, 128, MALFORMED", // a home epoch above 2^31
     "33, 1, NEWER_FORMAT", // a key id
     "34, 0, NEWER_FORMAT", // cause 0
-    "34, 8, NEWER_FORMAT",
+    "34, 9, NEWER_FORMAT",
     "35, 1, MALFORMED", // a plain write with a cause id
     "36, 2, TRUNCATED" // two context entries, which do not fit into the record
   })
