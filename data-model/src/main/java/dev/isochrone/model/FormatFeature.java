@@ -170,7 +170,9 @@ public enum FormatFeature {
    * Heirs keep receipts of the writes that they complete, versions name a patch as their cause, and
    * the directory records the gaps in a failed region's late writes.
    */
-  EXACT_LOSSES(5);
+  EXACT_LOSSES(5),
+  /** The move of a partition key records the key's home value. */
+  VALUES_OF_MOVED_KEYS(5);
 
   private final int level;
 

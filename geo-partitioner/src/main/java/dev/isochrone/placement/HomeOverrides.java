@@ -51,8 +51,14 @@ public record HomeOverrides(
    *
    * @param epoch at least 2, because epoch 1 is the original home
    * @param former the other regions that were their home, with the home version that ended that
+   * @param value the token of a key's home value, if it is known
    */
-  public record MovedHome(Region home, int epoch, SortedMap<Region, Integer> former) {
+  public record MovedHome(
+      Region home, int epoch, SortedMap<Region, Integer> former, Optional<Bytes> value) {
+    public MovedHome(Region home, int epoch, SortedMap<Region, Integer> former) {
+      this(home, epoch, former, Optional.empty());
+    }
+
     public MovedHome(Region home, int epoch) {
       this(home, epoch, Collections.emptySortedMap());
     }
@@ -112,10 +118,7 @@ public record HomeOverrides(
     return new IndexedMap<>(moved, all -> new Index(formerHomes(all), known));
   }
 
-  /**
-   * The moved home of the rows with this key; empty if it was not moved. An override for the
-   * partition key takes precedence over one for the home value.
-   */
+  /** The moved home of this key's partition key, or else of its home value. */
   public Optional<MovedHome> find(TableSpec table, Key key) {
     if (!byTable.containsKey(table.id())) {
       return Optional.empty();
@@ -177,11 +180,7 @@ public record HomeOverrides(
     return with(table, tokenOfPartitionKey(table, key), to);
   }
 
-  /**
-   * A copy in which the home of all rows with the same home value as this key is moved.
-   *
-   * @throws IllegalArgumentException if the table's home rule does not depend on exactly one column
-   */
+  /** A copy in which this key's home value is moved. The rule must have exactly one column. */
   public HomeOverrides withHomeValue(TableSpec table, Key key, MovedHome to) {
     Bytes token =
         tokenOfHomeValue(table, key)

@@ -147,6 +147,26 @@ class StraysOnNodesTest {
         .containsExactly("us-east");
   }
 
+  @Test
+  void query_namesItsRegionAfterAKeyHasMovedThereAndBack_isLocal() throws Exception {
+    eu.run(
+        "CREATE TABLE desks (r text, id int, n int, PRIMARY KEY (r, id)) WITH (home_column = 'r', partition_key = 'r, id')",
+        "INSERT INTO desks VALUES ('eu-west', 1, 1), ('us-east', 1, 1)");
+    String query = "SELECT count(*) FROM desks WHERE r = current_region()";
+
+    cluster.run(EU, "home move desks --key eu-west/1 --to us-east", any -> {}).requireDone();
+    assertThat(eu.rows(query)).containsExactly("1");
+    cluster.run(EU, "home move desks --key eu-west/1 --to eu-west", any -> {}).requireDone();
+
+    for (String rewrite : List.of("RESET ALL", "ALTER TABLE desks ALTER n TYPE bigint")) {
+      eu.run("RESET ALL", rewrite);
+      for (Sql sql : List.of(us, eu)) {
+        sql.run("SET isochrone.regions = 'local'");
+        assertThat(sql.rows(query)).containsExactly("1");
+      }
+    }
+  }
+
   @AfterEach
   void resetSessions() throws SQLException {
     eu.run("ROLLBACK", "RESET ALL");

@@ -1,6 +1,7 @@
 package dev.isochrone.model.home;
 
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.TableName;
 import java.time.Instant;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
  * @param former the other regions that were their home, with the home version that ended that
  * @param time of the last move; empty after the removal of a region
  * @param takenFrom the regions whose failovers moved the rows here, the earliest first
+ * @param value the token of a key's home value; empty for wider scopes, and if it is not known
  */
 public record MovedScope(
     TableName table,
@@ -25,7 +27,20 @@ public record MovedScope(
     SortedMap<Region, Integer> former,
     MoveReason reason,
     Optional<Instant> time,
-    List<Region> takenFrom) {
+    List<Region> takenFrom,
+    Optional<Bytes> value) {
+  public MovedScope(
+      TableName table,
+      ScopeId scope,
+      Region home,
+      int epoch,
+      SortedMap<Region, Integer> former,
+      MoveReason reason,
+      Optional<Instant> time,
+      List<Region> takenFrom) {
+    this(table, scope, home, epoch, former, reason, time, takenFrom, Optional.empty());
+  }
+
   public MovedScope {
     former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
     takenFrom = List.copyOf(takenFrom);
@@ -36,7 +51,11 @@ public record MovedScope(
 
   /** The same scope after its table was renamed. */
   public MovedScope of(TableName renamed) {
-    return new MovedScope(renamed, scope, home, epoch, former, reason, time, takenFrom);
+    return new MovedScope(renamed, scope, home, epoch, former, reason, time, takenFrom, value);
+  }
+
+  public MovedScope withValue(Optional<Bytes> token) {
+    return new MovedScope(table, scope, home, epoch, former, reason, time, takenFrom, token);
   }
 
   /** The same home for the rows of another scope. */
@@ -50,6 +69,6 @@ public record MovedScope(
     SortedMap<Region, Integer> homes = new TreeMap<>(former);
     homes.put(home, version);
     homes.remove(to);
-    return new MovedScope(table, part, to, version, homes, why, Optional.of(at), failed);
+    return new MovedScope(table, part, to, version, homes, why, Optional.of(at), failed, value);
   }
 }

@@ -219,6 +219,7 @@ public final class HomeSuccession {
         moved.takenFrom().stream()
             .takeWhile(region -> !region.equals(home))
             .filter(region -> !ending.contains(region))
-            .toList());
+            .toList(),
+        moved.value());
   }
 }

@@ -1,5 +1,6 @@
 package dev.isochrone.region.directory;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Region;
@@ -27,6 +28,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the homes of scopes in a global directory that has a cluster. Pure functions. */
@@ -64,6 +66,24 @@ public record HomeScopes(GlobalDirectoryState state) {
                 path.ruleHome()
                     .filter(region -> ruleHomes(table).contains(region))
                     .map(region -> ofRuleHome(table, region)));
+  }
+
+  /** Gives a key the home value of its path, so that scans of other values can leave it out. */
+  public MovedScope locate(MovedScope moved, ScopePath path) {
+    return FormatFeature.VALUES_OF_MOVED_KEYS.isOn(state.formatLevel())
+        ? moved.withValue(path.value())
+        : moved;
+  }
+
+  /** The tokens of the values that a table's rule lists, with those in a table of the same rule. */
+  public Map<Bytes, Bytes> translateValues(TableSpec from, TableSpec to) {
+    Stream<String> values =
+        from.placement().rule() instanceof HomeRule.ByValue rule
+            ? rule.regions().keySet().stream()
+            : Sets.union(state.regions().keySet(), state.departures().byRegion().keySet()).stream()
+                .map(Region::name);
+    return values.collect(
+        Collectors.toMap(name -> value(from, name).token(), name -> value(to, name).token()));
   }
 
   /** The table's scopes whose home is this region, moved or not. */
@@ -203,7 +223,7 @@ public record HomeScopes(GlobalDirectoryState state) {
         SortedMap<Bytes, HomeOverrides.MovedHome> homes =
             byTable.computeIfAbsent(table.id(), id -> new TreeMap<>());
         HomeOverrides.MovedHome home =
-            new HomeOverrides.MovedHome(moved.home(), moved.epoch(), moved.former());
+            new HomeOverrides.MovedHome(moved.home(), moved.epoch(), moved.former(), moved.value());
         homes.put(moved.scope().token(), home);
         // Clients of the first release know only the tokens of keys and values.
         valuesIn(table, moved.scope())

@@ -84,6 +84,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with any staged commits, and one choice of standbys or more. */
   private static final int WITH_STANDBYS = 15;
 
+  /** Format with any choices of standbys, and the home value of one moved key or more. */
+  private static final int WITH_KEY_VALUES = 16;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -137,6 +140,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_STANDBYS) {
       HomeCodecs.standbys(out, state.homes().versions().standbys());
     }
+    if (format >= WITH_KEY_VALUES) {
+      HomeCodecs.values(out, state.homes());
+    }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -149,6 +155,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (state.homes().all().stream().anyMatch(moved -> moved.value().isPresent())) {
+      return WITH_KEY_VALUES;
+    }
     if (!state.homes().versions().standbys().isEmpty()) {
       return WITH_STANDBYS;
     }
@@ -194,7 +203,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_STANDBYS ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_KEY_VALUES ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -231,6 +240,10 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_STANDBYS) {
       HomeVersions versions = state.homes().versions().withStandbys(HomeCodecs.standbys(in));
       state = state.copy(next -> next.homes = next.homes.with(versions));
+    }
+    if (format >= WITH_KEY_VALUES) {
+      MovedHomes homes = HomeCodecs.withValues(state.homes(), in);
+      state = state.copy(next -> next.homes = homes);
     }
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }

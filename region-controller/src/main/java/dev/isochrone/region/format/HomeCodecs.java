@@ -25,6 +25,7 @@ import dev.isochrone.region.homes.HomeCommand.FailOver;
 import dev.isochrone.region.homes.HomeCommand.MoveHome;
 import dev.isochrone.region.homes.HomeRequest;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -183,6 +184,19 @@ final class HomeCodecs {
           "moved homes are not ascending, or their history is too long");
     }
     return homes;
+  }
+
+  /** The home value of each scope, in their order. */
+  static void values(ByteWriter out, MovedHomes homes) {
+    homes.all().forEach(moved -> CodecSupport.optional(out, moved.value(), ByteWriter::raw));
+  }
+
+  static MovedHomes withValues(MovedHomes homes, ByteReader in) throws FormatException {
+    List<MovedScope> scopes = new ArrayList<>();
+    for (MovedScope moved : homes.all()) {
+      scopes.add(moved.withValue(CodecSupport.optional(in, HomeCodecs::token)));
+    }
+    return homes.with(scopes);
   }
 
   private static void moved(ByteWriter out, MovedScope moved) {

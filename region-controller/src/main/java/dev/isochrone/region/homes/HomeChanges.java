@@ -111,7 +111,7 @@ final class HomeChanges {
         () ->
             commit(
                 next,
-                withOwned(table, present, move),
+                withOwned(table, scopes.locate(present, move.path()), move),
                 new HomeChange(
                     next.current(),
                     move.request().id(),

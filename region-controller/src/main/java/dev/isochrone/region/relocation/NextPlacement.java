@@ -236,7 +236,7 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
         "only values and keys can leave their domain; name those, or see 'isochrone table relocate'");
     return present.home().equals(to)
         ? Optional.empty()
-        : Optional.of(moved(present, path.scope(), to));
+        : Optional.of(moved(scopes().locate(present, path), path.scope(), to));
   }
 
   private MovedScope moved(MovedScope present, ScopeId scope, Region to) {

@@ -57,10 +57,12 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
   /** Further moves, whose new tokens a gateway has computed from the keys of rows. */
   List<MovedScope> byTokens(Map<Bytes, Bytes> newTokens) {
     List<MovedScope> moves = new ArrayList<>();
+    Map<Bytes, Bytes> values = new HomeScopes(state).translateValues(old, hidden);
     for (MovedScope moved : state.homes().of(old.name()).values()) {
       Bytes token = newTokens.get(moved.scope().token());
       if (token != null && !state.homes().of(hidden.name()).containsKey(token)) {
-        moves.add(inherit(moved, new ScopeId(moved.scope().kind(), token, moved.scope().name())));
+        ScopeId scope = new ScopeId(moved.scope().kind(), token, moved.scope().name());
+        moves.add(inherit(moved, scope).withValue(moved.value().map(values::get)));
       }
     }
     return moves;

@@ -121,6 +121,34 @@ class HomesGoldenTest {
             }));
   }
 
+  @Test
+  void valuesOfKeys_matchGoldenFile() throws Exception {
+    ScopeId key = new ScopeId(ScopeId.Kind.KEY, TOKEN, Optional.empty());
+    MovedScope moved =
+        new MovedScope(
+                ORDERS,
+                key,
+                EU,
+                4,
+                new TreeMap<>(),
+                MoveReason.FAILOVER,
+                Optional.empty(),
+                List.of())
+            .withValue(Optional.of(hex("ffeeddccbbaa99887766554433221100")));
+
+    DirectoryGoldenTest.require(
+        "global-state-key-values",
+        new GlobalStateCodec(),
+        GlobalDirectoryState.EMPTY.copy(
+            next -> {
+              next.version = 12;
+              next.cluster = Optional.of(Places.CLUSTER);
+              next.formatLevel = 5;
+              next.homes =
+                  MovedHomes.of(new HomeVersions(4, new TreeMap<>()), List.of(moved), List.of());
+            }));
+  }
+
   private static void require(String name, GlobalDirectoryCommand command) throws Exception {
     DirectoryGoldenTest.require("global-" + name, new GlobalDirectoryCommandCodec(), command);
   }

@@ -15,18 +15,18 @@ import dev.isochrone.placement.Home;
 import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.HomeOverrides.MovedHome;
 import dev.isochrone.placement.TableHomes;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 
 /** Tells which homes a scan must ask. Pure. */
 public final class ScannedHomes {
@@ -45,11 +45,14 @@ public final class ScannedHomes {
     }
     HomeOverrides overrides = directory.overrides();
     Map<Bytes, MovedHome> moved = overrides.byTable().get(table.id());
-    MovedHome ofValue =
-        moved == null ? null : moved.get(overrides.tokenOfValue(table, prefix.parts().get(0)));
+    if (moved == null) {
+      return TableHomes.byRule(directory, table, prefix).map(home -> new TreeSet<>(Set.of(home)));
+    }
+    Bytes value = overrides.tokenOfValue(table, prefix.parts().get(0));
+    MovedHome ofValue = moved.get(value);
     if (ofValue != null) { // The rule may give it no home: it can name a removed region.
       return Outcome.done(
-          withMovedKeys(directory, table, ofValue.home(), ofValue.former().keySet()));
+          withMovedKeys(directory, table, value, ofValue.home(), ofValue.former().keySet()));
     }
     return TableHomes.byRule(directory, table, prefix)
         .map(
@@ -58,8 +61,9 @@ public final class ScannedHomes {
                     .findRuleHome(table, byRule)
                     .map(
                         heir ->
-                            withMovedKeys(directory, table, heir.home(), heir.former().keySet()))
-                    .orElseGet(() -> withMovedKeys(directory, table, byRule, Set.of())));
+                            withMovedKeys(
+                                directory, table, value, heir.home(), heir.former().keySet()))
+                    .orElseGet(() -> withMovedKeys(directory, table, value, byRule, Set.of())));
   }
 
   /**
@@ -85,11 +89,12 @@ public final class ScannedHomes {
   }
 
   /**
-   * The home of a value, and those of the keys that may have moved out of it. Tokens hide the keys,
-   * but such a key has once had the same home as its value.
+   * The home of a value, and those of the keys that may have moved out of it. If the directory
+   * lacks the value of a key, only its former homes tell: it has once had the same home as its
+   * value.
    */
   private static SortedSet<Region> withMovedKeys(
-      Directory directory, TableSpec table, Region home, Set<Region> former) {
+      Directory directory, TableSpec table, Bytes value, Region home, Set<Region> former) {
     Set<Region> visited = Sets.union(former, Set.of(home));
     // A removal erases a region from all former homes, even if it joins again.
     boolean knowsFormerHomes =
@@ -99,10 +104,12 @@ public final class ScannedHomes {
     NavigableSet<Region> homes = new TreeSet<>(Set.of(home));
     for (MovedHome key : movedKeys(directory, table)) {
       boolean mayBelong =
-          !knowsFormerHomes
-              || key.former().isEmpty()
-              || visited.contains(key.home())
-              || !Collections.disjoint(visited, key.former().keySet());
+          key.value().isPresent()
+              ? key.value().get().equals(value)
+              : (!knowsFormerHomes
+                  || key.former().isEmpty()
+                  || visited.contains(key.home())
+                  || !Collections.disjoint(visited, key.former().keySet()));
       if (mayBelong && directory.mayHold(table, home, key.home())) {
         homes.add(key.home());
       }
@@ -110,7 +117,10 @@ public final class ScannedHomes {
     return homes;
   }
 
-  /** The moves of single partition keys, and of values that the rule does not list. */
+  /**
+   * The moves of single partition keys, and of values that the rule does not list. It leaves out
+   * the keys that are known to be in the home of their value again.
+   */
   public static Collection<MovedHome> movedKeys(Directory directory, TableSpec table) {
     HomeOverrides overrides = directory.overrides();
     Map<Bytes, MovedHome> all = overrides.byTable().get(table.id());
@@ -122,10 +132,30 @@ public final class ScannedHomes {
         .regions()
         .keySet()
         .forEach(region -> rest.remove(overrides.tokenOfRuleHome(table, region)));
-    values(directory, table)
-        .keySet()
-        .forEach(value -> rest.remove(overrides.tokenOfValue(table, new KeyPart.Text(value))));
+    Map<Bytes, Region> homes = homesOfValues(directory, table);
+    rest.keySet().removeAll(homes.keySet());
+    rest.values().removeIf(key -> key.value().map(homes::get).equals(Optional.of(key.home())));
     return rest.values();
+  }
+
+  /** The present home of each value that the rule lists, by its token, in the order of values. */
+  private static Map<Bytes, Region> homesOfValues(Directory directory, TableSpec table) {
+    HomeOverrides overrides = directory.overrides();
+    Map<Bytes, MovedHome> moved =
+        overrides.byTable().getOrDefault(table.id(), Collections.emptySortedMap());
+    Map<Bytes, Region> homes = new LinkedHashMap<>();
+    values(directory, table)
+        .forEach(
+            (value, byRule) -> {
+              Bytes token = overrides.tokenOfValue(table, new KeyPart.Text(value));
+              MovedHome own = moved.get(token);
+              homes.put(token, own == null ? homeOfRegion(overrides, table, byRule) : own.home());
+            });
+    return homes;
+  }
+
+  private static Region homeOfRegion(HomeOverrides overrides, TableSpec table, Region byRule) {
+    return overrides.findRuleHome(table, byRule).map(MovedHome::home).orElse(byRule);
   }
 
   /** The values that the rule lists, with the regions that it gives them. */
@@ -152,21 +182,12 @@ public final class ScannedHomes {
 
   /** The home of each value of the rule or, if it lists none, of each of its regions. */
   private static List<Region> presentHomes(Directory directory, TableSpec table) {
-    HomeOverrides overrides = directory.overrides();
-    Map<Bytes, MovedHome> moved =
-        overrides.byTable().getOrDefault(table.id(), Collections.emptySortedMap());
-    UnaryOperator<Region> ofRegion =
-        region -> overrides.findRuleHome(table, region).map(MovedHome::home).orElse(region);
-    List<Region> homes = new ArrayList<>();
-    values(directory, table)
-        .forEach(
-            (value, byRule) -> {
-              MovedHome own = moved.get(overrides.tokenOfValue(table, new KeyPart.Text(value)));
-              homes.add(own == null ? ofRegion.apply(byRule) : own.home());
-            });
+    Map<Bytes, Region> homes = homesOfValues(directory, table);
     return homes.isEmpty()
-        ? table.placement().rule().homes().stream().map(ofRegion).toList()
-        : homes;
+        ? table.placement().rule().homes().stream()
+            .map(region -> homeOfRegion(directory.overrides(), table, region))
+            .toList()
+        : List.copyOf(homes.values());
   }
 
   /** Whether rows of two tables with equal partition keys have the same slot and home. */

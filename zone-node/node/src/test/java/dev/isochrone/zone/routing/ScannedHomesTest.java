@@ -21,6 +21,7 @@ import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.zone.partition.TwoRegions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -54,6 +55,23 @@ class ScannedHomesTest {
 
     moveValue(ORDERS, "ap-south", ASIA, EU);
     assertThat(homes("ap-south")).containsExactly(EU, US);
+  }
+
+  @Test
+  void ofRange_keyWithAKnownValue_addsItsHomeOnlyToThatValue() {
+    moveKeyOfAsia(ASIA, US);
+    assertThat(homes("ap-south")).containsExactly(ASIA, US);
+    assertThat(ScannedHomes.areColocated(directory(), ORDERS, LINES)).isFalse();
+
+    moveKeyOfAsia(US, ASIA);
+    assertThat(homes("ap-south")).containsExactly(ASIA);
+    assertThat(homes("us-east")).containsExactly(US);
+    assertThat(ScannedHomes.areColocated(directory(), ORDERS, LINES)).isTrue();
+
+    moveRegion(ORDERS, ASIA, ASIA, EU);
+    moveRegion(LINES, ASIA, ASIA, EU);
+    assertThat(homes("ap-south")).containsExactly(ASIA, EU);
+    assertThat(ScannedHomes.areColocated(directory(), ORDERS, LINES)).isFalse();
   }
 
   @Test
@@ -95,6 +113,15 @@ class ScannedHomesTest {
     moves
         .computeIfAbsent(table.id(), any -> new TreeMap<>())
         .put(token, new HomeOverrides.MovedHome(to, 3, new TreeMap<>(Map.of(from, 3))));
+  }
+
+  private void moveKeyOfAsia(Region from, Region to) {
+    Optional<Bytes> value = Optional.of(TOKENS.tokenOfValue(ORDERS, new KeyPart.Text("ap-south")));
+    moves
+        .computeIfAbsent(ORDERS.id(), any -> new TreeMap<>())
+        .put(
+            TOKENS.tokenOfPartitionKey(ORDERS, Key.of("ap-south", 1L)),
+            new HomeOverrides.MovedHome(to, 3, new TreeMap<>(Map.of(from, 3)), value));
   }
 
   private Directory directory() {
