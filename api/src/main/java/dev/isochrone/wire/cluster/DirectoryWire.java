@@ -141,6 +141,7 @@ public final class DirectoryWire {
                         .setToken(ProtoBytes.toProto(token))
                         .setRegion(home.home().name())
                         .setEpoch(home.epoch())
+                        .setValueToken(ProtoBytes.toProto(home.value().orElse(Bytes.EMPTY)))
                         .addAllFormer(formerHomes(home.former()))));
   }
 
@@ -245,7 +246,11 @@ public final class DirectoryWire {
           entryPath.construct(
               () ->
                   new HomeOverrides.MovedHome(
-                      region, entry.getEpoch(), formerHomes(entry.getFormerList())));
+                      region,
+                      entry.getEpoch(),
+                      formerHomes(entry.getFormerList()),
+                      Optional.of(ProtoBytes.fromProto(entry.getValueToken()))
+                          .filter(token -> !token.isEmpty())));
       entryPath
           .field("token")
           .require(
