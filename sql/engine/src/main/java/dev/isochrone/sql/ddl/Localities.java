@@ -200,6 +200,7 @@ record Localities(TableOptions options) {
 
   private static Table parentOf(Edit edit, Table table) {
     return Reference.ofHomes(edit.schema(), table)
+        .or(() -> Reference.homeKey(edit.schema(), table).filter(first -> first.key().isValid()))
         .map(Reference::parent)
         .filter(parent -> parent.oid() != table.oid())
         .orElseThrow(

@@ -135,6 +135,24 @@ class StraysTest {
   }
 
   @Test
+  void createTable_homeColumnHasTwoKeys_findsItsRowsWhicheverParentMoves() {
+    String query = "SELECT count(*) FROM offers WHERE owner = 1";
+    europe.run(
+        """
+        CREATE TABLE sellers (id int PRIMARY KEY) WITH (locality = 'by-row');
+        CREATE TABLE offers (owner int UNIQUE REFERENCES teams REFERENCES sellers) WITH (home_of = 'owner');
+        INSERT INTO sellers VALUES (1);
+        INSERT INTO offers VALUES (1);
+        ALTER TABLE offers SET (home_of = 'owner')""");
+
+    assertThat(america.run("UPDATE sellers SET sql_home = 'us-east';" + query))
+        .containsExactly("1");
+    assertThat(america.run("UPDATE teams SET sql_home = 'ap-south';" + query)).containsExactly("1");
+    assertThat(america.stateOf("INSERT INTO offers VALUES (1)")).isEqualTo("23505");
+    assertThat(america.stateOf("DELETE FROM sellers")).isEqualTo("23503");
+  }
+
+  @Test
   void addKey_closesACycleOfHomes_isRefused() {
     europe.run("ALTER TABLE files ADD UNIQUE (size)");
 
