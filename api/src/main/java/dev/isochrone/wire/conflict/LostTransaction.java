@@ -22,8 +22,26 @@ public record LostTransaction(
     Optional<Settlement> settled,
     Optional<String> incomplete) {
 
-  /** A row that it wrote. A deletion and an erased row have no document. */
-  public record Row(String table, Document key, Optional<Document> document) {}
+  /**
+   * A row that it wrote. A deletion and an erased row have no document.
+   *
+   * @param base the row before the lost write; empty if history no longer has it
+   * @param present the row now, which a replay would replace; empty if it can't be read
+   */
+  public record Row(
+      String table,
+      Document key,
+      Optional<Document> document,
+      Optional<Content> base,
+      Optional<Content> present) {
+    /** A row whose base and present content are not known. */
+    public Row(String table, Document key, Optional<Document> document) {
+      this(table, key, document, Optional.empty(), Optional.empty());
+    }
+  }
+
+  /** What a row is at some moment. The document is empty if there is no row. */
+  public record Content(Optional<Document> document) {}
 
   /** Transactions without their rows, or one transaction with rows. */
   public record Page(List<LostTransaction> transactions, List<Row> rows) {}

@@ -2,6 +2,7 @@ package dev.isochrone.wire.conflict;
 
 import dev.isochrone.api.v1.LostPage;
 import dev.isochrone.api.v1.LostRow;
+import dev.isochrone.api.v1.LostRowContent;
 import dev.isochrone.api.v1.SettleLostAnswer;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
@@ -30,7 +31,15 @@ public final class LostWire {
       LostRow.Builder row = proto.addRowBuilder().setTable(each.table());
       row.setKey(DocumentWire.packStored(each.key()));
       each.document().map(DocumentWire::packStored).ifPresent(row::setDocument);
+      each.base().map(LostWire::toProto).ifPresent(row::setBase);
+      each.present().map(LostWire::toProto).ifPresent(row::setPresent);
     }
+    return proto.build();
+  }
+
+  private static LostRowContent toProto(LostTransaction.Content content) {
+    LostRowContent.Builder proto = LostRowContent.newBuilder();
+    content.document().map(DocumentWire::packStored).ifPresent(proto::setDocument);
     return proto.build();
   }
 
@@ -59,6 +68,16 @@ public final class LostWire {
         DocumentWire.readShown(row.getKey(), path),
         row.hasDocument()
             ? Optional.of(DocumentWire.readShown(row.getDocument(), path))
+            : Optional.empty(),
+        row.hasBase() ? Optional.of(readContent(row.getBase(), path)) : Optional.empty(),
+        row.hasPresent() ? Optional.of(readContent(row.getPresent(), path)) : Optional.empty());
+  }
+
+  private static LostTransaction.Content readContent(LostRowContent content, FieldPath path)
+      throws RefusedException {
+    return new LostTransaction.Content(
+        content.hasDocument()
+            ? Optional.of(DocumentWire.readShown(content.getDocument(), path))
             : Optional.empty());
   }
 

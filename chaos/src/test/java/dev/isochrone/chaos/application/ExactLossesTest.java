@@ -93,6 +93,8 @@ class ExactLossesTest {
     assertThat(lost).hasSize(1);
     assertThat(lost.get(0).rows()).isEqualTo(Map.of("notes", 1));
     assertThat(lost.get(0).incomplete()).isEmpty();
+    assertThat(run("lost show " + lost.get(0).id()))
+        .containsPattern("\"base\".*\"lost\".*\"present\"");
     assertThat(run("conflicts list accounts")).doesNotContain("us-east");
     assertThat(cluster.run(EU, "lost replay --all", any -> {}).output())
         .contains("lost show", "--overwrite, which destroys");

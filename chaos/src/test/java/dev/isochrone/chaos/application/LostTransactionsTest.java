@@ -166,6 +166,9 @@ class LostTransactionsTest {
   @Test
   void replay_changedRowOrMissingPredecessor_needsOverwrite() throws Exception {
     List<String> ids = ids("counters");
+    assertThat(run("lost show " + ids.get(0) + " -o json").output())
+        .contains("\"base\":{\"n\":0}", "\"present\":{\"n\":1}", "\"present\":{\"n\":0}");
+    assertThat(run("lost show " + ids.get(1)).output()).containsPattern(":1}.*:11}.*:0}");
     assertThat(run("lost replay " + ids.get(1)).output()).contains("earlier lost transaction");
     assertThat(run("lost replay " + ids.get(0)).output()).contains("has changed since");
     assertThat(sql.rows("SELECT n FROM counters ORDER BY id")).containsExactly("1", "0");

@@ -10,11 +10,13 @@ import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.importer.format.DocumentJson;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.document.Document;
 import dev.isochrone.model.row.Settlement;
 import dev.isochrone.wire.conflict.LostTransaction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -51,10 +53,26 @@ public final class LostCommand extends CommandGroup {
       new TableColumns<LostTransaction.Row>()
           .add("TABLE", "table", LostTransaction.Row::table)
           .text("KEY", row -> DocumentJson.text(row.key()))
-          .text("ROW", row -> row.document().map(DocumentJson::text).orElse("deleted"))
+          .text("BASE", row -> textOf(row.base()))
+          .text("LOST", row -> row.document().map(DocumentJson::text).orElse("deleted"))
+          .text("PRESENT", row -> textOf(row.present()))
           .json("key", row -> DocumentJson.toJson(row.key()))
           .json("deleted", row -> row.document().isEmpty())
-          .json("row", row -> row.document().map(DocumentJson::toJson));
+          .json("row", row -> row.document().map(DocumentJson::toJson))
+          .json("base_known", row -> row.base().isPresent())
+          .json("base", row -> documentOf(row.base()).map(DocumentJson::toJson))
+          .json("present_known", row -> row.present().isPresent())
+          .json("present", row -> documentOf(row.present()).map(DocumentJson::toJson));
+
+  private static String textOf(Optional<LostTransaction.Content> content) {
+    return documentOf(content)
+        .map(DocumentJson::text)
+        .orElse(content.isPresent() ? "no row" : "unknown");
+  }
+
+  private static Optional<Document> documentOf(Optional<LostTransaction.Content> content) {
+    return content.flatMap(LostTransaction.Content::document);
+  }
 
   @Command(
       name = "list",
@@ -82,7 +100,7 @@ public final class LostCommand extends CommandGroup {
 
   @Command(
       name = "show",
-      description = "Shows the rows that a lost transaction wrote.",
+      description = "Shows the rows of a lost transaction: before it, as it wrote them, and now.",
       footer = "  isochrone lost show ID")
   static final class Show extends ClientCommand {
     @Parameters(paramLabel = "ID", description = ID)

@@ -62,9 +62,9 @@ public final class RowReplay {
       Key key, Optional<Document> document, Optional<Document> base, boolean isChanged) {}
 
   private static final String CHANGED =
-      "has a row that has changed since, or that lacks an earlier lost transaction; replay that first. Compare the rows with those in 'isochrone lost show'. Then correct them with SQL and drop the transaction, or add --overwrite, which destroys all that was written to its rows since the failover";
+      "has a row that has changed since, or that lacks an earlier lost transaction; replay that first. 'isochrone lost show' has each row's base, lost and present value. Then correct the rows with SQL and drop the transaction, or add --overwrite, which destroys all that was written to its rows since the failover";
   private static final String WRITTEN =
-      "has changed, and all rows have their lost values already; if a replay was interrupted, --overwrite finishes it";
+      "has changed, and all rows have their lost values already; see 'isochrone lost show'. If a replay was interrupted, --overwrite finishes it";
 
   private final Library library;
   private final Context context;
@@ -105,6 +105,14 @@ public final class RowReplay {
     writer.finishWithoutActions();
   }
 
+  /**
+   * The stored rows that a replay of these writes would replace, in the table's {@link #successor}.
+   * It takes no locks.
+   */
+  public List<Optional<Document>> findPresent(TableSpec stored, List<Key> lost) {
+    return new OfTable(stored, List.of()).findPresent(lost);
+  }
+
   /** Parents come first if they give their children homes. */
   private int ancestors(Table table) {
     Set<Long> seen = new HashSet<>();
@@ -142,10 +150,7 @@ public final class RowReplay {
 
     void write() {
       context.locks().lockTable(table.spec(), LockMode.ROW_EXCLUSIVE);
-      require(
-          keyFields(former).equals(keyFields(table)),
-          "has another key since; write the rows with SQL");
-      List<Key> keys = writes.stream().map(write -> presentKey(write.key())).toList();
+      List<Key> keys = presentKeys(Lists.transform(writes, Write::key));
       require(
           Set.copyOf(keys).size() == keys.size(),
           "has another locality since; write the rows with SQL");
@@ -158,6 +163,10 @@ public final class RowReplay {
       } else {
         writeDocuments(keys);
       }
+    }
+
+    List<Optional<Document>> findPresent(List<Key> lost) {
+      return follow(presentKeys(lost), keys -> transaction.get(table.spec(), keys, Guard.NONE));
     }
 
     /** Without a definition there are no constraints, and columns would not keep every value. */
@@ -177,7 +186,9 @@ public final class RowReplay {
     }
 
     private void writeRows(List<Key> keys) {
-      List<Optional<@Nullable Object[]>> found = lock(keys);
+      TableReader reader = new TableReader(transaction, context);
+      List<Optional<@Nullable Object[]>> found =
+          follow(keys, some -> reader.get(table, some, Guard.LOCK));
       List<@Nullable Object[]> deleted = new ArrayList<>();
       EditBatcher updates = writer.edit(table);
       List<@Nullable Object[]> inserted = new ArrayList<>();
@@ -202,14 +213,12 @@ public final class RowReplay {
     }
 
     /** Follows rows to other homes, unless the transaction has moved one itself. */
-    private List<Optional<@Nullable Object[]>> lock(List<Key> keys) {
-      TableReader reader = new TableReader(transaction, context);
+    private <T> List<Optional<T>> follow(
+        List<Key> keys, Function<List<Key>, List<Optional<T>>> get) {
       boolean mayHaveMoved =
           table.isByRow()
               && keys.stream().map(HomeKeys::withoutHome).distinct().count() == keys.size();
-      return mayHaveMoved
-          ? HomeKeys.findInAnyHome(table, keys, some -> reader.get(table, some, Guard.LOCK))
-          : reader.get(table, keys, Guard.LOCK);
+      return mayHaveMoved ? HomeKeys.findInAnyHome(table, keys, get) : get.apply(keys);
     }
 
     private void checkUnchanged(Write write, Predicate<Optional<Document>> isPresent) {
@@ -226,6 +235,13 @@ public final class RowReplay {
       return (version.isEmpty() || row.isEmpty())
           ? version.isEmpty() == row.isEmpty()
           : decode(key, version.get(), row).map(encode).equals(row.map(encode));
+    }
+
+    private List<Key> presentKeys(List<Key> lost) {
+      require(
+          keyFields(former).equals(keyFields(table)),
+          "has another key since; write the rows with SQL");
+      return lost.stream().map(this::presentKey).toList();
     }
 
     private Key presentKey(Key lost) {

@@ -9,6 +9,7 @@ import dev.isochrone.model.row.Settlement;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.sql.ddl.RowReplay;
+import dev.isochrone.wire.conflict.LostTransaction;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ public interface LostRecords {
    *
    * @param transaction the commit time as 16 hexadecimal digits, and a hash of the commit
    * @param origin the region that has lost it
+   * @param heir the region whose version has won; empty from a server of 0.4.0
    * @param id empty if its key must not enter this region
    * @param previous see {@code LostRecord.previous}
    */
@@ -33,6 +35,7 @@ public interface LostRecords {
       TableSpec table,
       boolean isChunk,
       Origin origin,
+      Optional<Origin> heir,
       Region home,
       ConflictRecord.State state,
       Optional<ConflictId> id,
@@ -47,6 +50,14 @@ public interface LostRecords {
   }
 
   /**
+   * What the heir remembers of a lost version.
+   *
+   * @param base the row that the version had replaced; empty if history no longer has it
+   * @param hasSurvived whether the heir has completed its commit, below format level 5
+   */
+  record Past(Optional<LostTransaction.Content> base, boolean hasSurvived) {}
+
+  /**
    * The records in the order of their transactions, whose ids must be greater than {@code after}
    * and begin with {@code prefix}.
    */
@@ -57,6 +68,9 @@ public interface LostRecords {
    * since it was found.
    */
   Map<Entry, RowReplay.Write> read(List<Entry> entries);
+
+  /** The pasts of records, from the history of their heirs. Empty below format level 5. */
+  Map<Entry, Past> recall(List<Entry> entries);
 
   /** Settles records, and writes no row. */
   void mark(List<Entry> entries, Settlement settlement);

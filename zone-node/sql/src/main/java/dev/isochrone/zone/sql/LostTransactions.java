@@ -45,6 +45,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.conflict.LostTransaction;
+import dev.isochrone.wire.conflict.LostTransaction.Content;
 import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.sql.LostRecords.Entry;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
@@ -63,13 +64,17 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Groups conflict records into the transactions that wrote them, and settles these whole:
  * docs/adr/0172. It serves one request. Calls block, and throw {@code SqlException}.
  */
 public final class LostTransactions {
+  private static final Logger LOG = LoggerFactory.getLogger(LostTransactions.class);
   private static final int PAGE_MAX = 1_000;
   private static final int PAGE_BYTES_MAX = 1 << 20;
 
@@ -77,6 +82,7 @@ public final class LostTransactions {
   private static final Duration SLICE = Duration.ofSeconds(2);
 
   private static final int ATTEMPTS_MAX = 5;
+  private static final Duration PRESENT_WAIT_MAX = Duration.ofSeconds(3);
 
   private final NodeStores stores;
   private final StoreContext context;
@@ -153,6 +159,8 @@ public final class LostTransactions {
             .thenComparing(row -> row.key().tuple());
     List<Entry> next = group.rows().stream().sorted(order).skip(skip).limit(PAGE_MAX).toList();
     Map<Entry, RowReplay.Write> writes = records.read(next);
+    Map<Entry, LostRecords.Past> pasts = recallChanged(writes);
+    Map<Entry, Content> present = findPresent(next.stream().filter(writes::containsKey).toList());
     List<LostTransaction.Row> rows = new ArrayList<>();
     for (int bytes = 0; rows.size() < next.size() && bytes < PAGE_BYTES_MAX; ) {
       Entry entry = next.get(rows.size());
@@ -160,12 +168,75 @@ public final class LostTransactions {
       Map<String, Value> key = new HashMap<>();
       List<KeyPart> parts = keyOf(entry).parts();
       view.table().key().forEach(column -> key.put(column.name(), parts.get(key.size()).toValue()));
-      Optional<Document> row =
-          Optional.ofNullable(writes.get(entry)).flatMap(RowReplay.Write::document).map(view::show);
-      rows.add(new LostTransaction.Row(nameOf(entry), Document.of(key), row));
-      bytes += entry.key().bytes().length() + row.map(LostTransactions::sizeOf).orElse(0);
+      Optional<RowReplay.Write> write = Optional.ofNullable(writes.get(entry));
+      var row =
+          new LostTransaction.Row(
+              nameOf(entry),
+              Document.of(key),
+              write.flatMap(RowReplay.Write::document).map(view::show),
+              write
+                  .flatMap(it -> baseOf(it, Optional.ofNullable(pasts.get(entry))))
+                  .map(base -> new Content(base.document().map(view::show))),
+              Optional.ofNullable(present.get(entry)));
+      rows.add(row);
+      bytes += entry.key().bytes().length() + sizeOf(row);
     }
     return new LostTransaction.Page(List.of(describe(group)), rows);
+  }
+
+  /** Only the rows that have changed need history. */
+  private Map<Entry, LostRecords.Past> recallChanged(Map<Entry, RowReplay.Write> writes) {
+    return records.recall(
+        writes.keySet().stream().filter(it -> isRow(it) && writes.get(it).isChanged()).toList());
+  }
+
+  private static Optional<Content> baseOf(RowReplay.Write write, Optional<LostRecords.Past> past) {
+    return write.isChanged()
+        ? past.flatMap(LostRecords.Past::base)
+        : Optional.of(new Content(write.base()));
+  }
+
+  /** Leaves out the rows of dropped tables, and those that can't be read in this region now. */
+  private Map<Entry, Content> findPresent(List<Entry> rows) {
+    Map<Entry, Content> present = new HashMap<>();
+    for (List<Entry> ofTable :
+        rows.stream().collect(Collectors.groupingBy(Entry::table)).values()) {
+      successor(ofTable.get(0)).ifPresent(table -> addPresent(table.spec(), ofTable, present));
+    }
+    return present;
+  }
+
+  private void addPresent(TableSpec table, List<Entry> rows, Map<Entry, Content> present) {
+    Transaction reader = SqlErrors.valueOf(DocumentStatement.begin(context, Optional.empty()));
+    try {
+      TimeLimit deadline = TimeLimit.in(PRESENT_WAIT_MAX, context.node().ticker());
+      var statement =
+          new DocumentStatement(engine, stores.storeOf(grants), table.name(), reader, deadline);
+      List<Optional<Document>> found =
+          new RowReplay(engine.library(), statement.session(), /* overwrites= */ false)
+              .findPresent(rows.get(0).table(), Lists.transform(rows, LostTransactions::keyOf));
+      ColumnView view = ColumnView.of(table);
+      for (int i = 0; i < rows.size(); i++) {
+        present.put(rows.get(i), new Content(found.get(i).map(view::show)));
+      }
+    } catch (SqlException e) {
+      LOG.debug(
+          "table {}: the present rows are unknown: {}",
+          table.label(),
+          SqlErrors.toRefusal(e).code());
+    } finally {
+      reader.rollBack();
+    }
+  }
+
+  private static int sizeOf(LostTransaction.Row row) {
+    return Stream.of(
+            row.document(),
+            row.base().flatMap(Content::document),
+            row.present().flatMap(Content::document))
+        .flatMap(Optional::stream)
+        .mapToInt(LostTransactions::sizeOf)
+        .sum();
   }
 
   private static int sizeOf(Document row) {
@@ -279,6 +350,7 @@ public final class LostTransactions {
     Stream<Entry> chunks = group.all().stream().filter(it -> it.isChunk() && it.id().isPresent());
     List<Entry> wanted = Stream.concat(rows.stream(), chunks).toList();
     Map<Entry, RowReplay.Write> found = records.read(wanted);
+    checkNoneSurvived(found);
     Map<TableSpec, List<RowReplay.Write>> writes =
         new TreeMap<>(Comparator.comparing(TableSpec::id));
     for (Entry entry : wanted) {
@@ -298,6 +370,15 @@ public final class LostTransactions {
       }
     }
     return writes;
+  }
+
+  /** An heir keeps no receipts below format level 5, so its failover can leave false records. */
+  private void checkNoneSurvived(Map<Entry, RowReplay.Write> writes) {
+    if (recallChanged(writes).values().stream().anyMatch(LostRecords.Past::hasSurvived)) {
+      throw refused(
+          RefusalCode.CONDITION_FAILED,
+          "the transaction was not lost, because the heir has completed it; drop it");
+    }
   }
 
   private void commit(Map<TableSpec, List<RowReplay.Write>> writes, boolean overwrites) {

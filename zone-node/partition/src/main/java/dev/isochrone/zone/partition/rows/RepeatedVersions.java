@@ -41,7 +41,7 @@ public final class RepeatedVersions {
   }
 
   /** Whether one commit has written both versions of a row, as when an heir has completed it. */
-  static boolean isSameCommit(RowVersion one, RowVersion other) {
+  public static boolean isSameCommit(RowVersion one, RowVersion other) {
     return one.cause().cause() == Cause.TRANSACTION && one.cause().equals(other.cause());
   }
 
@@ -78,7 +78,7 @@ public final class RepeatedVersions {
             && cuts.stream().anyMatch(cut -> cut.hides(row.version().stamp().at())));
   }
 
-  static RowVersion decode(StoredKey key, StoredRow row) {
+  public static RowVersion decode(StoredKey key, StoredRow row) {
     try {
       return RecordCodec.decode(key, row.record());
     } catch (FormatException e) {

@@ -12,6 +12,7 @@ import dev.isochrone.api.internal.v1.LostRecord;
 import dev.isochrone.api.internal.v1.LostRecordsAnswer;
 import dev.isochrone.api.internal.v1.LostRecordsGrpc;
 import dev.isochrone.api.internal.v1.LostRecordsRequest;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
@@ -34,9 +35,11 @@ import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.sql.ddl.RowReplay;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.conflict.LostTransaction;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.sql.LostRecords;
 import dev.isochrone.zone.sql.SqlErrors;
@@ -61,6 +64,8 @@ import org.jspecify.annotations.Nullable;
 record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implements LostRecords {
   private static final Duration ANSWER_MAX = Duration.ofMinutes(1);
   private static final int RECORDS_PER_CALL = 256;
+  private static final Refusal CORRUPT =
+      Refusal.of(RefusalCode.CORRUPT, "a stored conflict record is corrupt");
 
   @Override
   public Iterator<Entry> find(Directory directory, String after, String prefix) {
@@ -118,6 +123,7 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
         new Routes(directory).table(record.getTableId()),
         record.getIsChunk(),
         new Origin(record.getOrigin()),
+        record.getHeir() == 0 ? Optional.empty() : Optional.of(new Origin(record.getHeir())),
         home,
         ConflictRecord.State.valueOf(record.getState()),
         record.getId().isEmpty() ? Optional.empty() : Optional.of(LostRecordServer.idOf(record)),
@@ -140,26 +146,45 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
           .asException();
     }
     StoredKey key = entry.key();
+    var write =
+        new RowReplay.Write(
+            Routes.keyOf(key),
+            open(key, record.getVersion()),
+            open(key, record.getBase()),
+            record.getBase().isEmpty());
     try {
-      var write =
-          new RowReplay.Write(
-              Routes.keyOf(key),
-              open(key, record.getVersion()),
-              open(key, record.getBase()),
-              record.getBase().isEmpty());
       return (record.getVersion().isEmpty() || sealer.isErased(key))
           ? Optional.empty()
           : Optional.of(write);
     } catch (FormatException e) {
-      throw Refusal.of(RefusalCode.CORRUPT, "a stored conflict record is corrupt").asException();
+      throw CORRUPT.asException();
     }
   }
 
-  private Optional<Document> open(StoredKey key, ByteString version)
-      throws FormatException, RefusedException {
-    return version.isEmpty()
-        ? Optional.empty()
-        : sealer.document(key, RecordCodec.decode(key, ProtoBytes.fromProto(version)));
+  private Optional<Document> open(StoredKey key, ByteString version) throws RefusedException {
+    try {
+      return version.isEmpty()
+          ? Optional.empty()
+          : sealer.document(key, RecordCodec.decode(key, ProtoBytes.fromProto(version)));
+    } catch (FormatException e) {
+      throw CORRUPT.asException();
+    }
+  }
+
+  @Override
+  public Map<Entry, Past> recall(List<Entry> entries) {
+    Map<Entry, Past> pasts = new HashMap<>();
+    if (FormatFeature.EXACT_LOSSES.isOn(node.formatLevel())) {
+      callAll(LostRecordsGrpc.getRecallMethod(), entries, /* isReplayed= */ false)
+          .forEach((entry, record) -> pasts.put(entry, unchecked(() -> toPast(entry, record))));
+    }
+    return pasts;
+  }
+
+  private Past toPast(Entry entry, LostRecord record) throws RefusedException {
+    var base = new LostTransaction.Content(open(entry.key(), record.getBase()));
+    return new Past(
+        Optional.of(base).filter(any -> record.getIsBaseKnown()), record.getHasSurvived());
   }
 
   @Override
@@ -196,7 +221,9 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
     Routes routes = new Routes(gateway.directory());
     ListMultimap<OriginPartition, Entry> byPartition = ArrayListMultimap.create();
     for (Entry entry : Iterables.filter(entries, each -> !answers.containsKey(each))) {
-      byPartition.put(routes.partition(routes.locate(entry.key())), entry);
+      LocatedRow row = routes.locate(entry.key());
+      boolean asksHeir = method.equals(LostRecordsGrpc.getRecallMethod());
+      byPartition.put(asksHeir ? atHeir(routes, row, entry) : routes.partition(row), entry);
     }
     List<Step<Step.Ok>> calls = new ArrayList<>();
     for (OriginPartition to : byPartition.keySet()) {
@@ -217,6 +244,20 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
                   }));
     }
     return Step.all(calls.stream());
+  }
+
+  /** Late writes end the history of all regions but the heir. If that is away, the home answers. */
+  private static OriginPartition atHeir(Routes routes, LocatedRow row, Entry entry) {
+    return entry
+        .heir()
+        .filter(heir -> !routes.isFailedOver(heir))
+        .flatMap(routes.directory()::origin)
+        .filter(heir -> routes.directory().departure(heir.origin()).isEmpty())
+        .filter(heir -> routes.directory().holds(row.table(), row.home().region(), heir.region()))
+        .map(
+            heir ->
+                new OriginPartition(heir.origin(), heir.layout().owner(row.place().slot()).id()))
+        .orElseGet(() -> routes.partition(row));
   }
 
   private LostRecordsRequest.Builder request(Routes routes, RegionEntry home, PartitionEntry to) {

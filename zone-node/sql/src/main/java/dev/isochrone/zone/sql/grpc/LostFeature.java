@@ -85,6 +85,10 @@ final class LostFeature implements DefinedReplays {
     servers.add(
         LostRecordsGrpc.getReadMethod(), q -> lead(q).then(it -> read(it::read)).future(), a -> a);
     servers.add(
+        LostRecordsGrpc.getRecallMethod(),
+        q -> lead(q).then(it -> read(it::recall)).future(),
+        a -> a);
+    servers.add(
         LostRecordsGrpc.getMarkMethod(),
         q -> lead(q).then(LostRecordServer::mark).future(),
         a -> a);

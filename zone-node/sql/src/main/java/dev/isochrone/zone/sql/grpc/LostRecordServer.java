@@ -27,6 +27,7 @@ import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.zone.partition.Command;
 import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.partition.homes.LostPast;
 import dev.isochrone.zone.partition.homes.Ownership;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.RepeatedVersions;
@@ -140,6 +141,7 @@ record LostRecordServer(
             .setTableId(table.id())
             .setIsChunk(Chunks.isChunk(table, Routes.keyOf(record.key())))
             .setOrigin(record.id().origin().number())
+            .setHeir(record.winner().stamp().origin().number())
             .setState(record.state().name());
     last.filter(other -> other.key().equals(record.key()))
         .map(other -> other.loser().version())
@@ -183,13 +185,43 @@ record LostRecordServer(
       return row.filter(
           it -> RepeatedVersions.precedes(it, record.loser(), routes.versions().cuts()));
     }
-    Stamp stamp = new Stamp(new HlcTimestamp(previous), record.id().origin());
-    return leader
-        .records()
-        .conflict(new ConflictId(record.key(), stamp))
-        .orThrow()
+    return findPrevious(record, previous)
         .filter(earlier -> earlier.state() == ConflictRecord.State.REPLAYED)
         .map(ConflictRecord::loser);
+  }
+
+  private Optional<ConflictRecord> findPrevious(ConflictRecord record, long previous)
+      throws RefusedException {
+    Stamp stamp = new Stamp(new HlcTimestamp(previous), record.id().origin());
+    return leader.records().conflict(new ConflictId(record.key(), stamp)).orThrow();
+  }
+
+  /** This region need not be the home of the rows. */
+  LostRecordsAnswer recall() throws RefusedException {
+    LostRecordsAnswer.Builder answer = LostRecordsAnswer.newBuilder();
+    for (int i = 0, bytes = 0; i < request.getRecordCount() && bytes < PAGE_BYTES_MAX; i++) {
+      ConflictId id = idOf(request.getRecord(i));
+      LocatedRow row = routes.locate(id.key());
+      Region caller = new Region(request.getRegion());
+      Optional<ConflictRecord> record = leader.records().conflict(id).orThrow();
+      LostRecord.Builder past = answer.addRecordBuilder();
+      if (record.isPresent()
+          && routes.directory().mayHold(row.table(), row.home().region(), caller)) {
+        recall(record.get(), request.getRecord(i).getPrevious(), past);
+      }
+      bytes += past.getBase().size();
+    }
+    return answer.build();
+  }
+
+  private void recall(ConflictRecord record, long previous, LostRecord.Builder answer)
+      throws RefusedException {
+    LostPast past = LostPast.search(leader.store().history(), record, routes.versions().cuts());
+    Optional<RowVersion> base =
+        previous == 0 ? past.base() : findPrevious(record, previous).map(ConflictRecord::loser);
+    base.ifPresent(it -> answer.setBase(ProtoBytes.toProto(RecordCodec.encode(record.key(), it))));
+    answer.setIsBaseKnown(base.isPresent() || (previous == 0 && past.reachesBack()));
+    answer.setHasSurvived(past.isCompleted());
   }
 
   Step<LostRecordsAnswer> mark() throws RefusedException {
