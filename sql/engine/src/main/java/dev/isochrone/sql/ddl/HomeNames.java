@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -51,7 +51,7 @@ record HomeNames(List<String> homes, Map<String, Region> mapped) {
     }
     TableSpec planned = Layouts.placed(table.spec(), placement);
     SortedSet<Region> present = store.possibleHomes(planned);
-    SortedMap<String, Region> regions = new TreeMap<>();
+    Map<String, Region> regions = new TreeMap<>();
     models.forEach(model -> model.mapped.forEach(regions::putIfAbsent));
     boolean isMapped = !regions.isEmpty();
     present.forEach(region -> regions.putIfAbsent(region.name(), region));
@@ -60,7 +60,7 @@ record HomeNames(List<String> homes, Map<String, Region> mapped) {
       return new HomeNames(List.copyOf(regions.keySet()), Map.of());
     }
     // A region that has taken over a name needs no second home.
-    SortedSet<String> homes = new TreeSet<>();
+    Set<String> homes = new TreeSet<>();
     models.forEach(model -> model.homes.stream().filter(regions::containsKey).forEach(homes::add));
     Sets.difference(present, new TreeSet<>(homes.stream().map(regions::get).toList()))
         .forEach(region -> homes.add(region.name()));
