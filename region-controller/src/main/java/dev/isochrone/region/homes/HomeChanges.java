@@ -238,9 +238,10 @@ final class HomeChanges {
    */
   private boolean isDue(HomeCommand.RecordLoss loss) {
     HomeVersions versions = homes.versions();
-    return homes.isFailedOver(loss.region()) && FormatFeature.EXACT_LOSSES.isOn(state.formatLevel())
-        ? !versions.hasGap(loss.region()) && versions.openCut(loss.region()).isEmpty()
-        : !versions.hasLoss(loss.region(), loss.before());
+    if (homes.isFailedOver(loss.region()) && FormatFeature.EXACT_LOSSES.isOn(state.formatLevel())) {
+      return !versions.hasGap(loss.region()) && versions.openCut(loss.region()).isEmpty();
+    }
+    return !versions.hasLoss(loss.region(), loss.before());
   }
 
   private CommandResult<GlobalDirectoryState> keepAll(Cut open) {

@@ -187,7 +187,10 @@ public final class LostTransactions {
   /** Only the rows that have changed need history. */
   private Map<Entry, LostRecords.Past> recallChanged(Map<Entry, RowReplay.Write> writes) {
     return records.recall(
-        writes.keySet().stream().filter(it -> isRow(it) && writes.get(it).isChanged()).toList());
+        writes.entrySet().stream()
+            .filter(write -> isRow(write.getKey()) && write.getValue().isChanged())
+            .map(Map.Entry::getKey)
+            .toList());
   }
 
   private static Optional<Content> baseOf(RowReplay.Write write, Optional<LostRecords.Past> past) {
