@@ -172,7 +172,9 @@ public enum FormatFeature {
    */
   EXACT_LOSSES(5),
   /** The move of a partition key records the key's home value. */
-  VALUES_OF_MOVED_KEYS(5);
+  VALUES_OF_MOVED_KEYS(5),
+  /** The global directory decides transactions in doubt. */
+  RULINGS(5);
 
   private final int level;
 

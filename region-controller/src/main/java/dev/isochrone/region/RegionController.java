@@ -28,6 +28,7 @@ import dev.isochrone.region.homes.RegionFailovers;
 import dev.isochrone.region.homes.StandbyDriver;
 import dev.isochrone.region.homes.grpc.FencingService;
 import dev.isochrone.region.homes.grpc.HomeDirectoryService;
+import dev.isochrone.region.homes.grpc.RulingsService;
 import dev.isochrone.region.load.BalanceDriver;
 import dev.isochrone.region.load.FollowDriver;
 import dev.isochrone.region.load.FollowRequests;
@@ -248,6 +249,7 @@ public final class RegionController implements AutoCloseable {
         .serve(services);
     services.add(InternalCaller.identifyIn(new VotersService(voters::report, voters::restore)));
     new HomeDirectoryService(new HomeMover(controlPlane, PhysicalClock.system())).serve(services);
+    new RulingsService(controlPlane).serve(services);
     new FencingService(
             failovers, () -> host.roster.voters().stream().map(MemberEndpoint::internal).toList())
         .serve(services);

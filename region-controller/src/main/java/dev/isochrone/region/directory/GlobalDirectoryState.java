@@ -61,7 +61,8 @@ public record GlobalDirectoryState(
     Subjects subjects,
     Optional<RelocationRecord> relocation,
     TableHistory history,
-    OpenCommits commits) {
+    OpenCommits commits,
+    Rulings rulings) {
 
   /** More than there are changes within seconds. */
   public static final int SKIPPED_VERSIONS = 1_000;
@@ -92,7 +93,8 @@ public record GlobalDirectoryState(
           Subjects.NONE,
           Optional.empty(),
           TableHistory.NONE,
-          OpenCommits.NONE);
+          OpenCommits.NONE,
+          Rulings.NONE);
 
   public GlobalDirectoryState {
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));

@@ -33,6 +33,7 @@ public final class GlobalDraft {
   public Optional<RelocationRecord> relocation;
   public TableHistory history;
   public OpenCommits commits;
+  public Rulings rulings;
 
   GlobalDraft(GlobalDirectoryState state) {
     version = state.version();
@@ -52,6 +53,7 @@ public final class GlobalDraft {
     relocation = state.relocation();
     history = state.history();
     commits = state.commits();
+    rulings = state.rulings();
   }
 
   /** Forgets the heirs, copies and moved homes of tables that are gone. */
@@ -79,6 +81,7 @@ public final class GlobalDraft {
         subjects,
         relocation,
         history,
-        commits);
+        commits,
+        rulings);
   }
 }

@@ -18,6 +18,7 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.region.homes.HomeCommand;
 import dev.isochrone.region.homes.LeaseCommand;
+import dev.isochrone.region.homes.RulingCommand;
 import dev.isochrone.region.relocation.RelocationCommand;
 import dev.isochrone.region.store.Codec;
 import dev.isochrone.region.tables.CommitCommand;
@@ -30,7 +31,7 @@ import dev.isochrone.region.tables.TableCommand;
  * Encodes commands of the global directory.
  *
  * <p>Kinds from 15 on need format level 2. Kinds 21, 22 and 60 to 72 need level 3, and kinds 23, 29
- * and 90 to 92 level 4.
+ * and 90 to 92 level 4. Kinds 100 and 101 need level 5.
  */
 public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryCommand> {
   private static final int FORMAT = 1;
@@ -95,6 +96,8 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       LeaseCodecs.settings(out.u8(LeaseCodecs.SET_LEASES), set.settings());
     } else if (command instanceof LeaseCommand.EnforceLeases enforce) {
       out.u8(LeaseCodecs.ENFORCE_LEASES).u32(enforce.version());
+    } else if (command instanceof RulingCommand ruling) {
+      RulingCodecs.command(out, ruling);
     } else if (command instanceof ChangeAccess change) {
       out.u8(CHANGE_ACCESS).bytes(AccessCodec.encode(change.change()));
     } else if (command instanceof SubjectCommand.CreateSubject create) {
@@ -211,6 +214,7 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case LeaseCodecs.SET_LEASES -> new LeaseCommand.SetLeases(LeaseCodecs.settings(in));
       case LeaseCodecs.ENFORCE_LEASES ->
           new LeaseCommand.EnforceLeases(in.nonNegativeInt("lease policy"));
+      case RulingCodecs.PROPOSE, RulingCodecs.DROP -> RulingCodecs.command(in, kind);
       case CHANGE_ACCESS -> new ChangeAccess(AccessCodec.decodeChange(in.bytes()));
       case CREATE_SUBJECT -> new SubjectCommand.CreateSubject(SubjectCodec.decode(in.bytes()));
       case ERASE_SUBJECT -> new SubjectCommand.EraseSubject(in.string());

@@ -25,6 +25,7 @@ import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.OpenCommits;
 import dev.isochrone.region.directory.RegionRecord;
 import dev.isochrone.region.directory.RelocationRecord;
+import dev.isochrone.region.directory.Rulings;
 import dev.isochrone.region.store.Codec;
 import java.util.List;
 import java.util.Optional;
@@ -87,6 +88,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with any choices of standbys, and the home value of one moved key or more. */
   private static final int WITH_KEY_VALUES = 16;
 
+  /** Format with any values of moved keys, after the first ruling. */
+  private static final int WITH_RULINGS = 17;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -143,6 +147,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_KEY_VALUES) {
       HomeCodecs.values(out, state.homes());
     }
+    if (format >= WITH_RULINGS) {
+      RulingCodecs.rulings(out, state.rulings());
+    }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -155,6 +162,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (!state.rulings().equals(Rulings.NONE)) {
+      return WITH_RULINGS;
+    }
     if (state.homes().all().stream().anyMatch(moved -> moved.value().isPresent())) {
       return WITH_KEY_VALUES;
     }
@@ -203,7 +213,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_KEY_VALUES ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_RULINGS ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -236,7 +246,8 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
             format >= WITH_HISTORY
                 ? new TableHistory(CodecSupport.list(in, GlobalStateCodec::change))
                 : TableHistory.NONE,
-            format >= WITH_COMMITS ? CommitCodecs.commits(in) : OpenCommits.NONE);
+            format >= WITH_COMMITS ? CommitCodecs.commits(in) : OpenCommits.NONE,
+            Rulings.NONE);
     if (format >= WITH_STANDBYS) {
       HomeVersions versions = state.homes().versions().withStandbys(HomeCodecs.standbys(in));
       state = state.copy(next -> next.homes = next.homes.with(versions));
@@ -244,6 +255,10 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_KEY_VALUES) {
       MovedHomes homes = HomeCodecs.withValues(state.homes(), in);
       state = state.copy(next -> next.homes = homes);
+    }
+    if (format >= WITH_RULINGS) {
+      Rulings rulings = RulingCodecs.rulings(in);
+      state = state.copy(next -> next.rulings = rulings);
     }
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }

@@ -62,6 +62,7 @@ import dev.isochrone.region.directory.RegionRole;
 import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.region.directory.RegionTopology;
 import dev.isochrone.region.directory.RegisteredNode;
+import dev.isochrone.region.directory.Rulings;
 import dev.isochrone.region.format.DirectoryTypes;
 import dev.isochrone.region.format.GlobalDirectoryCommandCodec;
 import dev.isochrone.region.format.GlobalStateCodec;
@@ -471,7 +472,8 @@ class DirectoryGoldenTest {
         Subjects.NONE,
         Optional.empty(),
         TableHistory.NONE,
-        OpenCommits.NONE);
+        OpenCommits.NONE,
+        Rulings.NONE);
   }
 
   static void requireGlobal(String name, GlobalDirectoryCommand command) throws Exception {

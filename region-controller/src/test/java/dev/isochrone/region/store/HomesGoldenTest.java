@@ -4,6 +4,8 @@ import static dev.isochrone.region.directory.Places.EU;
 import static dev.isochrone.region.directory.Places.US;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.HomeChange;
@@ -11,6 +13,8 @@ import dev.isochrone.model.home.MoveReason;
 import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.home.ScopeId;
 import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.row.Ruling;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.StandbyChoice;
@@ -19,6 +23,7 @@ import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.Places;
+import dev.isochrone.region.directory.Rulings;
 import dev.isochrone.region.format.GlobalDirectoryCommandCodec;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.homes.HomeCommand;
@@ -27,6 +32,7 @@ import dev.isochrone.region.homes.HomeCommand.FailBack;
 import dev.isochrone.region.homes.HomeCommand.FailOver;
 import dev.isochrone.region.homes.HomeCommand.MoveHome;
 import dev.isochrone.region.homes.HomeRequest;
+import dev.isochrone.region.homes.RulingCommand;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -118,6 +124,26 @@ class HomesGoldenTest {
               next.formatLevel = 4;
               next.homes =
                   MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).withStandbys(choices));
+            }));
+  }
+
+  @Test
+  void rulings_matchGoldenFiles() throws Exception {
+    TransactionId id = new TransactionId(new HlcTimestamp(7), new Origin(2), new NodeId("a"));
+
+    require(
+        "propose-ruling",
+        new RulingCommand.Propose(new Ruling.Proposal(id, new Ruling(new HlcTimestamp(9)), 3, 4)));
+    require("drop-ruling", new RulingCommand.Drop(id));
+    DirectoryGoldenTest.require(
+        "global-state-rulings",
+        new GlobalStateCodec(),
+        GlobalDirectoryState.EMPTY.copy(
+            next -> {
+              next.version = 12;
+              next.cluster = Optional.of(Places.CLUSTER);
+              next.formatLevel = 5;
+              next.rulings = new Rulings(new TreeMap<>(Map.of(id, Ruling.ABORT)), 3);
             }));
   }
 

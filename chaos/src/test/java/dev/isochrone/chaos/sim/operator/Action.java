@@ -54,6 +54,7 @@ enum Action {
 
   // Only runs that name them have the following ones.
   FAIL_OVER_BEHIND(4, run -> run.operator().failOverBehind(run.site())),
+  LOSE_REGION(20, OperatorRun::loseRegion),
   LOSE_STANDBY(20, OperatorRun::beginLossOfStandby),
   LOSE_HEIR(20, OperatorRun::continueLossOfHeir);
 
@@ -139,6 +140,7 @@ enum Action {
     return this == FAIL_OVER
         || this == FAIL_OVER_TO_STANDBYS
         || this == FAIL_OVER_BEHIND
+        || this == LOSE_REGION
         || this == LOSE_STANDBY
         || this == LOSE_HEIR
         || this == FORGET

@@ -214,6 +214,11 @@ final class OperatorRun {
     }
   }
 
+  /** It outlasts the time for actions. */
+  void loseRegion() {
+    new RegionOutage(world, operator, anySite()).run();
+  }
+
   void beginLossOfStandby() {
     if (!hasLostStandby) {
       hasLostStandby = true;

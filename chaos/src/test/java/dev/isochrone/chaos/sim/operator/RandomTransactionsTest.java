@@ -100,6 +100,25 @@ class RandomTransactionsTest {
     assertThat(counts).containsKeys("steps of standbys", "seeds with whole losses");
   }
 
+  @Test
+  void run_regionIsAwayForLong_othersEndTheirDoubtsAndNothingTears() {
+    long from = Long.getLong("outages.from", OperatorRun.TRANSACTIONS_FROM);
+    long seeds = Long.getLong("outages.seeds", 2);
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    try {
+      assertAll(
+          LongStream.range(from, from + seeds)
+              .mapToObj(
+                  seed -> () -> add(OperatorRun.run(seed, Set.of(Action.LOSE_REGION)), counts)));
+    } finally {
+      LOG.info("{} seeds: {}", seeds, counts);
+    }
+    assertThat(counts).containsKey("appeals to abort");
+    if (seeds >= 20) {
+      assertThat(counts).containsKey("appeals to commit");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(
       longs = {

@@ -6,8 +6,11 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.Ruling;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.region.homes.RulingCommand;
 import dev.isochrone.zone.gateway.grpc.PartitionLeaders;
 import dev.isochrone.zone.health.clocks.RegionWatch;
 import dev.isochrone.zone.routing.RequestForwarder;
@@ -127,6 +130,27 @@ final class TransactionNetwork implements TransactionEnvironment {
     } catch (FormatException e) {
       throw new AssertionError(e);
     }
+  }
+
+  @Override
+  public CompletableFuture<Outcome<Ruling.Answer>> proposeRuling(Ruling.Proposal proposal) {
+    scheduler.count(proposal.ruling().isCommit() ? "appeals to commit" : "appeals to abort");
+    return askControllers(new RulingCommand.Propose(proposal));
+  }
+
+  @Override
+  public CompletableFuture<Outcome<Ruling.Answer>> dropRuling(TransactionId id) {
+    return askControllers(new RulingCommand.Drop(id));
+  }
+
+  private CompletableFuture<Outcome<Ruling.Answer>> askControllers(RulingCommand command) {
+    return node.world
+        .findLeader()
+        .map(
+            leader ->
+                node.call(leader, () -> leader.parts().plane().change(World.CLUSTER, command)))
+        .orElseGet(() -> CompletableFuture.completedFuture(Outcome.refused(UNREACHABLE)))
+        .thenApply(outcome -> outcome.map(state -> state.rulings().find(command.id())));
   }
 
   @Override

@@ -27,6 +27,7 @@ import dev.isochrone.zone.transaction.protocol.OpenTransaction;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Step;
 import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
+import dev.isochrone.zone.transaction.recovery.Appeals;
 import dev.isochrone.zone.transaction.recovery.Cuts;
 import dev.isochrone.zone.transaction.recovery.Recovery;
 import dev.isochrone.zone.transaction.recovery.Verdicts;
@@ -75,8 +76,9 @@ public final class Transactions {
     this.lockRecovery =
         new LockRecovery(calls, self, replicas, gateway.writes().locks(), () -> namedLocks);
     this.participant = new Participant(homes, replicas, clock, environment, lockRecovery, random);
-    this.recovery = new Recovery(calls, self, replicas, gateway.writes().locks());
-    this.cuts = new Cuts(homes, replicas, new Verdicts(calls), environment);
+    Verdicts verdicts = new Verdicts(calls, new Appeals(environment));
+    this.recovery = new Recovery(verdicts, self, replicas, gateway.writes().locks());
+    this.cuts = new Cuts(homes, replicas, verdicts, environment);
     this.coordinator =
         new Coordinator(self, gateway, calls, environment.spills(), clock, random, bytesMax);
   }

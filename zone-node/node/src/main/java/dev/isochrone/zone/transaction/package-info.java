@@ -68,9 +68,9 @@
  *       region returns.
  *   <li>In step 3, the primary does not write its rows yet. A participant in another region, the
  *       <b>deputy</b>, logs the COMMIT too, writes its rows, and tells the others in its region;
- *       the primary gets a DECIDE in step 4. If the region of one of the two is failed over, the
- *       other one decides alone. Recovery drops both verdicts when no cut can take the writes away
- *       any more.
+ *       the primary gets a DECIDE in step 4. If one of the two is silent or failed over, the global
+ *       directory decides (package {@code recovery}). Recovery drops both verdicts when no cut can
+ *       take the writes away any more.
  * </ul>
  *
  * <p>With READ COMMITTED, a transaction can read in a region that takes no part in its commit.
@@ -88,13 +88,13 @@
  *       revive a transaction that others have taken for aborted.
  *   <li>The primary's log orders COMMIT and abort, and the first one wins. So a wrong suspicion of
  *       the coordinator costs one transaction, but never tears it. With a deputy, the primary's
- *       COMMIT is final only once the deputy has logged it too, or is failed over.
+ *       COMMIT is final only once the deputy has logged it too, or the directory has ruled so.
  *   <li>A read at a time waits for the prepares up to that time that write its rows. So a snapshot
  *       has all writes of a transaction, or none.
  *   <li>A partition that has prepares gives no slots away, so a decision finds the rows where they
  *       were prepared.
- *   <li>With a deputy, no row is written before two regions have the verdict, or one of the two is
- *       failed over. So a commit survives one failover to the standbys.
+ *   <li>With a deputy, no row is written before two regions have the verdict, or the directory has
+ *       it. So a commit survives one failover to the standbys.
  *   <li>A commit's time is later than all versions that it has read. Unless it stays in one region,
  *       or waives the standbys, these have the versions before it commits. So no transaction that
  *       survives a failover has read from a lost one.
@@ -123,10 +123,10 @@
  *
  * <p>Now let P be in Europe, and Q, the deputy, in Asia. Europe fails after P's COMMIT, and is
  * failed over. If the COMMIT has reached Q, Bob has the credit, and Europe's heir asks Q and writes
- * Ann's debit from the intent. If it has not, Q aborts and the heir drops the intent. P can't have
- * shown the debit to any reader (invariant 7).
+ * Ann's debit from the intent. If it has not, the directory rules an abort, and the heir drops the
+ * intent. P can't have shown the debit to any reader (invariant 7).
  *
- * <p>The alternatives to this design are in docs/adr/0076 and 0077.
+ * <p>The alternatives to this design are in docs/adr/0076, 0077 and 0200.
  */
 @NullMarked
 package dev.isochrone.zone.transaction;

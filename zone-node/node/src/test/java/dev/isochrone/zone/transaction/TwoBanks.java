@@ -28,6 +28,8 @@ import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.Ruling;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.HomeVersions;
@@ -88,6 +90,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +101,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -130,6 +134,14 @@ final class TwoBanks implements AutoCloseable {
 
   /** The partitions whose changes don't reach the other region. */
   final Set<PartitionReplica> unlinked = new HashSet<>();
+
+  /** What the global directory has recorded. */
+  final Map<TransactionId, Ruling> rulings = new HashMap<>();
+
+  /** Passes on a node's call to the controllers, or does not. */
+  BiConsumer<Node, Runnable> controllers = (node, call) -> call.run();
+
+  private long drops;
 
   final List<Call> sent = new ArrayList<>();
   Directory directory = directory();
@@ -308,6 +320,36 @@ final class TwoBanks implements AutoCloseable {
       } catch (FormatException e) {
         throw new AssertionError(e);
       }
+    }
+
+    @Override
+    public CompletableFuture<Outcome<Ruling.Answer>> proposeRuling(Ruling.Proposal proposal) {
+      return askControllers(
+          proposal.id(),
+          () -> {
+            if (proposal.drops() == drops) {
+              rulings.putIfAbsent(proposal.id(), proposal.ruling());
+            }
+          });
+    }
+
+    @Override
+    public CompletableFuture<Outcome<Ruling.Answer>> dropRuling(TransactionId id) {
+      return askControllers(id, () -> drops += rulings.remove(id) == null ? 0 : 1);
+    }
+
+    private CompletableFuture<Outcome<Ruling.Answer>> askControllers(
+        TransactionId id, Runnable change) {
+      CompletableFuture<Outcome<Ruling.Answer>> answer = new CompletableFuture<>();
+      controllers.accept(
+          this,
+          () -> {
+            change.run();
+            answer.complete(
+                Outcome.done(new Ruling.Answer(Optional.ofNullable(rulings.get(id)), drops)));
+          });
+      answer.complete(Outcome.refused(UNANSWERED));
+      return answer;
     }
 
     @Override

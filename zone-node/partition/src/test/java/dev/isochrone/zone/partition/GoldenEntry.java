@@ -418,6 +418,23 @@ enum GoldenEntry {
               new RowCommand.Bulk(/* isHidden= */ false, /* isPatch= */ true, block)));
     }
   },
+  PROMISE("promise", "425fa75c6c3c9f09dd6343eaf09aca859814026087462ec819c331848cdcab31") {
+    @Override
+    LogEntry entry() {
+      TransactionId id = new TransactionId(at(7), new Origin(2), new NodeId("a"));
+      var deciders =
+          new Deciders(
+              new OriginPartition(new Origin(2), 1),
+              Optional.of(new OriginPartition(new Origin(1), 0)),
+              3,
+              /* canAppeal= */ true);
+      return new LogEntry(
+          at(42),
+          at(42),
+          List.of(
+              new TransactionCommand.Promise(id, deciders), new TransactionCommand.Release(id)));
+    }
+  },
   UNVERIFIED("unverified", "5a1aa69feb72e96da0495b7e3af2017465ce3644e0529513c79fd2ca24e02547") {
     @Override
     LogEntry entry() {

@@ -81,6 +81,9 @@ record Commit(
    */
   private static final Duration PREPARE_WAIT = Duration.ofMillis(300);
 
+  /** However large the commit is, a silent partition holds the other prepares only so long. */
+  private static final Duration PART_MAX = Duration.ofSeconds(10);
+
   private static final Refusal ABORTED =
       Refusals.conflict(
           "a partition aborted the transaction, because it did not reach the coordinator or met a failover");
@@ -110,13 +113,7 @@ record Commit(
     }
     reads.parents().checkChildren(routes);
     CommitPlan plan =
-        CommitPlan.of(
-            routes,
-            reads,
-            writes,
-            calls::isLocal,
-            waivesStandbys,
-            calls.isOn(FormatFeature.LOCK_MODES));
+        CommitPlan.of(routes, reads, writes, calls::isLocal, waivesStandbys, calls::isOn);
     checkConcern(routes, plan, concern);
     for (Map.Entry<OriginPartition, CommitPlan.Share> share : plan.shares().entrySet()) {
       requireReachable(routes, share.getKey(), "a home", share.getValue().mutations());
@@ -250,15 +247,21 @@ record Commit(
   private Step<HlcTimestamp> prepare(OriginPartition partition, List<? extends Call> parts) {
     Step<HlcTimestamp> previous = Step.done(HlcTimestamp.MIN);
     for (Call part : parts) {
-      previous =
-          previous.then(any -> send(partition, part, calls.in(PREPARE_WAIT))).map(Commit::timeOf);
+      previous = previous.then(any -> sendPart(partition, part)).map(Commit::timeOf);
     }
     return previous;
   }
 
+  private Step<Reply> sendPart(OriginPartition to, Call part) {
+    TimeLimit answerBy =
+        deadline.remainingNanos() < PART_MAX.toNanos() ? deadline : calls.in(PART_MAX);
+    return send(to, part, calls.in(PREPARE_WAIT), answerBy);
+  }
+
   /** Repeats a call only while it certainly had no effect. */
-  private Step<Reply> send(OriginPartition to, Call call, TimeLimit lastAttempt) {
-    return calls.repeat(Refusals::isTransient, lastAttempt, () -> trips.send(to, call, deadline));
+  private Step<Reply> send(
+      OriginPartition to, Call call, TimeLimit lastAttempt, TimeLimit answerBy) {
+    return calls.repeat(Refusals::isTransient, lastAttempt, () -> trips.send(to, call, answerBy));
   }
 
   /** No COMMIT was sent, so the transaction certainly has no effect. */
@@ -311,7 +314,10 @@ record Commit(
               if (verdict instanceof Reply.Done || verdict instanceof Reply.Decided) {
                 return Step.done(verdict);
               }
-              return verdict instanceof Reply.Aborted
+              // A failed region aborts what its heir has completed, once the verdict is forgotten.
+              boolean isFailedOver =
+                  calls.routes().isFailedOverAfter(decider.origin(), plan.deciders().homeVersion());
+              return verdict instanceof Reply.Aborted && !isFailedOver
                   ? abort(plan.others(), ABORTED)
                   : Step.refused(unknown("the transaction has ended there"));
             });
@@ -376,7 +382,7 @@ record Commit(
       }
     }
     return trips
-        .together(waits.stream().map(each -> send(each.to(), each.call(), deadline)))
+        .together(waits.stream().map(each -> send(each.to(), each.call(), deadline, deadline)))
         .mapRefusal(Commit::unconfirmed)
         .map(any -> new Transaction.Committed(applied.time(), versions));
   }

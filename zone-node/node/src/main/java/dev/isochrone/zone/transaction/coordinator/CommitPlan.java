@@ -5,6 +5,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
@@ -83,7 +84,7 @@ record CommitPlan(
       WriteBuffer writes,
       Predicate<Origin> isLocal,
       boolean waivesStandbys,
-      boolean hasKeyChecks)
+      Predicate<FormatFeature> isOn)
       throws RefusedException {
     SortedMap<OriginPartition, Share> shares = new TreeMap<>();
     Function<OriginPartition, Share> shareOf =
@@ -128,12 +129,18 @@ record CommitPlan(
               reads.needed().keySet(),
               key -> routes.directory().table(key.tableId()).filter(CommitPlan::isIndex).isEmpty());
       Mutation.Effect check =
-          hasKeyChecks ? Mutation.Effect.KEY_CHECK : Mutation.Effect.PRESENCE_CHECK;
+          isOn.test(FormatFeature.LOCK_MODES)
+              ? Mutation.Effect.KEY_CHECK
+              : Mutation.Effect.PRESENCE_CHECK;
       shares.values().forEach(share -> share.checkOnlyPresence(rows, check));
     }
     return new CommitPlan(
         shares,
-        new Deciders(primary, deputy, routes.homeVersion()),
+        new Deciders(
+            primary,
+            deputy,
+            routes.homeVersion(),
+            deputy.isPresent() && isOn.test(FormatFeature.RULINGS)),
         deputy.isPresent() ? standbys(routes, shares) : Collections.emptySortedMap(),
         reads.parents().searchedAt());
   }

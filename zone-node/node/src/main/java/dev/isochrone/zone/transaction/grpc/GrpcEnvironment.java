@@ -1,20 +1,28 @@
 package dev.isochrone.zone.transaction.grpc;
 
 import com.google.protobuf.ByteString;
+import dev.isochrone.api.internal.v1.DropRulingRequest;
 import dev.isochrone.api.internal.v1.ParticipantCall;
 import dev.isochrone.api.internal.v1.ParticipantReply;
 import dev.isochrone.api.internal.v1.ParticipantsGrpc;
+import dev.isochrone.api.internal.v1.ProposeRulingRequest;
+import dev.isochrone.api.internal.v1.RulingAnswer;
+import dev.isochrone.api.internal.v1.RulingsGrpc;
 import dev.isochrone.api.v1.Operation;
 import dev.isochrone.api.v1.OperationAnswer;
 import dev.isochrone.api.v1.Operations;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.TransactionLimits;
+import dev.isochrone.model.row.Ruling;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.Threads;
@@ -34,9 +42,11 @@ import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import io.grpc.Channel;
 import io.grpc.Context;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -174,6 +184,46 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
               isLogged ? RefusalCode.OUTCOME_UNKNOWN : RefusalCode.NEWER_FORMAT,
               "the reply of another node is invalid: " + e.problem()));
     }
+  }
+
+  @Override
+  public CompletableFuture<Outcome<Ruling.Answer>> proposeRuling(Ruling.Proposal proposal) {
+    return askControllers(
+        RulingsGrpc.getProposeMethod(),
+        ProposeRulingRequest.newBuilder()
+            .setClusterId(node.cluster().hex())
+            .setTransaction(toProto(proposal.id()))
+            .setCommittedHlc(proposal.ruling().time().packed())
+            .setDrops(proposal.drops())
+            .setHomeVersion(proposal.homeVersion())
+            .build());
+  }
+
+  @Override
+  public CompletableFuture<Outcome<Ruling.Answer>> dropRuling(TransactionId id) {
+    return askControllers(
+        RulingsGrpc.getDropMethod(),
+        DropRulingRequest.newBuilder()
+            .setClusterId(node.cluster().hex())
+            .setTransaction(toProto(id))
+            .build());
+  }
+
+  private <Q> CompletableFuture<Outcome<Ruling.Answer>> askControllers(
+      MethodDescriptor<Q, RulingAnswer> method, Q request) {
+    return node.controllers()
+        .callLeader(method, request, "this cluster has no controllers")
+        .thenApply(outcome -> outcome.map(GrpcEnvironment::fromProto));
+  }
+
+  private static ByteString toProto(TransactionId id) {
+    return ProtoBytes.toProto(id.write(new ByteWriter()).toBytes());
+  }
+
+  private static Ruling.Answer fromProto(RulingAnswer answer) {
+    Ruling ruling = new Ruling(new HlcTimestamp(answer.getCommittedHlc()));
+    return new Ruling.Answer(
+        Optional.of(ruling).filter(any -> answer.getIsRecorded()), answer.getDrops());
   }
 
   /** Never completes once the node stops. A caller that completes it saves the timer a wake-up. */

@@ -274,11 +274,15 @@ public final class Participant {
     if (command instanceof TransactionCommand.Commit commit) {
       return logged(leader.log(commit, commit.after()))
           .map(at -> committed(leader, commit.id(), owner, at))
-          .then(reply -> isTooLate(reply) ? Step.refused(FENCED) : Step.done(reply));
+          .then(reply -> isTooLate(reply) ? Step.refused(FENCED) : Step.done(reply))
+          .map(reply -> isAbortInFailedRegion(reply) ? new Reply.Unknown() : reply);
     } else if (command instanceof TransactionCommand.Decide decide) {
       return logged(leader.log(decide, decide.committedAt().orElse(HlcTimestamp.MIN)))
           .map(at -> concluded(leader, decide.id(), owner, at))
           .map(reply -> isTooLate(reply) ? new Reply.Unknown() : reply);
+    } else if (command instanceof TransactionCommand.Promise promise) {
+      return logged(leader.log(promise, HlcTimestamp.MIN))
+          .map(any -> verdict(leader, promise.id()));
     }
     return logged(leader.log(command, HlcTimestamp.MIN)).map(any -> DONE);
   }
@@ -318,6 +322,12 @@ public final class Participant {
     return reply instanceof Reply.Done
         && (routes.isFailedOver(homes.self().region().origin())
             || homes.checkFence(routes).isPresent());
+  }
+
+  /** The heir may have completed the transaction. */
+  private boolean isAbortInFailedRegion(Reply reply) {
+    return reply instanceof Reply.Aborted
+        && homes.routes().isFailedOver(homes.self().region().origin());
   }
 
   private static Step<Reply> inquire(PartitionReplica decider, Call.Inquire inquire) {

@@ -260,9 +260,9 @@ public sealed interface Call {
   record AwaitStandbys(HlcTimestamp upTo) implements Call {}
 
   /**
-   * Logs a COMMIT, DECIDE or FORGET. Answers with {@link Reply.Done} if the partition has the
-   * transaction's writes, {@link Reply.Aborted} if it has dropped them, and else with {@link
-   * Reply.Unknown}.
+   * Logs a COMMIT, DECIDE, FORGET or RELEASE. Answers with {@link Reply.Done} if the partition has
+   * the transaction's writes, {@link Reply.Aborted} if it has dropped them, and else with {@link
+   * Reply.Unknown}. It also logs a PROMISE, and then answers as {@link Inquire} does.
    *
    * @param owner its locks on this node end if the transaction commits
    */

@@ -3,6 +3,8 @@ package dev.isochrone.zone.transaction.protocol;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.row.Ruling;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import java.time.Duration;
@@ -21,6 +23,11 @@ public interface TransactionEnvironment {
 
   CompletableFuture<Outcome<Reply>> toNode(
       RegionEntry region, NodeEntry node, Call call, TimeLimit deadline);
+
+  /** Sends a proposal to the global directory. */
+  CompletableFuture<Outcome<Ruling.Answer>> proposeRuling(Ruling.Proposal proposal);
+
+  CompletableFuture<Outcome<Ruling.Answer>> dropRuling(TransactionId id);
 
   /** Whether a region has been silent for so long that calls to its leaders are refused. */
   default boolean isAway(Region region) {

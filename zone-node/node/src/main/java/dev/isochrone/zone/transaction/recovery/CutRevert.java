@@ -92,7 +92,7 @@ record CutRevert(
       return Step.done(Optional.empty());
     }
     return verdicts
-        .ask(own.self(), intent)
+        .ask(own.self(), intent, /* isOverdue= */ false)
         .then(
             verdict -> {
               if (verdict instanceof Reply.Waiting) {

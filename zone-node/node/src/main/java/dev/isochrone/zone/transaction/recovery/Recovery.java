@@ -46,18 +46,27 @@ import org.jspecify.annotations.Nullable;
  *   any other prepare          the primary      follows the verdict
  *   a verdict                  the others       forgets it once none can need it
  *   an intent                  the primary      forgets it once that knows no verdict
+ *   a promise                  the primary      releases it in the same case
  * </pre>
  *
  * A wrong suspicion costs only the transaction, because the primary's log orders the abort and the
- * commit. Call {@link #tick} from one thread; it never blocks.
+ * commit. If a primary or deputy is silent for ten seconds, {@link Verdicts} appeals to the global
+ * directory. Call {@link #tick} from one thread; it never blocks.
  */
 public final class Recovery {
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
   private static final Duration PREPARED_MAX = Duration.ofMinutes(1);
+
+  /** Longer than an election or the restart of a node. */
+  private static final Duration DOUBT_MAX = Duration.ofSeconds(10);
+
   private static final Duration CALL_MAX = Duration.ofSeconds(2);
 
-  /** The locks of a transaction on this node, or its records in a partition. */
+  /**
+   * The locks of a transaction on this node, or its records in a partition. Locks and promises have
+   * the state OPEN.
+   */
   private record Subject(TransactionId id, OptionalInt partition, State state) {}
 
   /** What is known of a subject since this node first saw it. */
@@ -66,6 +75,7 @@ public final class Recovery {
     final long begunNanos = preparedLimit.ticker().nanos();
     volatile TimeLimit next = calls.in(PAUSE);
     volatile TimeLimit silenceLimit = calls.in(SILENCE_MAX);
+    volatile TimeLimit doubtLimit = calls.in(DOUBT_MAX);
     volatile boolean isAsking;
 
     /** Why the last attempt failed; empty if it did not. */
@@ -83,6 +93,7 @@ public final class Recovery {
         obstacle = refused.refusal().message();
       } else {
         obstacle = failure == null ? "" : Stalls.Cause.of(failure).text();
+        doubtLimit = calls.in(DOUBT_MAX);
       }
       next = calls.in(PAUSE);
       isAsking = false;
@@ -111,9 +122,9 @@ public final class Recovery {
   private final Map<Subject, Watch> watches = new ConcurrentHashMap<>();
   private final LongAdder settled = new LongAdder();
 
-  public Recovery(Calls calls, LocalNode self, LocalReplicas replicas, LockQueue locks) {
-    this.calls = calls;
-    this.verdicts = new Verdicts(calls);
+  public Recovery(Verdicts verdicts, LocalNode self, LocalReplicas replicas, LockQueue locks) {
+    this.calls = verdicts.calls();
+    this.verdicts = verdicts;
     this.self = self;
     this.replicas = replicas;
     this.locks = locks;
@@ -127,7 +138,7 @@ public final class Recovery {
   /** The prepares and verdicts of this node's leaders, as of the last tick. */
   public Stream<OpenTransaction> list() {
     return watches.entrySet().stream()
-        .filter(entry -> entry.getKey().partition().isPresent())
+        .filter(entry -> entry.getKey().state() != State.OPEN)
         .map(entry -> entry.getValue().describe(entry.getKey()));
   }
 
@@ -183,14 +194,14 @@ public final class Recovery {
           subject,
           watch ->
               verdict.isPresent()
-                  ? confirm(own, verdict.get())
+                  ? confirm(own, verdict.get(), watch)
                   : settle(own, prepared.command(), watch));
     }
     for (OpenTransactions.Intended intended : open.intents()) {
       Subject subject =
           new Subject(intended.command().id(), OptionalInt.of(partition), State.PREPARED);
       if (open.verdict(subject.id()).isEmpty()) {
-        present.putIfAbsent(subject, watch -> dropIfEnded(own, intended.command()));
+        present.putIfAbsent(subject, watch -> dropIfEnded(own, intended.command(), watch));
       }
     }
     for (OpenTransactions.Verdict verdict : open.verdicts()) {
@@ -199,6 +210,13 @@ public final class Recovery {
       if (open.prepares(subject.id()).isEmpty()) {
         present.put(
             subject, watch -> verdicts.spread(own, verdict).then(any -> forget(own, subject.id())));
+      }
+    }
+    for (TransactionCommand.Promise promise : open.promises()) {
+      if (open.prepares(promise.id()).isEmpty()) {
+        present.put(
+            new Subject(promise.id(), OptionalInt.of(partition), State.OPEN),
+            watch -> verdicts.releaseIfEnded(own, promise));
       }
     }
   }
@@ -222,7 +240,9 @@ public final class Recovery {
   private Step<?> settle(OriginPartition own, TransactionCommand.Prepare prepare, Watch watch) {
     TransactionId id = prepare.id();
     if (!prepare.deciders().primary().equals(own)) {
-      return verdicts.ask(own, prepare).then(verdict -> follow(own, id, verdict));
+      return verdicts
+          .ask(own, prepare, watch.doubtLimit.isExpired())
+          .then(verdict -> follow(own, id, verdict));
     }
     // A cut waits for the verdict, and the coordinator may wait for the failed region.
     if (calls.routes().versions().openCuts().stream()
@@ -247,10 +267,10 @@ public final class Recovery {
   }
 
   /** A primary ignores an abort while it has a verdict. */
-  private Step<?> confirm(OriginPartition own, OpenTransactions.Verdict ofPrimary) {
+  private Step<?> confirm(OriginPartition own, OpenTransactions.Verdict ofPrimary, Watch watch) {
     TransactionId id = ofPrimary.command().id();
     return verdicts
-        .confirm(ofPrimary)
+        .confirm(ofPrimary, watch.doubtLimit.isExpired())
         .then(
             verdict ->
                 verdict instanceof Reply.Aborted
@@ -258,9 +278,9 @@ public final class Recovery {
                     : follow(own, id, verdict));
   }
 
-  private Step<?> dropIfEnded(OriginPartition own, TransactionCommand.Intent intent) {
+  private Step<?> dropIfEnded(OriginPartition own, TransactionCommand.Intent intent, Watch watch) {
     return verdicts
-        .ask(own, intent)
+        .ask(own, intent, watch.doubtLimit.isExpired())
         .then(
             verdict ->
                 verdict instanceof Reply.Aborted ? forget(own, intent.id()) : Step.done(verdict));

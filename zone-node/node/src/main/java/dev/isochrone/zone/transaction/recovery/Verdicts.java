@@ -3,6 +3,8 @@ package dev.isochrone.zone.transaction.recovery;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.model.row.Ruling;
+import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.partition.transaction.Deciders;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
@@ -14,51 +16,127 @@ import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Learns and spreads the verdicts of transactions without their coordinators, also when a region is
- * failed over: docs/adr/0077. Thread-safe; never blocks.
+ * silent or failed over. The overview of this package has the rules. Thread-safe; never blocks.
  */
-public record Verdicts(Calls calls) {
+public record Verdicts(Calls calls, Appeals appeals) {
   private static final Duration CALL_MAX = Duration.ofSeconds(2);
   private static final Step<Reply> ABORTED = Step.done(new Reply.Aborted());
 
-  /** Answers as {@link Call.Inquire} does. A deputy that asks must abort if the primary is lost. */
-  Step<Reply> ask(OriginPartition asker, TransactionCommand.Part part) {
+  /**
+   * Answers as {@link Call.Inquire} does.
+   *
+   * @param isOverdue whether the primary has been silent for long enough to appeal
+   */
+  Step<Reply> ask(OriginPartition asker, TransactionCommand.Part part, boolean isOverdue) {
     Routes routes = calls.routes();
     Deciders deciders = part.deciders();
     OriginPartition primary = routes.successor(deciders.primary());
+    Optional<OriginPartition> deputy =
+        deciders.deputy().map(routes::successor).filter(each -> !isLost(routes, each, deciders));
     if (!isLost(routes, primary, deciders)) {
-      return send(primary, new Call.Inquire(part.id(), 0));
+      Call inquire = new Call.Inquire(part.id(), 0);
+      return isOverdue && deciders.canAppeal() && deputy.isPresent()
+          ? appealAt(deputy, part, deciders.homeVersion()).orElse(any -> send(primary, inquire))
+          : send(primary, inquire);
+    } else if (deciders.canAppeal()) {
+      return appealAt(deputy, part, routes.homeVersion());
     }
-    return deciders
-        .deputy()
-        .filter(deputy -> !(deputy.equals(asker) && part instanceof TransactionCommand.Prepare))
-        .map(routes::successor)
-        .filter(deputy -> !isLost(routes, deputy, deciders))
-        .map(deputy -> send(deputy, new Call.Inquire(part.id(), routes.homeVersion())))
-        .orElse(ABORTED);
+    // Without appeals, a prepared deputy aborts alone, and the others follow it.
+    boolean isDeputy =
+        deciders.deputy().equals(Optional.of(asker)) && part instanceof TransactionCommand.Prepare;
+    return isDeputy || deputy.isEmpty()
+        ? ABORTED
+        : send(deputy.get(), new Call.Inquire(part.id(), routes.homeVersion()));
+  }
+
+  /** Proposes to abort, unless the deputy has committed. A lost deputy can't be asked. */
+  private Step<Reply> appealAt(
+      Optional<OriginPartition> deputy, TransactionCommand.Part part, int homeVersion) {
+    Supplier<Step<Optional<Reply>>> promise =
+        () ->
+            deputy
+                .map(each -> promise(each, part.id(), part.deciders()))
+                .orElse(ABORTED)
+                .map(reply -> Optional.of(reply).filter(Reply.Done.class::isInstance));
+    return appeals.run(new Appeals.Appeal(part.id(), Ruling.ABORT, homeVersion, promise));
+  }
+
+  private Step<Reply> promise(OriginPartition decider, TransactionId id, Deciders deciders) {
+    return send(decider, new Call.Conclude(new TransactionCommand.Promise(id, deciders)));
   }
 
   /**
-   * Takes a primary's commit to its deputy, and returns the verdict. Only one of the two may go on
-   * alone, so a primary whose own region is failed over does not.
+   * Takes a primary's commit to its deputy, and returns the verdict.
+   *
+   * @param isOverdue whether the deputy has been silent for long enough to appeal
    */
-  Step<Reply> confirm(OpenTransactions.Verdict ofPrimary) {
+  Step<Reply> confirm(OpenTransactions.Verdict ofPrimary, boolean isOverdue) {
     Routes routes = calls.routes();
     Deciders deciders = ofPrimary.command().deciders();
     OriginPartition deputy = routes.successor(deciders.deputy().orElseThrow());
-    Reply committed = new Reply.Done(ofPrimary.committedAt());
-    if (!routes.isFailedOverAfter(deciders.primary().origin(), deciders.homeVersion())) {
+    Ruling commit = new Ruling(ofPrimary.committedAt());
+    if (deciders.canAppeal()) {
       if (isLost(routes, deputy, deciders)) {
-        return Step.done(committed);
+        return appeal(ofPrimary, commit, routes.homeVersion());
       }
-    } else if (routes.isGone(deputy)) {
-      return ABORTED;
+      return isOverdue
+          ? appeal(ofPrimary, commit, deciders.homeVersion())
+              .orElse(any -> commitAt(deputy, ofPrimary))
+          : commitAt(deputy, ofPrimary);
     }
+    // Only one of the two may go on alone, so a primary whose own region is failed over does not.
+    if (routes.isFailedOverAfter(deciders.primary().origin(), deciders.homeVersion())) {
+      return routes.isGone(deputy) ? ABORTED : commitAt(deputy, ofPrimary);
+    }
+    return isLost(routes, deputy, deciders)
+        ? Step.done(new Reply.Done(ofPrimary.committedAt()))
+        : commitAt(deputy, ofPrimary);
+  }
+
+  private Step<Reply> commitAt(OriginPartition deputy, OpenTransactions.Verdict ofPrimary) {
     return send(deputy, new Call.Conclude(ofPrimary.command().forDeputy(ofPrimary.committedAt())))
-        .map(reply -> reply instanceof Reply.Done ? committed : new Reply.Aborted());
+        .then(
+            reply -> {
+              if (reply instanceof Reply.Done) {
+                return Step.done(new Reply.Done(ofPrimary.committedAt()));
+              }
+              // The deputy will never commit, but an earlier ruling to commit would still win.
+              return ofPrimary.command().deciders().canAppeal()
+                  ? appeal(ofPrimary, Ruling.ABORT, calls.routes().homeVersion())
+                  : ABORTED;
+            });
+  }
+
+  /** The promise also shows whether another leader has ended the transaction meanwhile. */
+  private Step<Reply> appeal(OpenTransactions.Verdict ofPrimary, Ruling wanted, int homeVersion) {
+    TransactionId id = ofPrimary.command().id();
+    Deciders deciders = ofPrimary.command().deciders();
+    Supplier<Step<Optional<Reply>>> promise =
+        () ->
+            promise(deciders.primary(), id, deciders)
+                .map(own -> Optional.of(own).filter(any -> !(own instanceof Reply.Waiting)));
+    return appeals.run(new Appeals.Appeal(id, wanted, homeVersion, promise));
+  }
+
+  /** Drops the ruling and releases the promise, if the primary has ended the transaction. */
+  Step<?> releaseIfEnded(OriginPartition own, TransactionCommand.Promise promise) {
+    Routes routes = calls.routes();
+    OriginPartition primary = routes.successor(promise.deciders().primary());
+    if (!routes.versions().openCuts().isEmpty()) {
+      return Step.OK; // An heir may have yet to ask.
+    }
+    Call release = new Call.Conclude(new TransactionCommand.Release(promise.id()));
+    return (routes.isGone(primary) ? ABORTED : send(primary, new Call.Inquire(promise.id(), 0)))
+        .then(
+            verdict ->
+                verdict instanceof Reply.Aborted
+                    ? appeals.drop(promise.id()).then(any -> send(own, release))
+                    : Step.done(verdict));
   }
 
   /** Ends when no participant and no heir can need the verdict any more. */

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition.transaction;
 
+import com.google.common.base.Preconditions;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
@@ -12,14 +13,30 @@ import java.util.Optional;
  * @param primary the participant that prepares first and commits first
  * @param deputy a participant in another region; empty within one region, or with the waiver
  * @param homeVersion the coordinator's home version; recovery ignores failovers up to it
+ * @param canAppeal whether the global directory decides if one of the two is silent or lost. It
+ *     needs a deputy, and {@code RULINGS}. The participants may differ on the format level, so the
+ *     transaction itself says which rules apply
  */
-public record Deciders(OriginPartition primary, Optional<OriginPartition> deputy, int homeVersion) {
+public record Deciders(
+    OriginPartition primary, Optional<OriginPartition> deputy, int homeVersion, boolean canAppeal) {
+  private static final int WITH_DEPUTY = 1;
+  private static final int WITH_APPEALS = 2;
+
+  public Deciders {
+    Preconditions.checkArgument(deputy.isPresent() || !canAppeal, "appeals need a deputy");
+  }
+
+  public Deciders(OriginPartition primary, Optional<OriginPartition> deputy, int homeVersion) {
+    this(primary, deputy, homeVersion, /* canAppeal= */ false);
+  }
+
   public boolean includes(OriginPartition partition) {
     return primary.equals(partition) || deputy.equals(Optional.of(partition));
   }
 
   ByteWriter write(ByteWriter out) {
-    primary.write(out).u32(homeVersion).u8(deputy.isPresent() ? 1 : 0);
+    int kind = canAppeal ? WITH_APPEALS : WITH_DEPUTY;
+    primary.write(out).u32(homeVersion).u8(deputy.isPresent() ? kind : 0);
     deputy.ifPresent(partition -> partition.write(out));
     return out;
   }
@@ -27,9 +44,11 @@ public record Deciders(OriginPartition primary, Optional<OriginPartition> deputy
   static Deciders read(ByteReader in) throws FormatException {
     OriginPartition primary = OriginPartition.read(in);
     int homeVersion = in.nonNegativeInt("home version");
+    int kind = in.u8();
     return new Deciders(
         primary,
-        in.u8() == 0 ? Optional.empty() : Optional.of(OriginPartition.read(in)),
-        homeVersion);
+        kind == 0 ? Optional.empty() : Optional.of(OriginPartition.read(in)),
+        homeVersion,
+        kind == WITH_APPEALS);
   }
 }

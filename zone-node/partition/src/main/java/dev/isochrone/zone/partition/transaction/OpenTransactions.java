@@ -34,9 +34,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The prepares, verdicts and intents of a partition, and the locks of the prepares: exclusive on
- * written rows, shared on checked rows and ranges. Only the apply thread changes them; any thread
- * may read.
+ * The prepares, verdicts, intents and promises of a partition, and the locks of the prepares:
+ * exclusive on written rows, shared on checked rows and ranges. Only the apply thread changes them;
+ * any thread may read.
  *
  * <p>A decision writes its rows before it unlocks them. So a reader looks for locks first, and then
  * reads the rows.
@@ -96,6 +96,8 @@ public final class OpenTransactions {
   private final NavigableMap<HlcTimestamp, Scanner> scanners = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, Verdict> verdicts = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, List<Intended>> intents = new ConcurrentSkipListMap<>();
+  private final Map<TransactionId, TransactionCommand.Promise> promises =
+      new ConcurrentSkipListMap<>();
 
   @GuardedBy("decisions") private final Map<TransactionId, Decision> decisions = new LinkedHashMap<>();
 
@@ -108,7 +110,7 @@ public final class OpenTransactions {
   }
 
   public boolean isEmpty() {
-    return byTime.isEmpty() && verdicts.isEmpty() && intents.isEmpty();
+    return byTime.isEmpty() && verdicts.isEmpty() && intents.isEmpty() && promises.isEmpty();
   }
 
   public boolean hasPrepares() {
@@ -148,6 +150,14 @@ public final class OpenTransactions {
         : verdict(id)
             .filter(verdict -> verdict.command().deciders().primary().equals(self))
             .filter(verdict -> verdict.command().deciders().deputy().isPresent());
+  }
+
+  public Collection<TransactionCommand.Promise> promises() {
+    return Collections.unmodifiableCollection(promises.values());
+  }
+
+  boolean hasPromise(TransactionId id) {
+    return promises.containsKey(id);
   }
 
   public Collection<Verdict> verdicts() {
@@ -301,6 +311,14 @@ public final class OpenTransactions {
     if (!has(intended.command())) {
       intents.merge(intended.command().id(), List.of(intended), OpenTransactions::concat);
     }
+  }
+
+  void add(TransactionCommand.Promise promise) {
+    promises.put(promise.id(), promise);
+  }
+
+  void release(TransactionId id) {
+    promises.remove(id);
   }
 
   void forget(TransactionId id) {

@@ -22,20 +22,29 @@ import java.util.Optional;
 
 /**
  * The commands of two-phase commit. One participant is the <b>primary</b>. It prepares first, and
- * its COMMIT is the transaction's. So a transaction that its primary does not know has ended: it
- * was aborted, or all participants have its writes.
+ * it commits first. So a transaction that its primary does not know has ended: it was aborted, or
+ * all participants have its writes.
  *
  * <pre>
  *   state      where            entered by  left by
  *   prepared   any participant  PREPARE     DECIDE; COMMIT, unless a deputy must commit first
  *   committed  primary, deputy  COMMIT      FORGET, once no participant or heir can need it
  *   intended   standby          INTENT      FORGET
+ *   promised   primary, deputy  PROMISE     RELEASE, once the primary has ended the transaction
  * </pre>
  */
 public sealed interface TransactionCommand extends Command {
   List<CommandKind> KINDS =
       List.of(
-          Prepare.KIND, Decide.KIND, Mark.KIND, Commit.KIND, Forget.KIND, Intent.KIND, Revert.KIND);
+          Prepare.KIND,
+          Decide.KIND,
+          Mark.KIND,
+          Commit.KIND,
+          Forget.KIND,
+          Intent.KIND,
+          Revert.KIND,
+          Promise.KIND,
+          Release.KIND);
 
   /** Calls the method of the handler that applies this command. */
   ApplyResult applyTo(TransactionHandler handler);
@@ -229,6 +238,48 @@ public sealed interface TransactionCommand extends Command {
     @Override
     public ApplyResult applyTo(TransactionHandler handler) {
       return handler.decide(this);
+    }
+  }
+
+  /**
+   * Precedes an appeal to the global directory. A deputy then ignores the COMMIT. The partition
+   * that has the promise later drops the ruling. It has no effect after the partition has written
+   * the transaction's rows, and needs {@code RULINGS}.
+   */
+  record Promise(TransactionId id, Deciders deciders) implements TransactionCommand {
+    private static final CommandKind KIND =
+        new CommandKind(
+            42, "promise", in -> new Promise(TransactionId.read(in), Deciders.read(in)));
+
+    @Override
+    public boolean usesTimestamp() {
+      return true;
+    }
+
+    @Override
+    public Bytes encode() {
+      return KIND.frame(deciders.write(id.write(new ByteWriter())));
+    }
+
+    @Override
+    public ApplyResult applyTo(TransactionHandler handler) {
+      return handler.promise(this);
+    }
+  }
+
+  /** Removes a promise. */
+  record Release(TransactionId id) implements TransactionCommand {
+    private static final CommandKind KIND =
+        new CommandKind(43, "release promise", in -> new Release(TransactionId.read(in)));
+
+    @Override
+    public Bytes encode() {
+      return KIND.frame(id.write(new ByteWriter()));
+    }
+
+    @Override
+    public ApplyResult applyTo(TransactionHandler handler) {
+      return handler.release(this);
     }
   }
 

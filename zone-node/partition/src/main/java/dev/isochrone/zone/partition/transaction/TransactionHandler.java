@@ -1,6 +1,7 @@
 package dev.isochrone.zone.partition.transaction;
 
 import static dev.isochrone.zone.store.record.LockKeyspace.FIRST_INTENT;
+import static dev.isochrone.zone.store.record.LockKeyspace.PROMISE;
 import static dev.isochrone.zone.store.record.LockKeyspace.VERDICT;
 
 import dev.isochrone.hlc.HlcTimestamp;
@@ -35,9 +36,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies the commands of two-phase commit. It stores each prepare, verdict and intent as its
- * command with that command's time. Apply never waits: a command that meets a lock is refused. Only
- * the apply thread may use it.
+ * Applies the commands of two-phase commit. It stores each prepare, verdict, intent and promise as
+ * its command with that command's time. Apply never waits: a command that meets a lock is refused.
+ * Only the apply thread may use it.
  */
 public final class TransactionHandler {
   private static final CommandCodec CODEC = new CommandCodec(List.of(TransactionCommand.KINDS));
@@ -64,7 +65,7 @@ public final class TransactionHandler {
         .forEach(this::load);
   }
 
-  /** Takes an intent or verdict that a split or merge copies. */
+  /** Takes an intent, promise or verdict that a split or merge copies. */
   public void adopt(StoredRecord record) {
     rows.rows().put(record);
     load(record);
@@ -79,6 +80,8 @@ public final class TransactionHandler {
         open.add(new OpenTransactions.Prepared(prepare, at));
       } else if (command instanceof TransactionCommand.Intent intent) {
         open.add(new OpenTransactions.Intended(intent, at));
+      } else if (command instanceof TransactionCommand.Promise promise) {
+        open.add(promise);
       } else {
         open.add(new OpenTransactions.Verdict((TransactionCommand.Commit) command, at));
       }
@@ -166,7 +169,7 @@ public final class TransactionHandler {
 
   /**
    * Returns the time of the verdict's command, or NOTED if the transaction is not prepared and has
-   * no verdict.
+   * no verdict, or if a deputy has a promise.
    */
   ApplyResult commit(TransactionCommand.Commit commit) {
     Optional<OpenTransactions.Verdict> earlier = open.verdict(commit.id());
@@ -179,6 +182,8 @@ public final class TransactionHandler {
         commit.deciders().deputy().equals(state.identity().map(PartitionIdentity::self));
     if (commit.isForDeputy() ? parts == 0 || !isDeputy : parts != commit.parts()) {
       return ApplyResult.Acknowledged.NOTED; // It was aborted, perhaps between two parts.
+    } else if (commit.isForDeputy() && open.hasPromise(commit.id())) {
+      return ApplyResult.Acknowledged.NOTED;
     } else if (!state.commandAt().isAfter(commit.after())) {
       return new ApplyResult.Refused(CLOCK_BEHIND);
     }
@@ -204,6 +209,27 @@ public final class TransactionHandler {
     return decide.committedAt().filter(time -> !state.commandAt().isAfter(time)).isPresent()
         ? new ApplyResult.Refused(CLOCK_BEHIND)
         : end(decide.id(), decide.committedAt());
+  }
+
+  ApplyResult promise(TransactionCommand.Promise promise) {
+    if (state.identity().isEmpty()) {
+      return ApplyResult.notInitialized();
+    }
+    TransactionId id = promise.id();
+    boolean hasCommitted = open.verdict(id).isPresent() && open.prepares(id).isEmpty();
+    if (!hasCommitted && !open.hasPromise(id)) {
+      store(id, PROMISE, promise);
+      open.add(promise);
+    }
+    return ApplyResult.Acknowledged.NOTED;
+  }
+
+  ApplyResult release(TransactionCommand.Release release) {
+    if (open.hasPromise(release.id())) {
+      remove(release.id(), PROMISE);
+      open.release(release.id());
+    }
+    return ApplyResult.Acknowledged.NOTED;
   }
 
   ApplyResult forget(TransactionCommand.Forget forget) {

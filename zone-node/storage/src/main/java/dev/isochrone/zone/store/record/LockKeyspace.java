@@ -12,21 +12,23 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The prepares, intents and verdicts of transactions. A partition gives no slots away while it has
- * a prepare. The one that takes them copies all intents, and in a merge also the verdicts.
+ * The prepares, intents, promises and verdicts of transactions. A partition gives no slots away
+ * while it has a prepare. The one that takes them copies all intents and promises, and in a merge
+ * also the verdicts.
  *
  * <pre>
- * key   transaction, u16 part (plus 32768 for an intent; 65535 for the verdict)
- * body  hlc of the PREPARE, INTENT or COMMIT, then that command
+ * key   transaction, u16 part (plus 32768 for an intent; 65534 for the promise; 65535 for the verdict)
+ * body  hlc of the PREPARE, INTENT, PROMISE or COMMIT, then that command
  * </pre>
  */
 public final class LockKeyspace extends RecordKeyspace {
   /**
    * The numbers of a transaction's records are those of its prepares from 0, then those of its
-   * intents, and this.
+   * intents, {@link #PROMISE}, and this.
    */
   public static final int VERDICT = 0xFFFF;
 
+  public static final int PROMISE = 0xFFFE;
   public static final int FIRST_INTENT = 0x8000;
 
   LockKeyspace() {}

@@ -1,0 +1,33 @@
+package dev.isochrone.model.row;
+
+import dev.isochrone.hlc.HlcTimestamp;
+import java.util.Optional;
+
+/**
+ * The outcome that the global directory gives a transaction in doubt.
+ *
+ * @param time the commit time; MIN for an abort
+ */
+public record Ruling(HlcTimestamp time) {
+  public static final Ruling ABORT = new Ruling(HlcTimestamp.MIN);
+
+  public boolean isCommit() {
+    return !equals(ABORT);
+  }
+
+  /**
+   * Asks the directory to record a ruling, unless the transaction has one. The two numbers make
+   * sure that the directory has not had another ruling, and forgotten it.
+   *
+   * @param drops from an earlier answer. If a ruling was dropped since, nothing is recorded
+   * @param homeVersion if the directory was restored since this version, nothing is recorded
+   */
+  public record Proposal(TransactionId id, Ruling ruling, long drops, int homeVersion) {}
+
+  /**
+   * What the directory knows of one transaction.
+   *
+   * @param drops the number of rulings that the directory has ever dropped
+   */
+  public record Answer(Optional<Ruling> ruling, long drops) {}
+}

@@ -1,0 +1,56 @@
+package dev.isochrone.region.homes;
+
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.row.Ruling;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.region.directory.CommandResult;
+import dev.isochrone.region.directory.GlobalDirectoryCommand;
+import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.Rulings;
+
+/**
+ * Decides transactions in doubt: the first ruling wins. The package {@code
+ * dev.isochrone.zone.transaction.recovery} has the whole protocol. Only transactions of format
+ * level 5 cause these commands.
+ */
+public sealed interface RulingCommand extends GlobalDirectoryCommand.Feature {
+  TransactionId id();
+
+  /** Records a ruling, unless the transaction has one, or may have had one. */
+  record Propose(Ruling.Proposal proposal) implements RulingCommand {
+    @Override
+    public TransactionId id() {
+      return proposal.id();
+    }
+
+    @Override
+    public CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {
+      Rulings all = state.rulings();
+      int skipped = state.homes().versions().current() - proposal.homeVersion();
+      if (all.byId().containsKey(id()) || proposal.drops() != all.drops()) {
+        return CommandResult.done(state);
+      } else if (skipped >= GlobalDirectoryState.SKIPPED_VERSIONS) {
+        return state.refused(
+            RefusalCode.REGION_BUSY, "the directory was restored after the transaction began");
+      } else if (all.byId().size() >= Rulings.COUNT_MAX) {
+        return state.refused(
+            RefusalCode.TOO_LARGE,
+            "the directory keeps the outcomes of at most %s transactions for regions that are away"
+                .formatted(Rulings.COUNT_MAX));
+      }
+      return CommandResult.done(
+          state.change(next -> next.rulings = all.with(id(), proposal.ruling())));
+    }
+  }
+
+  /** Removes the ruling of a transaction that its primary has ended. */
+  record Drop(TransactionId id) implements RulingCommand {
+    @Override
+    public CommandResult<GlobalDirectoryState> applyTo(GlobalDirectoryState state) {
+      return CommandResult.done(
+          state.rulings().byId().containsKey(id)
+              ? state.change(next -> next.rulings = next.rulings.without(id))
+              : state);
+    }
+  }
+}

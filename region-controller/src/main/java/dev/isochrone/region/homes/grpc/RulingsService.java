@@ -1,0 +1,70 @@
+package dev.isochrone.region.homes.grpc;
+
+import com.google.protobuf.ByteString;
+import dev.isochrone.api.internal.v1.ProposeRulingRequest;
+import dev.isochrone.api.internal.v1.RulingAnswer;
+import dev.isochrone.api.internal.v1.RulingsGrpc;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.Ruling;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.grpc.DirectoriesWire;
+import dev.isochrone.region.homes.RulingCommand;
+import dev.isochrone.server.Services;
+import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.ProtoBytes;
+import java.util.concurrent.CompletableFuture;
+
+/** The gRPC service {@code isochrone.internal.v1.Rulings}. */
+public record RulingsService(ControlPlane controlPlane) {
+  /** Adds the methods to the port for servers. */
+  public void serve(Services services) {
+    services.add(RulingsGrpc.getProposeMethod(), this::propose, RulingsService::toProto);
+    services.add(
+        RulingsGrpc.getDropMethod(),
+        request ->
+            change(request.getClusterId(), new RulingCommand.Drop(idOf(request.getTransaction()))),
+        RulingsService::toProto);
+  }
+
+  private CompletableFuture<Outcome<Ruling.Answer>> propose(ProposeRulingRequest request)
+      throws RefusedException {
+    Ruling ruling = new Ruling(FieldPath.of("committed_hlc").hlc(request.getCommittedHlc()));
+    return change(
+        request.getClusterId(),
+        new RulingCommand.Propose(
+            new Ruling.Proposal(
+                idOf(request.getTransaction()),
+                ruling,
+                request.getDrops(),
+                request.getHomeVersion())));
+  }
+
+  private CompletableFuture<Outcome<Ruling.Answer>> change(String cluster, RulingCommand command)
+      throws RefusedException {
+    return controlPlane
+        .change(DirectoriesWire.cluster(cluster), command)
+        .thenApply(outcome -> outcome.map(state -> state.rulings().find(command.id())));
+  }
+
+  private static TransactionId idOf(ByteString bytes) throws RefusedException {
+    try {
+      return TransactionId.read(new ByteReader(ProtoBytes.fromProto(bytes)));
+    } catch (FormatException e) {
+      throw Refusal.of(RefusalCode.INVALID_REQUEST, "transaction: " + e.problem()).asException();
+    }
+  }
+
+  private static RulingAnswer toProto(Ruling.Answer answer) {
+    return RulingAnswer.newBuilder()
+        .setIsRecorded(answer.ruling().isPresent())
+        .setCommittedHlc(answer.ruling().orElse(Ruling.ABORT).time().packed())
+        .setDrops(answer.drops())
+        .build();
+  }
+}
