@@ -7,6 +7,7 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.access.Target;
 import dev.isochrone.model.refusal.Outcome;
@@ -288,6 +289,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
                 scheduler.random()::nextLong,
                 MemoryBudget.DEFAULT.transactionBytes()),
             new Feeds(
+                site.region(),
                 local,
                 gateway,
                 replicas,
@@ -308,8 +310,9 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
     after(scheduler.between(0, scheduler.chance(10) ? 100 : 2), read);
   }
 
-  private CompletableFuture<Outcome<FeedPart>> readPart(NodeEntry entry, PartQuery query) {
-    Node other = site.node(entry.id());
+  private CompletableFuture<Outcome<FeedPart>> readPart(
+      Region region, NodeEntry entry, PartQuery query) {
+    Node other = world.site(region).node(entry.id());
     CompletableFuture<Outcome<FeedPart>> part = new CompletableFuture<>();
     call(other, () -> other.ifOpen(() -> other.feeds().readPart(query)), part::complete);
     return part;

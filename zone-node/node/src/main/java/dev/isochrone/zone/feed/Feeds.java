@@ -7,6 +7,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.feed.FeedOrder;
@@ -51,8 +52,11 @@ import java.util.concurrent.TimeUnit;
 /**
  * Answers the requests of feeds. Thread-safe; never blocks. No future that it returns completes
  * exceptionally.
+ *
+ * @param region the region whose replicas it reads; normally the node's own
  */
 public record Feeds(
+    Region region,
     LocalNode node,
     Gateway gateway,
     LocalReplicas replicas,
@@ -69,16 +73,34 @@ public record Feeds(
   private static final Executor QUICK = after(5);
   private static final Executor SLOW = after(25);
 
-  /** The other nodes of this region. */
+  /** The other nodes. */
   @FunctionalInterface
   public interface OtherNodes {
     /** Calls {@link Feeds#readPart} there. */
-    CompletableFuture<Outcome<FeedPart>> readPart(NodeEntry node, PartQuery query);
+    CompletableFuture<Outcome<FeedPart>> readPart(Region region, NodeEntry node, PartQuery query);
   }
 
   /** Reads the next page of a feed that ends when its table is replaced. */
   public CompletableFuture<Outcome<FeedPage>> read(FeedRequest request) {
     return read(request, /* followsReplacements= */ false);
+  }
+
+  /**
+   * The same for a consumer within this node. During a failover only the heir serves the feed, so
+   * it then reads the heir's replicas, as a client would after the refusal.
+   */
+  public CompletableFuture<Outcome<FeedPage>> readHereOrAtHeir(FeedRequest request) {
+    return read(request)
+        .thenCompose(
+            here ->
+                here instanceof Outcome.Refused<FeedPage> refused
+                        && refused.refusal().code() == RefusalCode.NOT_CAUGHT_UP
+                    ? in(refused.refusal().region().orElseThrow()).read(request)
+                    : completedFuture(here));
+  }
+
+  private Feeds in(Region other) {
+    return new Feeds(other, node, gateway, replicas, clock, otherNodes, threads);
   }
 
   /** Reads the next page, and waits for a change as long as the request allows. */
@@ -225,7 +247,7 @@ public record Feeds(
 
   private FeedRows locate(FeedRequest request, Directory directory, TableSpec table)
       throws RefusedException {
-    FeedRows rows = FeedRows.locate(directory, gateway.localRegion(), table, request.scope());
+    FeedRows rows = FeedRows.locate(directory, region, table, request.scope());
     Optional<HlcTimestamp> moment = momentOf(request.start());
     Optional<Refusal> refusal = rows.checkHeld().or(() -> gateway.moments().check(table, moment));
     if (refusal.isPresent()) {
@@ -249,7 +271,9 @@ public record Feeds(
   /** Each replica has its own history, so it is gone only if all say so. */
   private CompletableFuture<Outcome<FeedPart>> ask(Iterator<NodeEntry> nodes, PartQuery query) {
     NodeEntry next = nodes.next();
-    return (next.id().equals(node.node()) ? readPart(query) : otherNodes.readPart(next, query))
+    return (next.id().equals(node.node())
+            ? readPart(query)
+            : otherNodes.readPart(region, next, query))
         .thenCompose(
             first ->
                 first instanceof Outcome.Refused<FeedPart> refused && nodes.hasNext()

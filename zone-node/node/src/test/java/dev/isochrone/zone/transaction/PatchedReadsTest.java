@@ -264,11 +264,12 @@ class PatchedReadsTest extends BankFixture {
     TwoBanks.Node node = banks.asia;
     Feeds feeds =
         new Feeds(
+            node.region.region(),
             node.self,
             node.gateway,
             node.local,
             node.clock,
-            (other, query) -> {
+            (region, other, query) -> {
               throw new AssertionError(other);
             },
             new HistoryThreads(Runnable::run));

@@ -6,6 +6,7 @@ import dev.isochrone.api.internal.v1.FeedPartsGrpc;
 import dev.isochrone.api.v1.FeedsGrpc;
 import dev.isochrone.api.v1.ReadFeedAnswer;
 import dev.isochrone.api.v1.ReadFeedRequest;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedRequest;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -47,7 +48,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** {@code isochrone.v1.Feeds}, and the parts of its pages between the nodes of a region. */
+/** {@code isochrone.v1.Feeds}, and the parts of its pages between nodes. */
 public final class FeedsFeature implements NodeFeature {
   /** Each request can hold a page in memory. */
   private static final int REQUESTS_MAX = 256;
@@ -85,7 +86,8 @@ public final class FeedsFeature implements NodeFeature {
     this.views = node.newRowViews();
     this.requestIds = requestIds;
     this.self = new ForwardingGateway(node.cluster(), localNode.node(), gateway.localRegion());
-    this.feeds = new Feeds(localNode, gateway, replicas, node.clock(), this::ask, threads);
+    this.feeds =
+        new Feeds(self.region(), localNode, gateway, replicas, node.clock(), this::ask, threads);
   }
 
   public Feeds feeds() {
@@ -178,10 +180,13 @@ public final class FeedsFeature implements NodeFeature {
     return feeds.readPart(FieldPath.of("query").decode(request.getQuery(), PartQuery::decode));
   }
 
-  private CompletableFuture<Outcome<FeedPart>> ask(NodeEntry other, PartQuery query) {
+  private CompletableFuture<Outcome<FeedPart>> ask(
+      Region region, NodeEntry other, PartQuery query) {
     FeedPartRequest request =
         FeedPartRequest.newBuilder()
-            .setHeader(ForwardingGatewayWire.toProto(self))
+            .setHeader(
+                ForwardingGatewayWire.toProto(
+                    new ForwardingGateway(self.cluster(), node.self().id(), region)))
             .setQuery(ProtoBytes.toProto(query.encode()))
             .build();
     CompletableFuture<Outcome<FeedPart>> part = new CompletableFuture<>();

@@ -101,7 +101,7 @@ final class StoreFeature implements NodeFeature {
             locks,
             (caller, waiter) -> new GrpcConflictLog(node, caller, waiter),
             request -> ScanChunk.read(scans, scanForwarder, node.stats().clients(), request),
-            parts.feeds()::read,
+            parts.feeds()::readHereOrAtHeir,
             () -> "sql-" + requests.incrementAndGet(),
             new LastResult<>(StoreContext::findTransactionalHomes));
     this.room = new GrpcDiskRoom(node);
