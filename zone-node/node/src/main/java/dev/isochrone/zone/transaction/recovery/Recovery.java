@@ -190,12 +190,13 @@ public final class Recovery {
     for (OpenTransactions.Prepared prepared : open.prepares()) {
       Subject subject = new Subject(prepared.id(), OptionalInt.of(partition), State.PREPARED);
       Optional<OpenTransactions.Verdict> verdict = open.unconfirmed(own, prepared.id());
+      boolean hasPromised = open.hasPromise(prepared.id());
       present.put(
           subject,
           watch ->
               verdict.isPresent()
                   ? confirm(own, verdict.get(), watch)
-                  : settle(own, prepared.command(), watch));
+                  : settle(own, prepared.command(), hasPromised, watch));
     }
     for (OpenTransactions.Intended intended : open.intents()) {
       Subject subject =
@@ -237,11 +238,13 @@ public final class Recovery {
             unreachable -> Step.done(watch.silenceLimit.isExpired()));
   }
 
-  private Step<?> settle(OriginPartition own, TransactionCommand.Prepare prepare, Watch watch) {
+  /** A deputy that has promised needs a ruling, even if its primary answers again. */
+  private Step<?> settle(
+      OriginPartition own, TransactionCommand.Prepare prepare, boolean hasPromised, Watch watch) {
     TransactionId id = prepare.id();
     if (!prepare.deciders().primary().equals(own)) {
       return verdicts
-          .ask(own, prepare, watch.doubtLimit.isExpired())
+          .ask(own, prepare, hasPromised || watch.doubtLimit.isExpired())
           .then(verdict -> follow(own, id, verdict));
     }
     // A cut waits for the verdict, and the coordinator may wait for the failed region.

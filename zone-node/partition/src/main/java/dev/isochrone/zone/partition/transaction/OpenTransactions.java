@@ -156,7 +156,7 @@ public final class OpenTransactions {
     return Collections.unmodifiableCollection(promises.values());
   }
 
-  boolean hasPromise(TransactionId id) {
+  public boolean hasPromise(TransactionId id) {
     return promises.containsKey(id);
   }
 
