@@ -139,7 +139,10 @@ public final class Backups {
   public void define(TableName table, TableAttributes saved) throws RefusedException {
     var attributes =
         TableAttributesWire.toProto(
-            TableAttributes.NONE.withDefinition(saved.definition()).with(saved.links()));
+            TableAttributes.NONE
+                .withDefinition(saved.definition())
+                .with(saved.links())
+                .withSurvival(saved.survivesRegion()));
     setAttributes(table, attributes);
   }
 

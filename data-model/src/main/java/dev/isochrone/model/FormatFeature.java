@@ -174,7 +174,9 @@ public enum FormatFeature {
   /** The move of a partition key records the key's home value. */
   VALUES_OF_MOVED_KEYS(5),
   /** The global directory decides transactions in doubt. */
-  RULINGS(5);
+  RULINGS(5),
+  /** Commits of a table can wait until they would survive the loss of their region. */
+  SURVIVAL(5);
 
   private final int level;
 

@@ -39,7 +39,10 @@ public final class TableAttributesWire {
     if (!attributes.ancestry().equals(Ancestry.NONE)) {
       proto.setAncestry(toProto(attributes.ancestry()));
     }
-    return proto.setDefinition(ProtoBytes.toProto(attributes.definition())).build();
+    return proto
+        .setSurvivesRegion(attributes.survivesRegion())
+        .setDefinition(ProtoBytes.toProto(attributes.definition()))
+        .build();
   }
 
   public static TableAncestry toProto(Ancestry ancestry) {
@@ -111,7 +114,8 @@ public final class TableAttributesWire {
                     ? before.definition()
                     : ProtoBytes.fromProto(proto.getDefinition()),
                 links,
-                proto.hasAncestry() ? ancestry(proto.getAncestry()) : before.ancestry()));
+                proto.hasAncestry() ? ancestry(proto.getAncestry()) : before.ancestry(),
+                proto.getSurvivesRegion() || before.survivesRegion()));
   }
 
   /** The request that sets {@link Ancestry#hasErasedRows} of a dropped table. */

@@ -2,6 +2,8 @@ package dev.isochrone.wire.failover;
 
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.table.StandbyChoice;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -43,6 +45,25 @@ public record Standbys(Directory directory) {
   /** Empty if the rows would stay with the region. */
   public Optional<RegionEntry> of(TableSpec table, Region region) {
     return heir(table, region, Optional.empty()).flatMap(directory::region);
+  }
+
+  /**
+   * Refuses {@code survive = 'region'} if no region may inherit the table's rows in a home. One
+   * that is failed over counts: it is the one region that may be lost, so the home goes on without
+   * it.
+   */
+  public Optional<Refusal> checkHeir(TableSpec table, Region home) {
+    boolean hasHeir =
+        of(table, home).isPresent()
+            || directory.overrides().versions().failovers().keySet().stream()
+                .anyMatch(failed -> !failed.equals(home) && directory.holds(table, home, failed));
+    return hasHeir
+        ? Optional.empty()
+        : Optional.of(
+            Refusal.of(
+                RefusalCode.INVALID_REQUEST,
+                "%s can't survive the loss of %s, because no other region may inherit its rows there; allow one in its residency and copies, or set survive = 'zone'"
+                    .formatted(table.visibleName(), home)));
   }
 
   /** The standbys that keep intents: two while one replaces the other. */

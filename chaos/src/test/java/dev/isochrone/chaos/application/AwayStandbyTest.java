@@ -6,11 +6,7 @@ import static dev.isochrone.chaos.application.Cluster.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.access.Sql;
-import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.placement.RegionEntry;
-import dev.isochrone.wire.failover.Standbys;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +26,7 @@ class AwayStandbyTest {
         Sql eu = cluster.connectSql(EU)) {
       eu.run(
           "CREATE TABLE accounts (region text, id int, PRIMARY KEY (region, id)) WITH (home_column = region, partition_key = 'region, id')");
-      Region standby = standbysOfEurope(cluster).get(0);
+      Region standby = cluster.standbysOf(EU).get(0);
       Region other = standby.equals(US) ? ASIA : US;
       String insert =
           "INSERT INTO accounts SELECT r, i FROM unnest(ARRAY['eu-west', '%s']) r, generate_series(1, 10) i"
@@ -38,13 +34,13 @@ class AwayStandbyTest {
 
       cluster.kill(standby);
       patiently().until(() -> eu.state(insert), "00000"::equals);
-      assertThat(standbysOfEurope(cluster)).containsExactly(other);
+      assertThat(cluster.standbysOf(EU)).containsExactly(other);
       eu.run(
           "DELETE FROM accounts WHERE region IN ('eu-west', '%s') AND id IN (1, 2)"
               .formatted(other));
 
       cluster.restart(standby);
-      patiently().until(() -> standbysOfEurope(cluster), List.of(standby)::equals);
+      patiently().until(() -> cluster.standbysOf(EU), List.of(standby)::equals);
       cluster.kill(EU);
       cluster.run(other, "region failover eu-west --isolated", any -> {}).requireDone();
 
@@ -52,12 +48,6 @@ class AwayStandbyTest {
         assertThat(heir.rows("SELECT count(*) FROM accounts GROUP BY region"))
             .containsExactly("8", "8");
       }
-    }
-  }
-
-  private static List<Region> standbysOfEurope(Cluster cluster) throws RefusedException {
-    try (IsochroneClient client = cluster.connect(EU)) {
-      return new Standbys(client.directory()).of(EU).stream().map(RegionEntry::region).toList();
     }
   }
 }

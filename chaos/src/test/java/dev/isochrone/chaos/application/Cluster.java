@@ -22,7 +22,9 @@ import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.PartitionSplit;
+import dev.isochrone.wire.failover.Standbys;
 import dev.isochrone.zone.boot.ZoneNode;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.grpc.ControllerLink;
@@ -212,6 +214,13 @@ final class Cluster implements AutoCloseable {
         servers.directory().regions().keySet().stream()
             .map(region -> node(region).client().address())
             .toArray(String[]::new));
+  }
+
+  /** The present and next standbys, as the region's node knows them. */
+  List<Region> standbysOf(Region region) throws RefusedException {
+    try (IsochroneClient client = connect(region)) {
+      return new Standbys(client.directory()).of(region).stream().map(RegionEntry::region).toList();
+    }
   }
 
   /** Splits a partition, which gives the region a further log. */

@@ -95,6 +95,9 @@ final class TablePrinter {
         .text("ttl", TablePart.formatTtl(attributes.ttl()))
         .json("ttl_millis", attributes.ttl().length().toMillis())
         .json("ttl_column", attributes.ttl().column());
+    if (attributes.survivesRegion()) {
+      output.add("survive", "survive", "region");
+    }
   }
 
   /** Adds whether and when rows follow their users. */

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param isTransactional whether transactions may use the table
  * @param definition what SQL knows about the table, for its engine and for {@link ColumnView};
  *     empty for a table that SQL did not create
+ * @param survivesRegion whether a commit is acknowledged only when no failover would lose it
  */
 public record TableAttributes(
     Duration history,
@@ -21,7 +22,8 @@ public record TableAttributes(
     Ttl ttl,
     Bytes definition,
     Links links,
-    Ancestry ancestry) {
+    Ancestry ancestry,
+    boolean survivesRegion) {
   /** A failover reverts half-replicated transactions from history, so it must reach this far. */
   public static final Duration TRANSACTIONAL_HISTORY_MIN = Duration.ofMinutes(10);
 
@@ -53,7 +55,18 @@ public record TableAttributes(
     }
   }
 
-  /** The attributes of a table that was neither restored nor rewritten. */
+  /** The attributes of a table whose commits wait for no other region. */
+  public TableAttributes(
+      Duration history,
+      boolean isTransactional,
+      Ttl ttl,
+      Bytes definition,
+      Links links,
+      Ancestry ancestry) {
+    this(history, isTransactional, ttl, definition, links, ancestry, false);
+  }
+
+  /** The same for a table that was neither restored nor rewritten. */
   public TableAttributes(
       Duration history, boolean isTransactional, Ttl ttl, Bytes definition, Links links) {
     this(history, isTransactional, ttl, definition, links, Ancestry.NONE);
@@ -72,22 +85,24 @@ public record TableAttributes(
 
   /** A copy with this window. */
   public TableAttributes withHistory(Duration window) {
-    return new TableAttributes(window, isTransactional, ttl, definition, links, ancestry);
+    return new TableAttributes(
+        window, isTransactional, ttl, definition, links, ancestry, survivesRegion);
   }
 
   /** A copy that allows transactions. */
   public TableAttributes transactional() {
-    return new TableAttributes(history, true, ttl, definition, links, ancestry);
+    return new TableAttributes(history, true, ttl, definition, links, ancestry, survivesRegion);
   }
 
   /** A copy that allows no transactions. */
   public TableAttributes withoutTransactions() {
-    return new TableAttributes(history, false, ttl, definition, links, ancestry);
+    return new TableAttributes(history, false, ttl, definition, links, ancestry, survivesRegion);
   }
 
   /** A copy whose rows expire like this. */
   public TableAttributes with(Ttl other) {
-    return new TableAttributes(history, isTransactional, other, definition, links, ancestry);
+    return new TableAttributes(
+        history, isTransactional, other, definition, links, ancestry, survivesRegion);
   }
 
   public boolean hasDefinition() {
@@ -101,17 +116,25 @@ public record TableAttributes(
 
   /** A copy with this definition. */
   public TableAttributes withDefinition(Bytes other) {
-    return new TableAttributes(history, isTransactional, ttl, other, links, ancestry);
+    return new TableAttributes(
+        history, isTransactional, ttl, other, links, ancestry, survivesRegion);
   }
 
   /** A copy with these links. */
   public TableAttributes with(Links other) {
-    return new TableAttributes(history, isTransactional, ttl, definition, other, ancestry);
+    return new TableAttributes(
+        history, isTransactional, ttl, definition, other, ancestry, survivesRegion);
   }
 
   /** A copy with this ancestry. */
   public TableAttributes with(Ancestry other) {
-    return new TableAttributes(history, isTransactional, ttl, definition, links, other);
+    return new TableAttributes(
+        history, isTransactional, ttl, definition, links, other, survivesRegion);
+  }
+
+  /** A copy whose commits do or don't outlast the loss of a region. */
+  public TableAttributes withSurvival(boolean other) {
+    return new TableAttributes(history, isTransactional, ttl, definition, links, ancestry, other);
   }
 
   /** Without what servers can't store at this format level. Those of 0.3.0 ignore it too. */
@@ -169,7 +192,8 @@ public record TableAttributes(
           ttl.orElse(before.ttl),
           before.definition,
           before.links,
-          before.ancestry);
+          before.ancestry,
+          before.survivesRegion);
     }
   }
 }

@@ -245,9 +245,22 @@ public final class DirectoriesWire {
             FieldPath.of("subjects_of").nonNegative(subjectsOf),
             HlcTimestamp.MIN,
             Optional.empty());
-    TableSpec spec =
-        path.construct(() -> plain.with(attributes.readableAt(state.formatLevel())).with(load));
+    TableAttributes stored = storable(attributes, state.formatLevel());
+    TableSpec spec = path.construct(() -> plain.with(stored).with(load));
     return FieldPath.of("request").construct(() -> new TableCommand.CreateTable(request, spec));
+  }
+
+  /** Leaves out what this format level can do without, and refuses a promise that it can't keep. */
+  public static TableAttributes storable(TableAttributes attributes, int formatLevel)
+      throws RefusedException {
+    if (attributes.survivesRegion()
+        && !(attributes.hasDefinition() && FormatFeature.SURVIVAL.isOn(formatLevel))) {
+      throw Refusal.of(
+              RefusalCode.NOT_SUPPORTED,
+              "survive = 'region' needs a table of SQL, and format level 5; run 'isochrone upgrade finalize'")
+          .asException();
+    }
+    return attributes.readableAt(formatLevel);
   }
 
   /** A table that exists keeps its attributes, so that its creation can be repeated at any time. */
@@ -271,9 +284,10 @@ public final class DirectoriesWire {
       throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name).asException();
     }
     TableAttributes next =
-        TableAttributesWire.read(
-                request.getAttributes(), table.attributes(), FieldPath.of("attributes"))
-            .readableAt(state.formatLevel());
+        storable(
+            TableAttributesWire.read(
+                request.getAttributes(), table.attributes(), FieldPath.of("attributes")),
+            state.formatLevel());
     return new TableCommand.SetAttributes(
         name,
         FieldPath.of("table_id").nonNegative(request.getTableId()),

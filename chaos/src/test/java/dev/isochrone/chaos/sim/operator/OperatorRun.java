@@ -49,12 +49,12 @@ final class OperatorRun {
 
   private boolean hasLostStandby;
 
-  private OperatorRun(SimulationScheduler scheduler, Play play) {
+  private OperatorRun(SimulationScheduler scheduler, Play play, boolean listsSurvive) {
     this.scheduler = scheduler;
     this.world = new World(scheduler, play);
     this.operator = new Operator(world);
     this.clients = new Clients(world);
-    this.transactions = new TransactionClients(world, clients);
+    this.transactions = new TransactionClients(world, clients, listsSurvive);
     this.faults = new Faults(world);
     this.relocator = new Relocator(world, operator, transactions);
     this.suspect = scheduler.oneOf(world.sites());
@@ -65,19 +65,25 @@ final class OperatorRun {
    * violation.
    */
   static SimulationScheduler run(long seed) {
-    return run(seed, scheduler -> Action.some(Action.of(seed), scheduler));
+    return run(
+        seed, scheduler -> Action.some(Action.of(seed), scheduler), /* listsSurvive= */ false);
   }
 
   /** The same with just these actions. */
   static SimulationScheduler run(long seed, Set<Action> actions) {
-    return run(seed, scheduler -> actions);
+    return run(seed, scheduler -> actions, /* listsSurvive= */ false);
+  }
+
+  /** The same with {@code survive = 'region'} on the table of lists. */
+  static SimulationScheduler runSurviving(long seed, Set<Action> actions) {
+    return run(seed, scheduler -> actions, /* listsSurvive= */ true);
   }
 
   private static SimulationScheduler run(
-      long seed, Function<SimulationScheduler, Collection<Action>> actions) {
+      long seed, Function<SimulationScheduler, Collection<Action>> actions, boolean listsSurvive) {
     SimulationScheduler scheduler = new SimulationScheduler(seed);
     try {
-      OperatorRun run = new OperatorRun(scheduler, Play.of(seed));
+      OperatorRun run = new OperatorRun(scheduler, Play.of(seed), listsSurvive);
       run.run(Action.weighted(actions.apply(scheduler)));
     } catch (RuntimeException | Error e) {
       throw new AssertionError(

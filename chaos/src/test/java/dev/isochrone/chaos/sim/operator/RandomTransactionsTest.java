@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.isochrone.chaos.sim.SimulationScheduler;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -98,6 +99,30 @@ class RandomTransactionsTest {
 
     LOG.info("{} seeds: {}", seeds, counts);
     assertThat(counts).containsKeys("steps of standbys", "seeds with whole losses");
+  }
+
+  @Test
+  void run_tableSurvivesRegions_losesNoAcknowledgedCommit() {
+    long from = Long.getLong("survival.from", OperatorRun.TRANSACTIONS_FROM);
+    long seeds = Long.getLong("survival.seeds", 3);
+    List<Set<Action>> plays =
+        List.of(
+            Action.AROUND_ONE_FAILOVER, Set.of(Action.LOSE_STANDBY), Set.of(Action.LOSE_REGION));
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    try {
+      assertAll(
+          LongStream.range(from, from + seeds)
+              .mapToObj(
+                  seed ->
+                      () ->
+                          add(
+                              OperatorRun.runSurviving(
+                                  seed, plays.get((int) (seed % plays.size()))),
+                              counts)));
+    } finally {
+      LOG.info("{} seeds: {}", seeds, counts);
+    }
+    assertThat(counts).containsKeys("seeds with whole losses", "transactions ACKNOWLEDGED");
   }
 
   @Test

@@ -54,7 +54,11 @@ record TransactionChecker(World world, TransactionClients clients) {
     for (ListTransaction each : clients.appends().history()) {
       List<Long> appended = Lists.transform(each.appends(), ListTransaction.Append::element);
       if (appended.stream().noneMatch(kept::contains)) {
-        if (!appended.isEmpty() && each.outcome() == ListTransaction.Outcome.COMMITTED) {
+        if (clients.listsSurvive
+            && !appended.isEmpty()
+            && each.acknowledgedNanos() != ListTransaction.NEVER) {
+          throw new AssertionError("a failover has lost a commit that had to survive: " + each);
+        } else if (!appended.isEmpty() && each.outcome() == ListTransaction.Outcome.COMMITTED) {
           world.scheduler().count("transactions lost whole");
           lost.add(each);
         }

@@ -22,6 +22,9 @@ final class TransactionClients extends Server {
   private static final long PAUSE_MILLIS_MAX = 150;
   private static final long LOCAL_AUDIT_MILLIS = 250;
 
+  /** Whether the lists have {@code survive = 'region'}. Only transactions then write them. */
+  final boolean listsSurvive;
+
   private final Appends appends;
   private final Bank bank = new Bank(this);
   private final Rooms rooms = new Rooms(this);
@@ -30,15 +33,20 @@ final class TransactionClients extends Server {
   private int open;
   private boolean isStopped;
 
-  TransactionClients(World world, Clients plain) {
+  TransactionClients(World world, Clients plain, boolean listsSurvive) {
     super(world, new NodeId("transactions"));
+    this.listsSurvive = listsSurvive;
     this.appends = new Appends(this, plain);
   }
 
   List<TableSpec> tables() {
     TableAttributes attributes = TableAttributes.DEFAULT.transactional();
     return List.of(
-        Row.define(Appends.TABLE, /* partitionKeyColumns= */ 2, attributes, world.sites()),
+        Row.define(
+            Appends.TABLE,
+            /* partitionKeyColumns= */ 2,
+            attributes.withSurvival(listsSurvive),
+            world.sites()),
         Row.define(Bank.TABLE, /* partitionKeyColumns= */ 2, attributes, world.sites()),
         Row.define(Rooms.TABLE, /* partitionKeyColumns= */ 1, attributes, world.sites()));
   }
@@ -62,7 +70,11 @@ final class TransactionClients extends Server {
         case 0, 1, 2, 3, 4, 5 -> appends.append();
         case 6, 7, 8 -> appends.read();
         case 9 -> appends.scan();
-        case 10, 11 -> appends.appendPlainly();
+        case 10, 11 -> {
+          if (!listsSurvive) {
+            appends.appendPlainly();
+          }
+        }
         case 12, 13, 14, 15 -> bank.transfer();
         case 16, 17 -> bank.audit();
         default -> rooms.enter();

@@ -16,6 +16,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.grpc.DirectoriesWire;
 import dev.isochrone.region.homes.HomeCommand;
 import dev.isochrone.region.tables.DefinitionCommand;
 import dev.isochrone.region.tables.LoadCommand;
@@ -97,10 +98,12 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
   private List<TableSpec> tables(String field, List<Table> tables) throws RefusedException {
     int level = controlPlane.global().formatLevel();
     return FieldPath.of(field)
-        .list(tables, (table, path) -> TableWire.fromProto(table).orThrow())
-        .stream()
-        .map(table -> table.with(table.attributes().readableAt(level)))
-        .toList();
+        .list(
+            tables,
+            (proto, path) -> {
+              TableSpec table = TableWire.fromProto(proto).orThrow();
+              return table.with(DirectoriesWire.storable(table.attributes(), level));
+            });
   }
 
   static ClusterId cluster(String hex) throws RefusedException {

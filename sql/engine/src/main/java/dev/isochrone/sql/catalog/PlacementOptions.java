@@ -69,6 +69,9 @@ final class PlacementOptions {
     if (!spec.attributes().ttl().isNone()) {
       options.add("ttl=" + ttl(table, spec.attributes().ttl()));
     }
+    if (spec.attributes().survivesRegion()) {
+      options.add("survive=region");
+    }
     return options;
   }
 

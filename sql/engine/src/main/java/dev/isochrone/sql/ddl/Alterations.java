@@ -395,6 +395,7 @@ final class Alterations {
           edit.schema().object(spec.name()).orElseThrow().definition());
     }
     options.noteUnlogged(edit, table);
+    SurviveOption.set(edit, edit.current(table), options);
     options.ttl(table).ifPresent(ttl -> TtlOption.set(edit, edit.adopt(edit.current(table)), ttl));
   }
 }

@@ -43,24 +43,29 @@ final class NewTables {
   static void create(Editor editor, Definition.CreateTable create) {
     Edit done = editor.run(edit -> create(edit, create));
     if (!done.draft().isEmpty()) {
-      setLocality(editor, create.name(), create.options());
+      setLaterOptions(editor, create.name(), create.options());
     }
   }
 
-  /** A new table gets its locality like an old one, once it has its keys. */
-  private static void setLocality(Editor editor, QualifiedName name, List<Option> written) {
+  /** A new table gets its locality and survival like an old one, once it has its keys. */
+  private static void setLaterOptions(Editor editor, QualifiedName name, List<Option> written) {
     TableOptions options = TableOptions.ofTable(written, editor.context());
     if (options.hasLocality() || options.has("policy")) {
       Edit view = editor.view();
-      Table table =
-          view.table(
-              new QualifiedName(
-                  name.at(), Optional.of(view.namespaceFor(name).name()), name.name()));
+      Table table = created(view, name);
       if (options.hasLocality()) {
         new Localities(options).steps(view, table).forEach(editor::run);
       }
       SequenceHomes.follow(editor, table, view.schema(), /* isPlaced= */ true);
     }
+    if (options.has("survive")) {
+      editor.run(edit -> SurviveOption.set(edit, created(edit, name), options));
+    }
+  }
+
+  private static Table created(Edit edit, QualifiedName name) {
+    return edit.table(
+        new QualifiedName(name.at(), Optional.of(edit.namespaceFor(name).name()), name.name()));
   }
 
   private static void create(Edit edit, Definition.CreateTable create) {
@@ -201,7 +206,7 @@ final class NewTables {
           query.site().targets().add(empty);
           session.workspace().temporary().setAction(empty, create.onCommit());
         });
-    setLocality(editor, create.name(), create.options());
+    setLaterOptions(editor, create.name(), create.options());
     if (!create.hasData()) {
       return "CREATE TABLE AS";
     }

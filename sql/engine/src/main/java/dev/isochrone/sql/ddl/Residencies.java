@@ -69,6 +69,7 @@ final class Residencies {
       SequenceHomes.follow(editor, table, before.schema(), /* isPlaced= */ true);
     }
     tables.forEach(table -> checkRelations(editor, table));
+    tables.forEach(table -> SurviveOption.checkKept(editor.view(), table));
   }
 
   /** The table, and all that foreign keys tie to it, other than global parents. */

@@ -113,6 +113,7 @@ final class TableOptions {
             OF_PLACEMENT.contains(name)
                 || name.equals("history")
                 || name.equals("ttl")
+                || name.equals("survive")
                 || name.equals("unlogged")
                 || OF_MERGING.contains(name)
                 || name.equals(PLAIN_KEYS),
@@ -212,6 +213,17 @@ final class TableOptions {
 
   TableAttributes applyTo(TableAttributes attributes) {
     return read("history", text -> attributes.withHistory(duration(text))).orElse(attributes);
+  }
+
+  Optional<Boolean> survivesRegion() {
+    return read(
+        "survive",
+        text ->
+            switch (text) {
+              case "region" -> true;
+              case "zone" -> false;
+              default -> throw new IllegalArgumentException("use zone or region");
+            });
   }
 
   Optional<Ttl> ttl(Table table) {

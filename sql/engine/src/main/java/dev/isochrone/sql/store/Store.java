@@ -151,6 +151,9 @@ public interface Store {
    */
   SortedMap<String, Region> formerHomes(TableSpec table);
 
+  /** Throws unless another region may inherit the rows in each possible home of a table. */
+  void checkHeirs(TableSpec table);
+
   /** The number of a region's partitions. */
   default int partitionCount(Region region) {
     return 1;

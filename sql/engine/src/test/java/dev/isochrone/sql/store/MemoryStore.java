@@ -282,6 +282,9 @@ public final class MemoryStore implements Store {
   }
 
   @Override
+  public void checkHeirs(TableSpec table) {}
+
+  @Override
   public SortedSet<Region> possibleHomes(TableSpec table) {
     return homes(table, Optional.empty());
   }

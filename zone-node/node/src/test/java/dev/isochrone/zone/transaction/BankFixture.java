@@ -112,6 +112,36 @@ abstract class BankFixture {
     return transaction.commit(WriteConcern.HOME, banks.deadline());
   }
 
+  void cutOffEurope() {
+    banks.network = call -> TwoBanks.Fate.REFUSE;
+    banks.unlinked.addAll(banks.eu.replicas);
+  }
+
+  void loseEurope() {
+    cutOffEurope();
+    banks.failOverEurope();
+    endCut();
+  }
+
+  void endCut() {
+    assertThat(banks.advanceCut()).isEmpty();
+    banks.pass(Duration.ofSeconds(4));
+    assertThat(banks.advanceCut()).isEmpty();
+  }
+
+  void returnEurope() {
+    banks.heal();
+    banks.unlinked.clear();
+    banks.pass(Duration.ofSeconds(5));
+  }
+
+  List<Long> inAsia(String... accounts) {
+    Transaction reader = banks.asia.begin();
+    List<Long> balances = done(get(reader, false, accounts));
+    done(commit(reader));
+    return balances;
+  }
+
   static Transaction.RowName name(String account) {
     return new Transaction.RowName(TwoBanks.ACCOUNTS, new KeyForm.Text(account));
   }

@@ -455,36 +455,6 @@ class FailoverTracesTest extends BankFixture {
     done(commit(writer));
   }
 
-  private void cutOffEurope() {
-    banks.network = call -> Fate.REFUSE;
-    banks.unlinked.addAll(banks.eu.replicas);
-  }
-
-  private void loseEurope() {
-    cutOffEurope();
-    banks.failOverEurope();
-    endCut();
-  }
-
-  private void endCut() {
-    assertThat(banks.advanceCut()).isEmpty();
-    banks.pass(Duration.ofSeconds(4));
-    assertThat(banks.advanceCut()).isEmpty();
-  }
-
-  private void returnEurope() {
-    banks.heal();
-    banks.unlinked.clear();
-    banks.pass(Duration.ofSeconds(5));
-  }
-
-  private List<Long> inAsia(String... accounts) {
-    Transaction reader = banks.asia.begin();
-    List<Long> balances = done(get(reader, false, accounts));
-    done(commit(reader));
-    return balances;
-  }
-
   private CompletableFuture<Outcome<ReadAnswer>> asOf(String account, HlcTimestamp time) {
     return banks.asia.gateway.read(
         new ReadRequest(

@@ -466,17 +466,20 @@ final class TwoBanks implements AutoCloseable {
 
   /** Replaces a table, and raises the home version. */
   void change(TableSpec table) {
+    directory = with(table);
+    raiseHomeVersion();
+  }
+
+  Directory with(TableSpec table) {
     SortedMap<TableName, TableSpec> tables = new TreeMap<>(directory.tables());
     tables.put(table.name(), table);
-    directory =
-        new Directory(
-            directory.version(),
-            directory.cluster(),
-            directory.regions(),
-            tables,
-            directory.domains(),
-            directory.overrides());
-    raiseHomeVersion();
+    return new Directory(
+        directory.version(),
+        directory.cluster(),
+        directory.regions(),
+        tables,
+        directory.domains(),
+        directory.overrides());
   }
 
   /** Raises the home version without a move, as DDL and loads do. */

@@ -43,6 +43,7 @@ import dev.isochrone.sql.store.StoreNotifications;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
+import dev.isochrone.wire.failover.Standbys;
 import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import java.time.Duration;
@@ -272,6 +273,14 @@ final class NodeStore implements Store {
   @Override
   public SortedMap<String, Region> formerHomes(TableSpec table) {
     return FormerHomes.of(context.directory(), table, isOn(FormatFeature.FORMER_HOMES));
+  }
+
+  @Override
+  public void checkHeirs(TableSpec table) {
+    Standbys standbys = new Standbys(context.directory());
+    for (Region home : possibleHomes(table)) {
+      SqlErrors.throwIfRefused(standbys.checkHeir(table, home));
+    }
   }
 
   @Override

@@ -72,6 +72,7 @@ record Commit(
     RoundTrips trips,
     HeldLocks locks,
     WriteSessions sessions,
+    Survival survival,
     boolean waivesStandbys,
     Predicate<Refusal> isWorthRepeating,
     TimeLimit deadline) {
@@ -100,6 +101,7 @@ record Commit(
             deadline,
             () -> memory.committing(reads, writes, () -> attempt(reads, writes, concern)))
         .mapRefusal(refusal -> isOutdated(refusal) ? Refusals.CHANGED : refusal)
+        .then(applied -> survival.await(applied.plan(), applied.stamps()).map(any -> applied))
         .then(applied -> replicate(applied, concern));
   }
 

@@ -45,12 +45,14 @@ import java.util.function.ToIntFunction;
  * @param deciders the primary is of the coordinator's region if any participant is
  * @param standbys the writes that each partition of a standby keeps; none without a deputy
  * @param parents see {@link RemovedParents}
+ * @param mustSurvive see {@link Survival}
  */
 record CommitPlan(
     SortedMap<OriginPartition, Share> shares,
     Deciders deciders,
     SortedMap<OriginPartition, List<Mutation>> standbys,
-    Map<StoredKey, HlcTimestamp> parents) {
+    Map<StoredKey, HlcTimestamp> parents,
+    boolean mustSurvive) {
   /** The rows and ranges of one participant. */
   record Share(List<Mutation> mutations, List<Call.RangeRead> ranges) {
     int homeEpoch() {
@@ -142,7 +144,8 @@ record CommitPlan(
             routes.homeVersion(),
             deputy.isPresent() && isOn.test(FormatFeature.RULINGS)),
         deputy.isPresent() ? standbys(routes, shares) : Collections.emptySortedMap(),
-        reads.parents().searchedAt());
+        reads.parents().searchedAt(),
+        Survival.isRequired(routes, shares.values()));
   }
 
   /** An entry must keep its version, because the next one may name another row. */

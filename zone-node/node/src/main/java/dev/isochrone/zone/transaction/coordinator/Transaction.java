@@ -643,6 +643,7 @@ public final class Transaction {
                         trips,
                         locks,
                         node.sessions(),
+                        new Survival(node.calls(), trips, () -> canRepeatCommit),
                         waivesStandbys,
                         this::isWorthRepeating,
                         deadline)

@@ -7,6 +7,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.refusal.Outcome;
@@ -41,6 +42,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Serves the calls of transactions on the leaders of this node. Thread-safe; never blocks. */
@@ -55,6 +57,7 @@ public final class Participant {
           RefusalCode.HOME_MOVING,
           "a region that is failed over takes no part in a commit over several partitions",
           Duration.ofMillis(100));
+  private static final Refusal CUT = Refusals.conflict("its region has been failed over meanwhile");
   private static final Refusal FENCED =
       Refusal.of(
           RefusalCode.OUTCOME_UNKNOWN,
@@ -139,6 +142,8 @@ public final class Participant {
       return logged(leader.prepare(intend.command(), deadline)).map(any -> DONE);
     } else if (call instanceof Call.AwaitStandbys await) {
       return awaitStandbys(leader, await.upTo(), Answers.timeToAnswer(deadline));
+    } else if (call instanceof Call.AwaitSurvival await) {
+      return awaitSurvival(leader, await, Answers.timeToAnswer(deadline));
     } else if (call instanceof Call.Conclude conclude) {
       return conclude(leader, conclude.command(), conclude.owner());
     } else if (call instanceof Call.Replicate replicate) {
@@ -248,6 +253,17 @@ public final class Participant {
                 (standbys.isEmpty() || bindsNextStandbys(leader, routes, upTo))
                     ? Step.done(done)
                     : Step.refused(Refusals.OTHER_DIRECTORY));
+  }
+
+  /** After a failback the standbys confirm any time, although the cut may have reverted it. */
+  private Step<Reply> awaitSurvival(
+      PartitionReplica leader, Call.AwaitSurvival call, TimeLimit answerBy) {
+    Origin region = homes.self().region().origin();
+    BooleanSupplier isCut = () -> !homes.routes().cutsAfter(region, call.homeVersion()).isEmpty();
+    return awaitStandbys(leader, call.upTo(), answerBy)
+        .handle(
+            done -> isCut.getAsBoolean() ? Step.refused(CUT) : Step.done(done),
+            refusal -> Step.refused(isCut.getAsBoolean() ? CUT : refusal));
   }
 
   /**

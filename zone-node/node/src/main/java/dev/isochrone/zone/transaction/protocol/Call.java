@@ -285,6 +285,12 @@ public sealed interface Call {
   /** Like {@link AwaitStandbys}, and also for the other possible heirs that are within reach. */
   record AwaitHeirs(HlcTimestamp upTo) implements Call {}
 
+  /**
+   * Like {@link AwaitStandbys}, for a commit that was routed by this home version. It is refused if
+   * the region has been failed over since. It needs {@code SURVIVAL}.
+   */
+  record AwaitSurvival(HlcTimestamp upTo, int homeVersion) implements Call {}
+
   /** Waits until a version that the partition has written meets a write concern. */
   record Replicate(StoredKey key, Version version, WriteConcern concern) implements Call {}
 

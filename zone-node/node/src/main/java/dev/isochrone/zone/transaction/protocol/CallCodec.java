@@ -89,6 +89,8 @@ public final class CallCodec {
       DrawCodec.write(out.u8(30), draw);
     } else if (call instanceof Call.AwaitHeirs await) {
       out.u8(31).hlc(await.upTo());
+    } else if (call instanceof Call.AwaitSurvival await) {
+      out.u8(32).hlc(await.upTo()).u32(await.homeVersion());
     } else if (call instanceof Call.Visit visit) {
       visit.id().write(out.u8(19));
     } else if (call instanceof Call.LastWrite last) {
@@ -139,6 +141,7 @@ public final class CallCodec {
                   command(in, TransactionCommand.Commit.class), TransactionId.read(in));
           case 30 -> DrawCodec.readCall(in);
           case 31 -> new Call.AwaitHeirs(in.hlc());
+          case 32 -> new Call.AwaitSurvival(in.hlc(), in.nonNegativeInt("home version"));
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "call of kind " + kind);

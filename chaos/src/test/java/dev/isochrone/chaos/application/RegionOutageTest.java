@@ -1,0 +1,126 @@
+package dev.isochrone.chaos.application;
+
+import static dev.isochrone.chaos.application.Cluster.EU;
+import static dev.isochrone.chaos.application.Cluster.US;
+import static dev.isochrone.chaos.application.Cluster.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.model.Region;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A shop with {@code survive = 'region'} in three regions, of which one dies in the last test. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("ci")
+class RegionOutageTest {
+  private static final Region ASIA = new Region("ap-south");
+  private static final String OPTIONS = "SELECT unnest(reloptions) FROM pg_class WHERE relname = ";
+
+  private Cluster cluster;
+  private Sql eu;
+
+  @BeforeAll
+  void start(@TempDir Path dir) throws Exception {
+    cluster = new Cluster(dir, Set.of(EU, US, ASIA), 2);
+    eu = cluster.connectSql(EU);
+    run("residency create eu --regions eu-west");
+    eu.run(
+        "CREATE TABLE notes (id int PRIMARY KEY) WITH (survive = 'region')",
+        "CREATE TABLE orders (id serial PRIMARY KEY, item text) WITH (survive = 'region'); CREATE INDEX ON orders (item)",
+        "ALTER TABLE orders SET (locality = 'by-row')");
+  }
+
+  @AfterAll
+  void stop() throws SQLException {
+    eu.close();
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          CREATE TABLE t (id int) WITH (residency = 'eu', survive = 'region')         | can't survive the loss of eu-west
+          ALTER TABLE notes SET (residency = 'eu')                                    | notes can't survive the loss of eu-west
+          ALTER TABLE notes SET (copies = 'none')                                     | notes can't survive the loss of eu-west
+          CREATE TABLE t (id int PRIMARY KEY) WITH (policy = lww, survive = 'region') | a table with a policy
+          ALTER TABLE notes SET (survive = 'war')                                     | use zone or region
+          """)
+  void ddl_promiseCannotBeKept_isRefused(String statement, String message) {
+    assertThatThrownBy(() -> eu.run(statement)).hasMessageContaining(message);
+  }
+
+  @Test
+  void option_outlastsRewritesAndRestores_untilItIsTurnedOff(@TempDir Path dir) throws Exception {
+    eu.run(
+        "CREATE TABLE kept (id int PRIMARY KEY); INSERT INTO kept VALUES (1)",
+        "ALTER TABLE kept SET (survive = 'region')",
+        "ALTER TABLE kept ALTER id TYPE text",
+        "TRUNCATE kept",
+        "INSERT INTO kept VALUES ('a')");
+    Path key =
+        Files.writeString(dir.resolve("key"), Base64.getEncoder().encodeToString(new byte[32]));
+    String archive = dir.resolve("backup") + " --key file:" + key;
+    run("backup run --once --to " + archive);
+    eu.run("DROP TABLE kept");
+    run("restore --from " + archive + " --table kept");
+
+    assertThat(eu.rows(OPTIONS + "'kept'")).contains("survive=region");
+    eu.run("ALTER TABLE kept SET (survive = 'zone')");
+    assertThat(eu.rows(OPTIONS + "'kept'")).doesNotContain("survive=region");
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void shop_europesStandbyDies_losesNothingAndGoesOn() throws Exception {
+    Region victim = cluster.standbysOf(EU).get(0);
+    Region other = victim.equals(US) ? ASIA : US;
+    try (Sql doomed = cluster.connectSql(victim);
+        Sql far = cluster.connectSql(other)) {
+      eu.run(
+          "CREATE MATERIALIZED VIEW sales_eu WITH (refresh = 'continuous') AS SELECT count(*) AS n FROM orders");
+      far.run(
+          "CREATE MATERIALIZED VIEW sales_far WITH (refresh = 'continuous') AS SELECT count(*) AS n FROM orders");
+      eu.run("LISTEN jobs", "NOTIFY jobs, 'first'");
+      far.run("LISTEN jobs");
+      doomed.run("INSERT INTO orders (item) SELECT 'last' FROM generate_series(1, 8)");
+      cluster.kill(victim);
+
+      eu.run("INSERT INTO orders (item) VALUES ('during')");
+      assertThat(cluster.standbysOf(EU)).contains(other);
+      run("region failover " + victim + " --isolated");
+
+      far.run("INSERT INTO orders (item) VALUES ('after'); NOTIFY jobs, 'after'");
+      assertThat(eu.rows("SELECT count(*) FROM orders")).containsExactly("10");
+      for (Sql each : List.of(eu, far)) {
+        patiently().until(() -> Triggering.payloads(each).contains("after"));
+      }
+      patiently().until(() -> eu.rows("TABLE sales_eu"), List.of("10")::equals);
+      patiently().until(() -> far.rows("TABLE sales_far"), List.of("10")::equals);
+    }
+  }
+
+  private void run(String command) {
+    cluster.run(EU, command, any -> {}).requireDone();
+  }
+}
