@@ -56,7 +56,11 @@ public record Standbys(Directory directory) {
     boolean hasHeir =
         of(table, home).isPresent()
             || directory.overrides().versions().failovers().keySet().stream()
-                .anyMatch(failed -> !failed.equals(home) && directory.holds(table, home, failed));
+                .anyMatch(
+                    failed ->
+                        !failed.equals(home)
+                            && directory.holds(table, home, failed)
+                            && hasSameHolders(table, failed, home));
     return hasHeir
         ? Optional.empty()
         : Optional.of(
@@ -64,6 +68,13 @@ public record Standbys(Directory directory) {
                 RefusalCode.INVALID_REQUEST,
                 "%s can't survive the loss of %s, because no other region may inherit its rows there; allow one in its residency and copies, or set survive = 'zone'"
                     .formatted(table.visibleName(), home)));
+  }
+
+  /** The same for each possible home of a table. */
+  public Optional<Refusal> checkHeirs(TableSpec table) {
+    return directory.homes(table).stream()
+        .flatMap(home -> checkHeir(table, home).stream())
+        .findFirst();
   }
 
   /** The standbys that keep intents: two while one replaces the other. */
@@ -94,17 +105,16 @@ public record Standbys(Directory directory) {
             Stream.of(preferred, Optional.<Region>empty()),
             directory.regions().keySet().stream().map(Optional::of))
         .flatMap(choice -> Succession.heir(directory, table, region, choice).stream())
-        .filter(
-            heir ->
-                directory.regions().keySet().stream()
-                    .allMatch(
-                        any ->
-                            directory.holds(table, heir, any)
-                                == directory.holds(table, region, any)))
+        .filter(heir -> hasSameHolders(table, heir, region))
         .min(
             Comparator.comparing((Region heir) -> !preferred.equals(Optional.of(heir)))
                 .thenComparing(heir -> avoided.contains(heir))
                 .thenComparing(heir -> joinedAfter(heir, region)));
+  }
+
+  private boolean hasSameHolders(TableSpec table, Region heir, Region region) {
+    return directory.regions().keySet().stream()
+        .allMatch(any -> directory.holds(table, heir, any) == directory.holds(table, region, any));
   }
 
   private StandbyChoice choiceOf(Region region) {

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -71,11 +72,20 @@ class RegionOutageTest {
   }
 
   @Test
-  void option_outlastsRewritesAndRestores_untilItIsTurnedOff(@TempDir Path dir) throws Exception {
+  void relocation_leavesNoHeir_isRefused() {
+    cluster
+        .run(EU, "table relocate notes --copies none", any -> {})
+        .requireRefused("notes can't survive the loss of eu-west");
+  }
+
+  @Test
+  void option_outlastsRewritesAndRestores_untilItIsTurnedOffOrHasNoHeir(@TempDir Path dir)
+      throws Exception {
     eu.run(
         "CREATE TABLE kept (id int PRIMARY KEY); INSERT INTO kept VALUES (1)",
         "ALTER TABLE kept SET (survive = 'region')",
         "ALTER TABLE kept ALTER id TYPE text",
+        "ALTER TABLE kept SET (locality = 'by-row')",
         "TRUNCATE kept",
         "INSERT INTO kept VALUES ('a')");
     Path key =
@@ -88,6 +98,15 @@ class RegionOutageTest {
     assertThat(eu.rows(OPTIONS + "'kept'")).contains("survive=region");
     eu.run("ALTER TABLE kept SET (survive = 'zone')");
     assertThat(eu.rows(OPTIONS + "'kept'")).doesNotContain("survive=region");
+
+    try (Cluster alone = new Cluster(dir.resolve("alone"), Set.of(EU), 1);
+        Sql sql = alone.connectSql(EU)) {
+      String restore =
+          "restore --table kept --map us-east=eu-west --map ap-south=eu-west --from " + archive;
+      assertThat(alone.run(EU, restore, any -> {}).output())
+          .contains("kept has survive = 'zone' now");
+      sql.run("INSERT INTO kept VALUES ('b')");
+    }
   }
 
   @Test
@@ -103,10 +122,13 @@ class RegionOutageTest {
           "CREATE MATERIALIZED VIEW sales_far WITH (refresh = 'continuous') AS SELECT count(*) AS n FROM orders");
       eu.run("LISTEN jobs", "NOTIFY jobs, 'first'");
       far.run("LISTEN jobs");
+      run("put notes 0 {}");
       doomed.run("INSERT INTO orders (item) SELECT 'last' FROM generate_series(1, 8)");
       cluster.kill(victim);
 
+      CompletableFuture<String> remote = far.start("INSERT INTO notes VALUES (1)");
       eu.run("INSERT INTO orders (item) VALUES ('during')");
+      assertThat(remote.get()).isEqualTo("00000");
       assertThat(cluster.standbysOf(EU)).contains(other);
       run("region failover " + victim + " --isolated");
 

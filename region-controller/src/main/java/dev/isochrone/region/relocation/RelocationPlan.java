@@ -16,6 +16,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.HomeScopes;
 import dev.isochrone.region.tables.DroppedTables;
+import dev.isochrone.wire.failover.Standbys;
 import dev.isochrone.wire.relocation.RelocationOrder;
 import dev.isochrone.wire.relocation.RelocationStatus;
 import java.time.Instant;
@@ -89,6 +90,7 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
     GlobalDirectoryState after = next.of(order);
     List<Scope> scopes = new ArrayList<>();
     for (TableSpec table : next.tables(order)) {
+      checkSurvival(after.directory(), table);
       Side old = new Side(state, table.name(), order);
       Side changed = new Side(after, table.name(), order);
       for (Optional<ScopeId> id : Sets.union(old.scopes(), changed.scopes())) {
@@ -109,6 +111,17 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
           .asException();
     }
     return new RelocationPlan(after, scopes);
+  }
+
+  private static void checkSurvival(Directory after, TableSpec table) throws RefusedException {
+    Optional<Refusal> noHeir =
+        after
+            .table(table.name())
+            .filter(next -> next.attributes().survivesRegion())
+            .flatMap(new Standbys(after)::checkHeirs);
+    if (noHeir.isPresent()) {
+      throw noHeir.get().asException();
+    }
   }
 
   /** The same, but empty instead of a refusal. */

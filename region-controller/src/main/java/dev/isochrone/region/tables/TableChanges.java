@@ -172,7 +172,9 @@ record TableChanges(GlobalDirectoryState state) {
    */
   private static Optional<Refusal> checkSameDefinition(TableSpec table, TableAttributes next) {
     TableAttributes old = table.attributes();
-    return old.definition().equals(next.definition()) && old.links().equals(next.links())
+    return old.definition().equals(next.definition())
+            && old.links().equals(next.links())
+            && old.survivesRegion() == next.survivesRegion()
         ? Optional.empty()
         : SqlTables.checkNoDefinition(table, "ALTER TABLE");
   }

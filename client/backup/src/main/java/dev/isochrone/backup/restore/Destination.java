@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
  */
 record Destination(Directory directory, TableSpec table) {
   /**
-   * A domain that the cluster has already keeps its regions. The table gets its ttl and its
-   * definition at the end.
+   * A domain that the cluster has already keeps its regions. The table gets its ttl, its definition
+   * and its survival at the end.
    */
   static Destination of(Selection.Part part, RegionMap regions, Directory cluster)
       throws IOException {
@@ -65,6 +65,7 @@ record Destination(Directory directory, TableSpec table) {
             part.attributes()
                 .with(Ttl.NONE)
                 .withDefinition(Bytes.EMPTY)
+                .withSurvival(false)
                 .with(ancestry(part, cluster)));
     try {
       return new Destination(

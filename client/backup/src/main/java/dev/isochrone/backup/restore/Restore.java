@@ -22,9 +22,11 @@ import dev.isochrone.model.backup.RestoreMark;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;
@@ -33,8 +35,10 @@ import dev.isochrone.placement.HomeOverrides;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.wire.backup.Catalog;
+import dev.isochrone.wire.failover.Standbys;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -199,7 +203,7 @@ public final class Restore {
     int needed =
         selection.parts().stream()
             .flatMap(part -> selection.schema().object(part.table().spec().name()).stream())
-            .mapToInt(object -> object.definition().formatLevel())
+            .mapToInt(SqlObject::formatLevel)
             .max()
             .orElse(0);
     if (needed <= FormatFeature.DEFINITIONS.level()) {
@@ -455,7 +459,7 @@ public final class Restore {
             .toList()) {
       if (part.attributes().hasDefinition()) {
         if (!isDefined(directory, part.name())) {
-          client.backups().define(part.name(), part.attributes());
+          client.backups().define(part.name(), keepable(part, directory));
         }
         defined.add(part.name());
       }
@@ -463,6 +467,22 @@ public final class Restore {
     if (!defined.isEmpty()) {
       awaitDefinitions(defined);
     }
+  }
+
+  /** A smaller cluster may have no heir for a table, which would then refuse every commit. */
+  private TableAttributes keepable(Selection.Part part, Directory directory) {
+    Optional<Refusal> noHeir =
+        directory
+            .table(part.name())
+            .filter(any -> part.attributes().survivesRegion())
+            .flatMap(new Standbys(directory)::checkHeirs);
+    if (noHeir.isEmpty()) {
+      return part.attributes();
+    }
+    notes.add(
+        "%s has survive = 'zone' now, because no other region may inherit its rows"
+            .formatted(part.name()));
+    return part.attributes().withSurvival(false);
   }
 
   /** A parent that was not restored may have moved since the moment. */

@@ -113,9 +113,15 @@ public final class OnlyHome {
             .toList();
   }
 
+  private static boolean mustSurvive(Command part) {
+    return part instanceof PlannedWrite write
+        && write.target().table().spec().attributes().survivesRegion();
+  }
+
   /** A single get takes one round trip anyway. */
   private boolean isCandidate() {
     return !command.isOneRead()
+        && parts.stream().noneMatch(OnlyHome::mustSurvive)
         && Iterables.all(
             scans,
             scan ->

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.schema;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.syntax.Mention;
@@ -86,5 +87,12 @@ public record SqlObject(TableSpec spec, int oid, String schema, ObjectDefinition
   /** See {@link ObjectDefinition#comments}. */
   public Optional<String> comment(int subject) {
     return Optional.ofNullable(definition.comments().get(subject));
+  }
+
+  /** The lowest format level at which a cluster may store it. */
+  public int formatLevel() {
+    return spec.attributes().survivesRegion()
+        ? FormatFeature.SURVIVAL.level()
+        : definition.formatLevel();
   }
 }

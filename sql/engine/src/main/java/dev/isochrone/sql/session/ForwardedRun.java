@@ -150,9 +150,10 @@ public final class ForwardedRun {
     statements.lockTables(prepared);
     transactions.onQuery(prepared.command().isWrite(), /* isOneRead= */ false);
     Bytes answer = transactions.attempt(() -> run(prepared.command()), context.memory()::release);
-    ((SessionTransaction) transactions.store())
-        .runDeferredChecks(); // A trigger may need the session.
+    SessionTransaction transaction = (SessionTransaction) transactions.store();
+    transaction.runDeferredChecks(); // A trigger may need the session.
     if (!isCurrent.getAsBoolean()
+        || transaction.mustSurvive() // Its commit can wait for longer than the gateway does.
         || !ForwardedStatement.resultOids(prepared).equals(statement.resultOids())) {
       return Bytes.EMPTY;
     }

@@ -86,6 +86,8 @@ public final class SessionTransaction implements StoreTransaction {
   private final PendingChecks checks = new PendingChecks();
   private final Deque<Savepoint> savepoints = new ArrayDeque<>();
 
+  private boolean mustSurvive;
+
   /** The ids of the tables that were written or locked. */
   private final Set<Integer> held = new HashSet<>();
 
@@ -171,6 +173,11 @@ public final class SessionTransaction implements StoreTransaction {
   /** Whether another's change of this table would keep the transaction from committing. */
   public boolean dependsOn(TableSpec table) {
     return hasHeld(table) || guarded.contains(table.id());
+  }
+
+  /** Whether it has written a table with {@code survive = 'region'}. */
+  public boolean mustSurvive() {
+    return mustSurvive;
   }
 
   /** Whether it has written or locked rows of a table. */
@@ -656,6 +663,7 @@ public final class SessionTransaction implements StoreTransaction {
       return;
     }
     domainLog().onWrite(table);
+    mustSurvive |= table.attributes().survivesRegion();
     // The store would refuse documents with columns that it does not know yet.
     if (workspace.definitions().isEdited(table) && workspace.overlayOf(table).isEmpty()) {
       close(ownerOf(table));

@@ -8,6 +8,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.Call;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,7 @@ class SurvivalTracesTest extends BankFixture {
   @Test
   void commit_anotherPartitionLags_isAcknowledgedOnlyWhenItSurvives() {
     banks.unlinked.add(banks.eu.replicas.get(1));
-    var outcome = commit(transfer(banks.eu, ann, amy));
+    var outcome = commit(transfer(beginAsSql(), ann, amy));
     banks.pass(Duration.ofSeconds(20));
     assertThat(outcome).isNotDone();
 
@@ -64,13 +65,24 @@ class SurvivalTracesTest extends BankFixture {
   @ValueSource(booleans = {false, true})
   void commit_standbyStaysAway_endsAtTheLimitOrWhenTheCallerGivesUp(boolean givesUp) {
     banks.unlinked.addAll(banks.eu.replicas);
-    Transaction transfer = transfer(banks.eu, ann, amy);
+    Transaction transfer = transfer(beginAsSql(), ann, amy);
     var outcome = commit(transfer);
     if (givesUp) {
       transfer.stopRepeats();
     }
 
     banks.pass(Duration.ofSeconds(givesUp ? 3 : 33));
+
+    assertThat(outcome).isDone();
+    assertThat(codeOf(outcome)).isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
+  }
+
+  @Test
+  void commit_ofARequestByKey_endsAtItsDeadline() {
+    banks.unlinked.addAll(banks.eu.replicas);
+    var outcome = commit(transfer(banks.eu, ann, amy));
+
+    banks.pass(Duration.ofSeconds(12));
 
     assertThat(outcome).isDone();
     assertThat(codeOf(outcome)).isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
@@ -103,5 +115,16 @@ class SurvivalTracesTest extends BankFixture {
             0, new Call.AwaitSurvival(HlcTimestamp.MIN, 0), banks.deadline());
 
     assertThat(codeOf(reply)).isEqualTo(RefusalCode.TRANSACTION_CONFLICT);
+  }
+
+  private Transaction beginAsSql() {
+    var options =
+        new Transaction.Options(
+            Optional.empty(),
+            /* locksAll= */ false,
+            /* waivesStandbys= */ false,
+            /* isReadCommitted= */ false,
+            /* failsAlone= */ true);
+    return banks.eu.transactions.coordinator().begin(options).toOptional().orElseThrow();
   }
 }

@@ -75,6 +75,9 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
   /** Plain writes that wait for a lock must leave threads to its holder. */
   private final ExecutorService plainWrites;
 
+  /** Writes that wait for a standby must leave threads to those of other tables. */
+  private final ExecutorService survivingWrites;
+
   private final ExecutorService statements;
 
   public DefinedTables(NodeStores stores, Engine engine, Caller node) {
@@ -84,6 +87,8 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
     this.engine = engine;
     this.plainWrites =
         Threads.workers("sql-writes-" + context.node().self().id(), THREADS_MAX, WAITING_MAX);
+    this.survivingWrites =
+        Threads.workers("sql-surviving-" + context.node().self().id(), THREADS_MAX, WAITING_MAX);
     this.statements =
         Threads.workers("sql-statements-" + context.node().self().id(), THREADS_MAX, WAITING_MAX);
   }
@@ -98,7 +103,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
       TimeLimit deadline) {
     var grants = new TableGrants(context, caller.copy(), Optional.of(table.name()), "constraint");
     return on(
-        plainWrites,
+        writersOf(table),
         () -> {
           checkWritable(table);
           if (!table.isMultiMaster()) {
@@ -136,7 +141,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
       TableSpec table, Map<Key, Version> rows, TimeLimit deadline) {
     var grants = new TableGrants(context, node.copy(), Optional.of(table.name()), "expiry");
     return on(
-        plainWrites,
+        writersOf(table),
         () -> {
           Transaction transaction = DocumentStatement.begin(context, Optional.empty()).orThrow();
           try {
@@ -147,6 +152,10 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
             transaction.rollBack();
           }
         });
+  }
+
+  private ExecutorService writersOf(TableSpec table) {
+    return table.attributes().survivesRegion() ? survivingWrites : plainWrites;
   }
 
   /** A client with a directory refreshes it, and then leaves the session out. */
@@ -424,6 +433,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
   @Override
   public void close() {
     plainWrites.shutdown();
+    survivingWrites.shutdown();
     statements.shutdown();
   }
 }

@@ -277,10 +277,7 @@ final class NodeStore implements Store {
 
   @Override
   public void checkHeirs(TableSpec table) {
-    Standbys standbys = new Standbys(context.directory());
-    for (Region home : possibleHomes(table)) {
-      SqlErrors.throwIfRefused(standbys.checkHeir(table, home));
-    }
+    SqlErrors.throwIfRefused(new Standbys(context.directory()).checkHeirs(table));
   }
 
   @Override

@@ -101,8 +101,11 @@ record Commit(
             deadline,
             () -> memory.committing(reads, writes, () -> attempt(reads, writes, concern)))
         .mapRefusal(refusal -> isOutdated(refusal) ? Refusals.CHANGED : refusal)
-        .then(applied -> survival.await(applied.plan(), applied.stamps()).map(any -> applied))
-        .then(applied -> replicate(applied, concern));
+        .then(
+            applied ->
+                replicate(applied, concern)
+                    .then(
+                        done -> survival.await(applied.plan(), applied.stamps()).map(any -> done)));
   }
 
   /** Ends with a transient refusal only if its first call had no effect. */

@@ -19,16 +19,19 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Keeps the promise of {@code survive = 'region'}: a commit that writes such a table is
  * acknowledged only when no failover would lose it. See docs/adr/0201. Never blocks.
  *
+ * @param limit gives the end of a wait that begins now
  * @param mayRepeat false once the caller has given up
  */
-record Survival(Calls calls, RoundTrips trips, BooleanSupplier mayRepeat) {
+record Survival(
+    Calls calls, RoundTrips trips, Supplier<TimeLimit> limit, BooleanSupplier mayRepeat) {
   /** Long enough for the controllers to replace a standby. */
-  private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+  static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
   /** Each attempt waits for the standbys of its moment, so a short one follows a change soon. */
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(2);
@@ -62,7 +65,7 @@ record Survival(Calls calls, RoundTrips trips, BooleanSupplier mayRepeat) {
     if (!plan.mustSurvive() || plan.deciders().deputy().isPresent()) {
       return Step.OK;
     }
-    TimeLimit limit = calls.in(WAIT_MAX);
+    TimeLimit end = limit.get();
     int homeVersion = plan.deciders().homeVersion();
     return trips
         .together(
@@ -72,14 +75,14 @@ record Survival(Calls calls, RoundTrips trips, BooleanSupplier mayRepeat) {
                         insist(
                             each.getKey(),
                             new Call.AwaitSurvival(each.getValue(), homeVersion),
-                            limit)))
+                            end)))
         .mapRefusal(Survival::unconfirmed);
   }
 
-  private Step<Reply> insist(OriginPartition partition, Call call, TimeLimit limit) {
+  private Step<Reply> insist(OriginPartition partition, Call call, TimeLimit end) {
     return calls.repeat(
         refusal -> mayRepeat.getAsBoolean() && Refusals.isTransientOrUnknown(refusal),
-        limit,
+        end,
         () -> trips.send(calls.routes().successor(partition), call, calls.in(ATTEMPT_MAX)));
   }
 

@@ -31,6 +31,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Calls;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Step;
@@ -643,11 +644,21 @@ public final class Transaction {
                         trips,
                         locks,
                         node.sessions(),
-                        new Survival(node.calls(), trips, () -> canRepeatCommit),
+                        survival(deadline),
                         waivesStandbys,
                         this::isWorthRepeating,
                         deadline)
                     .run(reads, writes, node.memory(), concern));
+  }
+
+  /** A session of SQL sets no deadline of its own, but can stop the wait. */
+  private Survival survival(TimeLimit deadline) {
+    Calls calls = node.calls();
+    return new Survival(
+        calls,
+        trips,
+        () -> failsAlone ? calls.in(Survival.WAIT_MAX) : deadline,
+        () -> canRepeatCommit);
   }
 
   /** A caller that survives failed statements waits for closed tables itself. */
