@@ -3,7 +3,8 @@ package dev.isochrone.testing;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ public final class TestPorts {
       int port = next++;
       try {
         RESERVATIONS.add(new DatagramSocket(port, loopback));
-        new ServerSocket(port, 1, loopback).close();
+        probe(loopback, port);
         return port;
       } catch (IOException e) {
         // Another test has reserved the port, or another program listens on it.
@@ -43,5 +44,16 @@ public final class TestPorts {
   /** Returns several free ports. */
   public static List<Integer> free(int count) {
     return Stream.generate(TestPorts::free).limit(count).toList();
+  }
+
+  /**
+   * Throws if a server listens on the port. The probe does not listen itself: a child process that
+   * starts meanwhile holds its socket for a moment, and would keep the server from binding.
+   */
+  private static void probe(InetAddress address, int port) throws IOException {
+    try (Socket socket = new Socket()) {
+      socket.setReuseAddress(true);
+      socket.bind(new InetSocketAddress(address, port));
+    }
   }
 }

@@ -4,7 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -16,7 +17,8 @@ import java.util.Queue;
 public final class PortReservations {
   private final int reservationsMax;
 
-  @GuardedBy("this") private final Queue<DatagramSocket> reservations = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Queue<DatagramSocket> reservations = new ArrayDeque<>();
 
   /**
    * @param reservationsMax beyond this number, the oldest reservation ends
@@ -34,7 +36,7 @@ public final class PortReservations {
     try {
       reservation = new DatagramSocket(first, address);
       for (int port = first; port < first + count; port++) {
-        new ServerSocket(port, 1, address).close();
+        probe(address, port);
       }
     } catch (IOException e) {
       if (reservation != null) {
@@ -47,5 +49,16 @@ public final class PortReservations {
       reservations.remove().close();
     }
     return true;
+  }
+
+  /**
+   * Throws if a server listens on the port. The probe does not listen itself: a child process that
+   * starts meanwhile holds its socket for a moment, and would keep the server from binding.
+   */
+  private static void probe(InetAddress address, int port) throws IOException {
+    try (Socket socket = new Socket()) {
+      socket.setReuseAddress(true);
+      socket.bind(new InetSocketAddress(address, port));
+    }
   }
 }
