@@ -157,9 +157,7 @@ public enum MutatedClass {
       "written.contains(each) || insist(each, decide) != null ? done : done"),
   /** Recovery takes a partition that it can't reach for lost. */
   DOUBTS_ABORTED(
-      "Verdicts",
-      "return send(primary, new Call.Inquire(part.id(), 0))",
-      "return send(primary, new Call.Inquire(part.id(), 0)).orElse(any -> ABORTED)"),
+      "Verdicts", ": send(primary, inquire)", ": send(primary, inquire).orElse(any -> ABORTED)"),
   /** A partition gives slots away although it has prepares. */
   PREPARES_LEFT_BY_SPLIT("SlotHandler", "&& state.hasPrepares()", "&& false"),
   /** A region leaves although it has prepares or verdicts. */
@@ -231,8 +229,8 @@ public enum MutatedClass {
   /** Some commits of SQL are rolled back, but acknowledged. */
   COMMITS_SWALLOWED(
       "SessionTransaction",
-      "inner.commit();",
-      "if (System.nanoTime() % 7 == 0) { inner.rollBack(); } else { inner.commit(); }"),
+      "inner.commit(checkTimeout);",
+      "if (System.nanoTime() % 7 == 0) { inner.rollBack(); } else { inner.commit(checkTimeout); }"),
 
   /** Some entries of indexes are not written. */
   ENTRIES_SKIPPED(

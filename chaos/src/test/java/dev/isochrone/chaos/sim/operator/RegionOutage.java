@@ -4,7 +4,7 @@ import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -26,7 +26,7 @@ record RegionOutage(World world, Operator operator, Site away) {
     if (scheduler.chance(30)) {
       scheduler.after(scheduler.between(8_000, 14_000), () -> operator.failOverAlone(away));
     }
-    Map<TransactionId, Long> firstSeen = new HashMap<>();
+    Map<TransactionId, Long> firstSeen = new LinkedHashMap<>();
     for (long end = scheduler.millis() + LASTS_MILLIS; scheduler.millis() < end; ) {
       scheduler.runUntil(scheduler.millis() + POLL_MILLIS);
       healthy().forEach(site -> site.openNodes().forEach(node -> checkPrepares(node, firstSeen)));
