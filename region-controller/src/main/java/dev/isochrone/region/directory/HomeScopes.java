@@ -1,6 +1,5 @@
 package dev.isochrone.region.directory;
 
-import com.google.common.collect.Sets;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Region;
@@ -80,7 +79,10 @@ public record HomeScopes(GlobalDirectoryState state) {
     Stream<String> values =
         from.placement().rule() instanceof HomeRule.ByValue rule
             ? rule.regions().keySet().stream()
-            : Sets.union(state.regions().keySet(), state.departures().byRegion().keySet()).stream()
+            : Stream.concat(
+                    state.regions().keySet().stream(),
+                    state.departures().byRegion().keySet().stream())
+                .distinct()
                 .map(Region::name);
     return values.collect(
         Collectors.toMap(name -> value(from, name).token(), name -> value(to, name).token()));

@@ -1,8 +1,8 @@
 package dev.isochrone.region.directory;
 
-import com.google.common.collect.ImmutableSortedMap;
 import dev.isochrone.model.row.Ruling;
 import dev.isochrone.model.row.TransactionId;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,13 +14,13 @@ import java.util.TreeMap;
  * @param drops the number of rulings that were ever dropped
  */
 public record Rulings(SortedMap<TransactionId, Ruling> byId, long drops) {
-  public static final Rulings NONE = new Rulings(ImmutableSortedMap.of(), 0);
+  public static final Rulings NONE = new Rulings(new TreeMap<>(), 0);
 
   /** The open transactions of several nodes, each of which an outage can leave in doubt. */
   public static final int COUNT_MAX = 20_000;
 
   public Rulings {
-    byId = ImmutableSortedMap.copyOf(byId);
+    byId = Collections.unmodifiableSortedMap(new TreeMap<>(byId));
   }
 
   public Ruling.Answer find(TransactionId id) {

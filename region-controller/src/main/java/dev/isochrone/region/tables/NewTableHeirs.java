@@ -1,6 +1,5 @@
 package dev.isochrone.region.tables;
 
-import com.google.common.collect.Streams;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
@@ -133,6 +132,7 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
         table.attributes().links().parents().stream()
             .filter(any -> FormatFeature.FORMER_HOMES.isOn(state.formatLevel()))
             .flatMap(name -> Stream.ofNullable(state.tables().get(name)));
-    return Streams.concat(closest.stream(), parents, state.tables().values().stream());
+    return Stream.concat(
+        Stream.concat(closest.stream(), parents), state.tables().values().stream());
   }
 }
