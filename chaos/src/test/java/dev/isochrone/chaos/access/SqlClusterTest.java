@@ -134,7 +134,7 @@ class SqlClusterTest {
     us.run("CREATE TABLE IF NOT EXISTS originals (id uuid PRIMARY KEY)");
     eu.run("CREATE TABLE IF NOT EXISTS copies (id uuid PRIMARY KEY)");
     if (copy.contains("plain_copies")) {
-      cluster.administer("table create plain_copies --key n:int64 --home eu-west");
+      cluster.administer("table create plain_copies --key n:int64 --pinned eu-west");
       await().atMost(DEADLINE).until(() -> eu.state("TABLE plain_copies"), DONE::equals);
     }
     cluster.administer("replication pause --from us-east --to eu-west");
