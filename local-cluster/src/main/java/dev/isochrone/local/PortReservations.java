@@ -17,8 +17,7 @@ import java.util.Queue;
 public final class PortReservations {
   private final int reservationsMax;
 
-  @GuardedBy("this")
-  private final Queue<DatagramSocket> reservations = new ArrayDeque<>();
+  @GuardedBy("this") private final Queue<DatagramSocket> reservations = new ArrayDeque<>();
 
   /**
    * @param reservationsMax beyond this number, the oldest reservation ends
