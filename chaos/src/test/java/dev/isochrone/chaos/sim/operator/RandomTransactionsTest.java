@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,17 +28,9 @@ class RandomTransactionsTest {
   @Test
   @Tag("full")
   void run_transactionsAmidOperationsAndFaults_areSerializableAndAllEnd() {
-    long from = Long.getLong("transactions.from", OperatorRun.TRANSACTIONS_FROM);
     long seeds = Long.getLong("transactions.seeds", 4);
-    SortedMap<String, Integer> counts = new TreeMap<>();
 
-    try {
-      assertAll(
-          LongStream.range(from, from + seeds)
-              .mapToObj(seed -> () -> add(OperatorRun.run(seed), counts)));
-    } finally {
-      LOG.info("{} seeds: {}", seeds, counts);
-    }
+    var counts = runSeeds("transactions", seeds, OperatorRun::run);
 
     assertThat(counts.get("transactions ACKNOWLEDGED")).isGreaterThan(20 * (int) seeds);
     if (seeds >= 50) {
@@ -66,17 +59,11 @@ class RandomTransactionsTest {
    */
   @Test
   void run_failoversToStandbys_loseTransactionsWhole() {
-    long from = Long.getLong("failovers.from", OperatorRun.TRANSACTIONS_FROM);
     long seeds = Long.getLong("failovers.seeds", 3);
-    SortedMap<String, Integer> counts = new TreeMap<>();
-    try {
-      assertAll(
-          LongStream.range(from, from + seeds)
-              .mapToObj(
-                  seed -> () -> add(OperatorRun.run(seed, Action.AROUND_ONE_FAILOVER), counts)));
-    } finally {
-      LOG.info("{} seeds: {}", seeds, counts);
-    }
+
+    var counts =
+        runSeeds("failovers", seeds, seed -> OperatorRun.run(seed, Action.AROUND_ONE_FAILOVER));
+
     assertThat(counts).containsKey("seeds with whole losses");
     if (seeds >= 50) {
       assertThat(counts)
@@ -88,56 +75,37 @@ class RandomTransactionsTest {
   @Test
   @Tag("full")
   void run_failoversWhileStandbysChange_loseTransactionsWhole() {
-    long from = Long.getLong("standbys.from", OperatorRun.TRANSACTIONS_FROM);
     long seeds = Long.getLong("standbys.seeds", 8);
-    SortedMap<String, Integer> counts = new TreeMap<>();
 
-    assertAll(
-        LongStream.range(from, from + seeds)
-            .mapToObj(
-                seed -> () -> add(OperatorRun.run(seed, Set.of(Action.LOSE_STANDBY)), counts)));
+    var counts =
+        runSeeds("standbys", seeds, seed -> OperatorRun.run(seed, Set.of(Action.LOSE_STANDBY)));
 
-    LOG.info("{} seeds: {}", seeds, counts);
     assertThat(counts).containsKeys("steps of standbys", "seeds with whole losses");
   }
 
   @Test
   void run_tableSurvivesRegions_losesNoAcknowledgedCommit() {
-    long from = Long.getLong("survival.from", OperatorRun.TRANSACTIONS_FROM);
     long seeds = Long.getLong("survival.seeds", 3);
     List<Set<Action>> plays =
         List.of(
             Action.AROUND_ONE_FAILOVER, Set.of(Action.LOSE_STANDBY), Set.of(Action.LOSE_REGION));
-    SortedMap<String, Integer> counts = new TreeMap<>();
-    try {
-      assertAll(
-          LongStream.range(from, from + seeds)
-              .mapToObj(
-                  seed ->
-                      () ->
-                          add(
-                              OperatorRun.runSurviving(
-                                  seed, plays.get((int) (seed % plays.size()))),
-                              counts)));
-    } finally {
-      LOG.info("{} seeds: {}", seeds, counts);
-    }
+
+    var counts =
+        runSeeds(
+            "survival",
+            seeds,
+            seed -> OperatorRun.runSurviving(seed, plays.get((int) (seed % plays.size()))));
+
     assertThat(counts).containsKeys("seeds with whole losses", "transactions ACKNOWLEDGED");
   }
 
   @Test
   void run_regionIsAwayForLong_othersEndTheirDoubtsAndNothingTears() {
-    long from = Long.getLong("outages.from", OperatorRun.TRANSACTIONS_FROM);
     long seeds = Long.getLong("outages.seeds", 2);
-    SortedMap<String, Integer> counts = new TreeMap<>();
-    try {
-      assertAll(
-          LongStream.range(from, from + seeds)
-              .mapToObj(
-                  seed -> () -> add(OperatorRun.run(seed, Set.of(Action.LOSE_REGION)), counts)));
-    } finally {
-      LOG.info("{} seeds: {}", seeds, counts);
-    }
+
+    var counts =
+        runSeeds("outages", seeds, seed -> OperatorRun.run(seed, Set.of(Action.LOSE_REGION)));
+
     assertThat(counts).containsKey("appeals to abort");
     if (seeds >= 20) {
       assertThat(counts).containsKey("appeals to commit");
@@ -162,6 +130,21 @@ class RandomTransactionsTest {
     long seed = OperatorRun.TRANSACTIONS_FROM;
 
     assertThat(OperatorRun.run(seed).traceHash()).isEqualTo(OperatorRun.run(seed).traceHash());
+  }
+
+  /** Runs all seeds from the property {@code NAME.from} on, and sums their counts. */
+  private static SortedMap<String, Integer> runSeeds(
+      String name, long seeds, LongFunction<SimulationScheduler> run) {
+    long from = Long.getLong(name + ".from", OperatorRun.TRANSACTIONS_FROM);
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    try {
+      assertAll(
+          LongStream.range(from, from + seeds)
+              .mapToObj(seed -> () -> add(run.apply(seed), counts)));
+    } finally {
+      LOG.info("{} seeds: {}", seeds, counts);
+    }
+    return counts;
   }
 
   private static void add(SimulationScheduler run, SortedMap<String, Integer> counts) {

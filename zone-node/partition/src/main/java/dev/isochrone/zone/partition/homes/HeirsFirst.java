@@ -14,16 +14,17 @@ import java.util.Optional;
 
 /**
  * Makes a failed-over region send its last writes to their heirs before any other region:
- * docs/adr/0115. Only an heir can tell whether a write is late. Another region applies it, and
- * would serve it if it became the next heir. Pure.
+ * docs/adr/0115. Only an heir can tell whether a write is late. Any other region would apply a late
+ * write, and serve it if it became the next heir. Pure.
  *
  * @param region the sending region
  * @param log the applied state of the sending partition
  */
 public record HeirsFirst(Region region, Directory directory, PartitionMetadata log) {
   /**
-   * Says why the peer can't get these changes yet; empty if it can. Changes never wait if the peer
-   * is the heir of one of them, so two heirs don't wait for each other.
+   * Says why the peer can't get these changes yet; empty if it can. If the peer is the heir of a
+   * change that it lacks, the changes wait for no other heir, or two heirs could wait for each
+   * other.
    */
   public Optional<String> findWait(Origin peer, List<Change> changes) {
     if (!isFailedOver(region)) {
@@ -45,8 +46,9 @@ public record HeirsFirst(Region region, Directory directory, PartitionMetadata l
   }
 
   /**
-   * Whether the peer has inherited transactional rows, and gets a copy of all rows instead of the
-   * changes that it lacks. A copy has only the last write of each row.
+   * Whether the peer may miss late writes: it has inherited transactional rows from this region,
+   * and gets a copy of all rows instead of the changes that it lacks. A copy has only the last
+   * write of each row.
    */
   public boolean skipsLateWrites(Origin peer) {
     PeerProgress progress = log.parts().peers().get(peer);
