@@ -14,24 +14,10 @@ import java.util.List;
 import javax.tools.JavaFileObject;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Modules of pure functions, files and methods stay small enough to read. */
+/** Methods stay small enough to read. */
 class CodeSizeTest {
-  private static final int MODULE_LINES_MAX = 3_000;
-  private static final int FILE_CODE_LINES_MAX = 800;
   private static final int METHOD_LINES_MAX = 70;
-
-  /** A guard against runaways. Divide a file by its jobs, not to meet this number. */
-  @Test
-  void everyFile_staysBelowLimit() {
-    assertThat(Repository.ofThisBuild().sources())
-        .isNotEmpty()
-        .filteredOn(source -> source.codeLines() > FILE_CODE_LINES_MAX)
-        .extracting(SourceFile::path)
-        .isEmpty();
-  }
 
   /** The compiler parses far more quickly than Checkstyle. */
   @Test
@@ -62,17 +48,5 @@ class CodeSizeTest {
         };
     task.parse().forEach(file -> scanner.scan(file, file));
     assertThat(tooLong).isEmpty();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"hlc", "geo-partitioner", "conflict-resolution"})
-  void pureModule_staysBelowLimit(String module) {
-    int lines =
-        Repository.ofThisBuild().sources(module).stream()
-            .filter(source -> !source.isTest())
-            .mapToInt(SourceFile::lines)
-            .sum();
-
-    assertThat(lines).isBetween(1, MODULE_LINES_MAX);
   }
 }

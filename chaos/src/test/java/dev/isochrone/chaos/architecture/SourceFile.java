@@ -1,7 +1,6 @@
 package dev.isochrone.chaos.architecture;
 
 import java.net.URI;
-import java.util.regex.Pattern;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 
@@ -11,7 +10,6 @@ import javax.tools.SimpleJavaFileObject;
  * @param path from the root of the repository, with slashes
  */
 record SourceFile(String path, String text) {
-  private static final Pattern NOT_CODE = Pattern.compile("|(import |//|/\\*\\*|\\* ).*|\\*/?");
 
   boolean isTest() {
     return path.contains("/src/test/");
@@ -28,14 +26,5 @@ record SourceFile(String path, String text) {
         return text;
       }
     };
-  }
-
-  int lines() {
-    return (int) text.lines().count();
-  }
-
-  /** The number of lines without imports, comments and blank lines. */
-  int codeLines() {
-    return (int) text.lines().filter(line -> !NOT_CODE.matcher(line.strip()).matches()).count();
   }
 }
