@@ -103,7 +103,7 @@ final class WorldCalls {
             all ->
                 region.nodes().keySet().stream().flatMap(node -> all.find(node).stream()).count()),
         region.layout().partitions().size(),
-        directory.overrides().versions().failovers().containsKey(region.region()),
+        directory.overrides().versions().isFailedOver(region.region()),
         directory.departure(region.region()).isPresent());
   }
 

@@ -111,6 +111,7 @@ public final class DirectoryWire {
     proto.setTokenSecret(ProtoBytes.toProto(overrides.secret()));
     proto.setHomeVersion(overrides.versions().current());
     proto.addAllFailover(formerHomes(overrides.versions().failovers()));
+    overrides.versions().returning().forEach(region -> proto.addReturning(region.name()));
     overrides.versions().cuts().stream().map(CutWire::toProto).forEach(proto::addCut);
     overrides
         .versions()
@@ -291,7 +292,8 @@ public final class DirectoryWire {
                         formerHomes(directory.getFailoverList()),
                         leases,
                         directory.getCutList().stream().map(CutWire::read).toList(),
-                        standbys(directory)));
+                        standbys(directory),
+                        regions(directory.getReturningList())));
     return path.field("moved_home").construct(() -> new HomeOverrides(secret, byTable, versions));
   }
 

@@ -84,7 +84,7 @@ public final class RoutingTable {
   }
 
   private boolean isFailedOver(Region region) {
-    return directory.overrides().versions().failovers().containsKey(region);
+    return directory.overrides().versions().isFailedOver(region);
   }
 
   private RegionReplicas regionReplicas(Region region) {

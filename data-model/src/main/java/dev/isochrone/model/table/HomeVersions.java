@@ -5,9 +5,12 @@ import dev.isochrone.model.Region;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Numbers the changes of homes in a cluster. Rows that move take the number of their move as their
@@ -20,13 +23,15 @@ import java.util.TreeMap;
  * @param leases what fences a region before its failover
  * @param cuts the open ones and the last that have ended, oldest first
  * @param standbys the choices of the regions that avoid any heirs
+ * @param returning the failed-over regions that keep up again, and so {@linkplain #counts count}
  */
 public record HomeVersions(
     int current,
     SortedMap<Region, Integer> failovers,
     LeasePolicy leases,
     List<Cut> cuts,
-    SortedMap<Region, StandbyChoice> standbys) {
+    SortedMap<Region, StandbyChoice> standbys,
+    SortedSet<Region> returning) {
   public static final HomeVersions NONE = new HomeVersions(0, Collections.emptySortedMap());
 
   /** Rows have epoch 1 at first, and epoch 2 if they name a region that was removed. */
@@ -42,7 +47,10 @@ public record HomeVersions(
     cuts = List.copyOf(cuts);
     standbys = Collections.unmodifiableSortedMap(new TreeMap<>(standbys));
     failovers = Collections.unmodifiableSortedMap(new TreeMap<>(failovers));
-    if (current != 0 && current < FIRST) {
+    returning = Collections.unmodifiableSortedSet(new TreeSet<>(returning));
+    if (!failovers.keySet().containsAll(returning)) {
+      throw new IllegalArgumentException(returning + " can't return without a failover");
+    } else if (current != 0 && current < FIRST) {
       throw new IllegalArgumentException("invalid home version " + current);
     }
     for (int version : failovers.values()) {
@@ -55,7 +63,13 @@ public record HomeVersions(
   /** Versions in which no region avoids an heir. */
   public HomeVersions(
       int current, SortedMap<Region, Integer> failovers, LeasePolicy leases, List<Cut> cuts) {
-    this(current, failovers, leases, cuts, Collections.emptySortedMap());
+    this(
+        current,
+        failovers,
+        leases,
+        cuts,
+        Collections.emptySortedMap(),
+        Collections.emptySortedSet());
   }
 
   /** Versions without cuts. */
@@ -70,7 +84,7 @@ public record HomeVersions(
 
   /** The same versions with this policy. */
   public HomeVersions with(LeasePolicy policy) {
-    return new HomeVersions(current, failovers, policy, cuts, standbys);
+    return new HomeVersions(current, failovers, policy, cuts, standbys, returning);
   }
 
   /** The same versions with a new cut, or with the next stage of its region's open one. */
@@ -81,18 +95,41 @@ public record HomeVersions(
       all.stream().filter(each -> !each.isOpen()).findFirst().ifPresent(all::remove);
     }
     all.add(cut);
-    return new HomeVersions(current, failovers, leases, all, standbys);
+    return new HomeVersions(current, failovers, leases, all, standbys, returning);
   }
 
   /** The same versions with these open failovers. Other regions lose their open cuts. */
   public HomeVersions withFailovers(SortedMap<Region, Integer> open) {
     List<Cut> kept =
         cuts.stream().filter(cut -> !cut.isOpen() || open.containsKey(cut.region())).toList();
-    return new HomeVersions(current, open, leases, kept, standbys);
+    SortedSet<Region> back = new TreeSet<>(returning);
+    back.removeIf(region -> !Objects.equals(open.get(region), failovers.get(region)));
+    return new HomeVersions(current, open, leases, kept, standbys, back);
+  }
+
+  public HomeVersions withReturning(SortedSet<Region> regions) {
+    return new HomeVersions(current, failovers, leases, cuts, standbys, regions);
+  }
+
+  /**
+   * Whether the region's failover has begun and not ended. It then serves no rows, and inherits
+   * none.
+   */
+  public boolean isFailedOver(Region region) {
+    return failovers.containsKey(region);
+  }
+
+  /**
+   * Whether work that needs other regions waits for this one: write concerns, DDL, feeds and nodes
+   * that start. A region stops counting with its failover. It counts again shortly before that
+   * ends, so that it has every write which did not wait for it by the time it can inherit rows.
+   */
+  public boolean counts(Region region) {
+    return !isFailedOver(region) || returning.contains(region);
   }
 
   public HomeVersions withStandbys(SortedMap<Region, StandbyChoice> choices) {
-    return new HomeVersions(current, failovers, leases, cuts, choices);
+    return new HomeVersions(current, failovers, leases, cuts, choices, returning);
   }
 
   public StandbyChoice standbysOf(Region region) {
@@ -151,7 +188,7 @@ public record HomeVersions(
   /** The versions after one more change of homes. */
   public HomeVersions next() {
     return new HomeVersions(
-        Math.max(FIRST, Math.addExact(current, 1)), failovers, leases, cuts, standbys);
+        Math.max(FIRST, Math.addExact(current, 1)), failovers, leases, cuts, standbys, returning);
   }
 
   /** Whether another version is so far ahead that the directory was restored in between. */

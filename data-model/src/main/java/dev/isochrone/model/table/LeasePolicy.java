@@ -27,6 +27,12 @@ public record LeasePolicy(int version, Settings settings, boolean isInForce) {
     private static final Duration LENGTH_MAX = Duration.ofMinutes(5);
     private static final Duration AUTOMATIC_MAX = Duration.ofDays(1);
 
+    /**
+     * The shortest lease that outlasts an election of the controllers, and the shortest silence.
+     */
+    public static final Settings AUTOMATIC =
+        new Settings(Duration.ofSeconds(8), Duration.ofSeconds(16));
+
     public Settings {
       if (!length.isZero() && !isWithin(length, LENGTH_MIN, LENGTH_MAX)) {
         throw new IllegalArgumentException("a lease must last 1 s to 5 min");

@@ -59,7 +59,7 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
                 RefusalCode.REGION_BUSY,
                 "no node of %s answers. Start them; if the region is lost for good, use 'isochrone region forget %s --lost'"
                     .formatted(region.region(), region.region())));
-      } else if (directory.overrides().versions().failovers().containsKey(region.region())
+      } else if (directory.overrides().versions().isFailedOver(region.region())
           && !region.equals(departing)) {
         // Its late writes could reach the next home of its rows before that knows of them.
         return Optional.of(
@@ -150,8 +150,7 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   }
 
   private boolean isSilenced(RegionEntry region) {
-    return isLost(region)
-        || directory.overrides().versions().failovers().containsKey(region.region());
+    return isLost(region) || directory.overrides().versions().isFailedOver(region.region());
   }
 
   /** The time up to which a remaining region has the writer's changes of the table. */

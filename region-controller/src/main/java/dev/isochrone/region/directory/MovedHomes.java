@@ -74,7 +74,7 @@ public record MovedHomes(
 
   /** Whether the region's failover has begun and not ended. */
   public boolean isFailedOver(Region region) {
-    return versions.failovers().containsKey(region);
+    return versions.isFailedOver(region);
   }
 
   public SortedMap<Bytes, MovedScope> of(TableName table) {
@@ -150,6 +150,7 @@ public record MovedHomes(
             versions.failovers(),
             versions.leases(),
             versions.cuts(),
-            versions.standbys()));
+            versions.standbys(),
+            versions.returning()));
   }
 }

@@ -3,6 +3,7 @@ package dev.isochrone.region.format;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.access.AccessCodec;
 import dev.isochrone.model.access.AccessPolicy;
 import dev.isochrone.model.backup.TableHistory;
@@ -30,7 +31,9 @@ import dev.isochrone.region.store.Codec;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Encodes the state of the global directory.
@@ -91,6 +94,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with any values of moved keys, after the first ruling. */
   private static final int WITH_RULINGS = 17;
 
+  /** Format with any rulings, and one returning region or more. */
+  private static final int WITH_RETURNS = 18;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -150,6 +156,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_RULINGS) {
       RulingCodecs.rulings(out, state.rulings());
     }
+    if (format >= WITH_RETURNS) {
+      CodecSupport.list(out, state.homes().versions().returning(), TopologyCodecs::region);
+    }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -162,6 +171,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (!state.homes().versions().returning().isEmpty()) {
+      return WITH_RETURNS;
+    }
     if (!state.rulings().equals(Rulings.NONE)) {
       return WITH_RULINGS;
     }
@@ -213,7 +225,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_RULINGS ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_RETURNS ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -259,6 +271,11 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_RULINGS) {
       Rulings rulings = RulingCodecs.rulings(in);
       state = state.copy(next -> next.rulings = rulings);
+    }
+    if (format >= WITH_RETURNS) {
+      SortedSet<Region> returning = new TreeSet<>(CodecSupport.list(in, TopologyCodecs::region));
+      HomeVersions versions = state.homes().versions().withReturning(returning);
+      state = state.copy(next -> next.homes = next.homes.with(versions));
     }
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;
   }

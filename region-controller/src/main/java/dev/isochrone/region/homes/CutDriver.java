@@ -68,7 +68,7 @@ final class CutDriver extends OperationDriver<AdvanceCut> {
             .flatMap(table -> TableHomes.of(directory, table).stream())
             .filter(home -> cut.hasTaken(home.former()))
             .map(Home::region)
-            .filter(region -> !directory.overrides().versions().failovers().containsKey(region))
+            .filter(region -> !directory.overrides().versions().isFailedOver(region))
             .collect(Collectors.toSet());
     return DepartureCalls.survivors(directory).stream()
         .filter(region -> homes.contains(region.region()))

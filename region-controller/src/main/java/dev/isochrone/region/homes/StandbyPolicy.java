@@ -62,7 +62,7 @@ final class StandbyPolicy {
     StandbyChoice choice = versions.standbysOf(region);
     // A new home version would restart the reverts of a cut.
     if (!versions.openCuts().isEmpty()
-        || versions.failovers().containsKey(region)
+        || versions.isFailedOver(region)
         || nodes.stream().noneMatch(node -> node.region().equals(region))) {
       lagging.clear();
       return choice;
@@ -104,7 +104,7 @@ final class StandbyPolicy {
     Set<Region> away = new HashSet<>();
     resolvedMillis.forEach(
         (other, millis) -> {
-          if (millis > Math.max(0, enough) && !versions.failovers().containsKey(other)) {
+          if (millis > Math.max(0, enough) && !versions.isFailedOver(other)) {
             lagging.remove(other);
           } else if (lagging
                   .computeIfAbsent(other, any -> TimeLimit.in(patience, ticker))

@@ -135,7 +135,7 @@ public record ComparisonHandler(
     for (Region region : List.of(query.home(), query.copy())) {
       if (gateway.directory().departure(region).isPresent()) {
         return Optional.of(region + " is leaving the cluster");
-      } else if (gateway.directory().overrides().versions().failovers().containsKey(region)) {
+      } else if (gateway.directory().overrides().versions().isFailedOver(region)) {
         return Optional.of(region + " was failed over, and its late writes are not settled yet");
       }
     }

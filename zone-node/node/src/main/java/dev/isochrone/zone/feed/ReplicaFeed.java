@@ -294,7 +294,7 @@ final class ReplicaFeed {
     if (writers.contains(region)) {
       bound = bound.min(frontier);
       last = bound;
-    } else if (rows.homeVersions().failovers().containsKey(region)) {
+    } else if (rows.homeVersions().isFailedOver(region)) {
       frontier =
           frontier.max(
               writers.stream().map(this::frontier).reduce(HlcTimestamp.MAX, HlcTimestamp::min));

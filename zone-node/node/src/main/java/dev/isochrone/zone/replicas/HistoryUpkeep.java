@@ -152,7 +152,7 @@ public final class HistoryUpkeep implements NodeFeature {
         .filter(region -> !region.origin().equals(applied.identity().get().self().origin()))
         .filter(
             region ->
-                !versions.failovers().containsKey(region.region())
+                !versions.isFailedOver(region.region())
                     || versions.openCut(region.region()).isPresent())
         .map(region -> OriginFrontier.resolved(applied, region.origin()))
         .reduce(now, HlcTimestamp::min);

@@ -137,7 +137,7 @@ public final class ReplicatedWrites {
   private boolean isAwaited(Region peer, LocatedRow row, WriteConcern concern) {
     return !concern.equals(WriteConcern.ALL)
         || row.table().attributes().links().kind() != Links.Kind.INDEX
-        || !directory.get().overrides().versions().failovers().containsKey(peer);
+        || !directory.get().overrides().versions().isFailedOver(peer);
   }
 
   /**
@@ -162,7 +162,7 @@ public final class ReplicatedWrites {
     HomeVersions versions = directory.get().overrides().versions();
     // After a cut, the wait can have lasted until the end of the failover.
     boolean isFailedOver =
-        versions.failovers().containsKey(region)
+        versions.isFailedOver(region)
             || versions.cuts().stream()
                 .anyMatch(cut -> cut.region().equals(region) && cut.since() > row.homeVersion());
     return CompletableFuture.completedFuture(

@@ -79,7 +79,7 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
   }
 
   private boolean isServing(Region region) {
-    return !context.directory().overrides().versions().failovers().containsKey(region);
+    return !context.directory().overrides().versions().isFailedOver(region);
   }
 
   @Override

@@ -200,7 +200,7 @@ final class NodeCommit implements StagedCommit {
     Directory directory = context.directory();
     List<Region> regions =
         domain.regions().stream()
-            .filter(region -> !directory.overrides().versions().failovers().containsKey(region))
+            .filter(region -> !directory.overrides().versions().isFailedOver(region))
             .filter(
                 region ->
                     directory.region(region).filter(entry -> !entry.nodes().isEmpty()).isPresent())

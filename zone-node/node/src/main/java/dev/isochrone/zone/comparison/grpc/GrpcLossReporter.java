@@ -36,7 +36,7 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
     Region region =
         directory.regionName(state.identity().orElseThrow().self().origin()).orElseThrow();
     boolean isGap =
-        versions.failovers().containsKey(region)
+        versions.isFailedOver(region)
             && directory.tables().values().stream()
                 .anyMatch(it -> it.attributes().isTransactional())
             && FormatFeature.EXACT_LOSSES.isOn(node.formatLevel());

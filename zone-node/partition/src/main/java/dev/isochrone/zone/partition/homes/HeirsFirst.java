@@ -78,6 +78,6 @@ public record HeirsFirst(Region region, Directory directory, PartitionMetadata l
   }
 
   private boolean isFailedOver(Region named) {
-    return directory.overrides().versions().failovers().containsKey(named);
+    return directory.overrides().versions().isFailedOver(named);
   }
 }

@@ -106,9 +106,7 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
     }
     Origin heir = directory.region(home.region()).orElseThrow().origin();
     return cuts.stream()
-            .anyMatch(
-                cut ->
-                    cut.hasTaken(home.former()) && versions().failovers().containsKey(cut.region()))
+            .anyMatch(cut -> cut.hasTaken(home.former()) && versions().isFailedOver(cut.region()))
         || !hasRewrites(heir, cuts.stream().mapToInt(Cut::since).reduce(home.epoch(), Math::max));
   }
 

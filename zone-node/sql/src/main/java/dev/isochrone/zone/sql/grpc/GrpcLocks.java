@@ -54,7 +54,7 @@ final class GrpcLocks implements LockEnvironment {
           .forEach(
               (region, entry) -> {
                 nodes.putAll(entry.nodes());
-                if (!directory.overrides().versions().failovers().containsKey(region)) {
+                if (!directory.overrides().versions().isFailedOver(region)) {
                   regions.put(region, entry.nodes().keySet());
                 }
               });

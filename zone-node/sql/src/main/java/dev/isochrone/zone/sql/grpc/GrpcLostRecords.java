@@ -76,7 +76,7 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
             .flatMap(table -> TableHomes.of(directory, table).stream())
             .map(Home::region)
             .distinct()
-            .filter(home -> !routes.versions().failovers().containsKey(home))
+            .filter(home -> !routes.versions().isFailedOver(home))
             .map(routes::region)
             .toList();
     for (RegionEntry home : homes) {
