@@ -146,7 +146,18 @@ public final class RpcServer implements AutoCloseable {
 
   /** Sets the health to {@code SERVING}. */
   public void announceServing() {
-    health.announce(ServingStatus.SERVING);
+    announce(ServingStatus.SERVING);
+  }
+
+  /** Sets the health to {@code NOT_SERVING}. The server still takes calls. */
+  public void announceNotServing() {
+    announce(ServingStatus.NOT_SERVING);
+  }
+
+  private void announce(ServingStatus status) {
+    if (!closed.get()) { // Otherwise gRPC logs a warning.
+      health.announce(status);
+    }
   }
 
   /**

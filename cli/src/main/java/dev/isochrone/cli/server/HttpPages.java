@@ -31,7 +31,12 @@ public record HttpPages(HttpEndpoint endpoint, Optional<Console> console) implem
     Map<String, HttpPage> pages =
         new HashMap<>(pages(node.metrics()::metrics, node.metrics()::ready));
     NodeId self = node.frontEnd().self().id();
-    pages.put("/balancer", () -> node.metrics().balancer(self));
+    pages.put(
+        "/balancer",
+        () ->
+            node.checkInService()
+                .map(why -> HttpPage.Content.unavailable(why.message()))
+                .orElseGet(() -> node.metrics().balancer(self)));
     return new HttpPages(
         HttpEndpoint.listen(
             config(address, tls),

@@ -19,6 +19,9 @@ public final class RegionLease {
   /** The rest of a lease outlasts an election of the controllers. */
   private static final int RENEWALS_PER_LEASE = 5;
 
+  /** Two elections of the controllers. A shorter lack of grants sends no client away. */
+  static final Duration PATIENCE = Duration.ofSeconds(12);
+
   private static final Optional<Refusal> STARTING =
       refusal("this node has just started, and asks whether its region was failed over");
   private static final Optional<Refusal> FAILED_OVER =
@@ -68,6 +71,19 @@ public final class RegionLease {
       return isYoungerThan(current, length(current)) ? Optional.empty() : EXPIRED;
     }
     return current.isStarting() ? STARTING : Optional.empty();
+  }
+
+  /**
+   * Says why clients should use another node: docs/adr/0205. Requests wait out a short lack of
+   * grants instead. Without leases, clients always stay.
+   *
+   * @param homeVersion that of the node's directory
+   */
+  public Optional<Refusal> checkInService(int homeVersion) {
+    State current = state;
+    boolean isPatient =
+        homeVersion >= current.lastFailover() && isYoungerThan(current, PATIENCE.toNanos());
+    return !current.obeyed().isOn() || isPatient ? Optional.empty() : check(homeVersion);
   }
 
   /** The version of the policy that this node obeys, also after a restart. */

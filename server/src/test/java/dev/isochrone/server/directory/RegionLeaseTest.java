@@ -54,6 +54,28 @@ class RegionLeaseTest {
     assertThat(lease.check(0)).isEmpty();
   }
 
+  @Test
+  void checkInService_withLeases_waitsOutAnElection_butNotAStartOrAnUnknownFailover() {
+    RegionLease lease = start(ON);
+    assertThat(lease.checkInService(0)).isPresent();
+
+    lease.onGrant(now, /* lastFailover= */ 0);
+    now = RegionLease.PATIENCE.toNanos() - 1;
+    assertThat(lease.check(0)).isPresent();
+    assertThat(lease.checkInService(0)).isEmpty();
+    now++;
+    assertThat(lease.checkInService(0)).isPresent();
+
+    lease.onGrant(now, /* lastFailover= */ 4);
+    assertThat(lease.checkInService(3)).isPresent();
+    assertThat(lease.checkInService(4)).isEmpty();
+  }
+
+  @Test
+  void checkInService_withoutLeases_neverRefuses() {
+    assertThat(start(LeasePolicy.NONE).checkInService(0)).isEmpty();
+  }
+
   private RegionLease start(LeasePolicy policy) {
     return new RegionLease(policy, /* mayBeFailedOver= */ true, () -> now);
   }

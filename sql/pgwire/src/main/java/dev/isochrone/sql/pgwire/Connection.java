@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSession;
@@ -40,12 +42,16 @@ final class Connection {
    */
   private static final Duration FAREWELL_MAX = Duration.ofSeconds(2);
 
+  /** The startup parameter by which a client stays at a node that is out of service. */
+  private static final String STAY = "isochrone.stay_connected";
+
   /**
    * What the connections of a server share.
    *
    * @param sessions a permit for each connection that may be logged in
    * @param messageBytes see {@link MessageReader}
    * @param cancel cancels the statement of the connection with a key, for the client at an address
+   * @param whyOutOfService see {@link SqlServer.Node#whyOutOfService}
    */
   record Shared(
       Engine engine,
@@ -56,7 +62,8 @@ final class Connection {
       Semaphore sessions,
       Semaphore messageBytes,
       StatementCounts counts,
-      BiConsumer<CancelKey, String> cancel) {}
+      BiConsumer<CancelKey, String> cancel,
+      Supplier<Optional<String>> whyOutOfService) {}
 
   private final Socket socket;
   private final CancelKey key;
@@ -64,6 +71,7 @@ final class Connection {
   private final long acceptedNanos;
   private final Shared server;
   private final CompletableFuture<Session> session = new CompletableFuture<>();
+  private volatile boolean staysConnected;
   private volatile BooleanSupplier isRevoked = () -> false;
   private volatile Optional<SqlException> stopReason = Optional.empty();
   private volatile OptionalLong terminatedNanos = OptionalLong.empty();
@@ -85,7 +93,7 @@ final class Connection {
       socket.setTcpNoDelay(true);
       Liveness.enableProbes(socket);
       Startup startup = new Startup(socket, server.tls());
-      Optional<SqlException> error = converse(startup);
+      Optional<SqlException> error = converse(startup).map(this::asRefusalOfLogin);
       error.ifPresent(present -> startup.out().report('E', "FATAL", present, ""));
       startup.out().flush();
       startup.socket().shutdownOutput();
@@ -119,6 +127,13 @@ final class Connection {
     }
   }
 
+  /** Of all errors of a login, only 57P03 makes libpq try its next host. */
+  private SqlException asRefusalOfLogin(SqlException error) {
+    return error.state() == SqlState.ADMIN_SHUTDOWN && !session.isDone()
+        ? cannotConnect("the node stops")
+        : error;
+  }
+
   private void logIn(Startup startup, Map<String, String> parameters) {
     String user = parameters.remove("user");
     if (user == null || user.isEmpty()) {
@@ -129,6 +144,7 @@ final class Connection {
     Optional<SSLSession> tls = startup.tlsSession();
     tls.ifPresent(present -> isRevoked = server.revocations().watch(present));
     checkOpen();
+    checkInService(parameters);
     Login login = server.authenticator().logIn(user, socket.getRemoteSocketAddress(), tls, startup);
     if (!server.sessions().tryAcquire()) {
       throw SqlState.TOO_MANY_CONNECTIONS
@@ -141,6 +157,18 @@ final class Connection {
       throw new UncheckedIOException(e);
     } finally {
       server.sessions().release();
+    }
+  }
+
+  private void checkInService(Map<String, String> parameters) {
+    String stay = Objects.requireNonNullElse(parameters.remove(STAY), "off");
+    if (!stay.equals("on") && !stay.equals("off")) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error("parameter \"%s\" must be on or off", STAY);
+    }
+    staysConnected = stay.equals("on");
+    Optional<String> why = server.whyOutOfService().get();
+    if (why.isPresent() && !staysConnected) {
+      throw cannotConnect(why.get());
     }
   }
 
@@ -207,6 +235,13 @@ final class Connection {
     }
   }
 
+  /** Ends the session because the node is out of service, unless its client has asked to stay. */
+  void sendAway(String why) {
+    if (session.isDone() && !staysConnected) {
+      session.join().activity().terminate(terminated(why));
+    }
+  }
+
   /** Makes the thread tell the client that the server stops, and end. */
   void stop() {
     interrupt(shutdown());
@@ -246,8 +281,18 @@ final class Connection {
   }
 
   private static SqlException shutdown() {
+    return terminated("the node stops");
+  }
+
+  private static SqlException terminated(String why) {
     return SqlState.ADMIN_SHUTDOWN
-        .error("terminating connection because the node stops")
+        .error("terminating connection because %s", why)
+        .withHint("Connect to another node.");
+  }
+
+  private static SqlException cannotConnect(String why) {
+    return SqlState.CANNOT_CONNECT_NOW
+        .error("cannot connect now because %s", why)
         .withHint("Connect to another node.");
   }
 }

@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -50,6 +51,11 @@ public final class SqlServer implements AutoCloseable {
     Node ALONE = CancelKey.pidsOf("", 0)::getAsInt;
 
     int nextPid();
+
+    /** Why clients should use another node now; empty if this one serves. It must not block. */
+    default Optional<String> whyOutOfService() {
+      return Optional.empty();
+    }
 
     /** Passes a request to cancel to other nodes, and waits for them. */
     default void forwardCancel(CancelKey key, String address) {}
@@ -94,7 +100,8 @@ public final class SqlServer implements AutoCloseable {
             new Semaphore(sessionsMax),
             new Semaphore(Ints.saturatedCast(messageBytes)),
             new StatementCounts(),
-            this::onCancelRequest);
+            this::onCancelRequest,
+            node::whyOutOfService);
   }
 
   /**
@@ -196,6 +203,7 @@ public final class SqlServer implements AutoCloseable {
   void sweep() {
     List<Connection> all = connections.values().stream().map(Running::connection).toList();
     all.forEach(connection -> connection.closeIfExpired(LOGIN_MAX));
+    node.whyOutOfService().ifPresent(why -> all.forEach(connection -> connection.sendAway(why)));
     if (!all.isEmpty()) {
       TcpTable.read(TcpTable.FILES, port())
           .ifPresent(table -> all.forEach(connection -> connection.closeIfGone(table)));

@@ -39,8 +39,21 @@ class SqlServerTest {
   private final MemoryStore store = new MemoryStore();
   private final List<RawClient> clients = new ArrayList<>();
   private final TestServer server =
-      TestServer.start(TestPorts.free(), SESSIONS_MAX, nanos::get, this::logIn);
+      TestServer.start(TestPorts.free(), SESSIONS_MAX, nanos::get, this::logIn, new FakeNode());
   private volatile boolean isValid = true;
+  private volatile boolean hasLease = true;
+
+  private final class FakeNode implements SqlServer.Node {
+    @Override
+    public int nextPid() {
+      return ALONE.nextPid();
+    }
+
+    @Override
+    public Optional<String> whyOutOfService() {
+      return hasLease ? Optional.empty() : Optional.of("it has no lease");
+    }
+  }
 
   private Authenticator.Login logIn(
       String user, SocketAddress peer, Optional<SSLSession> tls, Authenticator.Prompt client) {
@@ -276,6 +289,35 @@ class SqlServerTest {
 
     assertThat(idle.answers()).isEqualTo("E(57P01) closed");
     assertThat(running.answers()).endsWith("E(57P01) closed");
+  }
+
+  @Test
+  void close_duringALogin_sendsTheClientToItsNextHost() throws IOException {
+    RawClient client = connect().untyped(3 << 16, "user", "ann", "");
+    client.send();
+    assertThat(client.next()).startsWith("R");
+
+    server.close();
+
+    assertThat(client.answers()).isEqualTo("E(57P03) closed");
+  }
+
+  @Test
+  void outOfService_refusesLoginsAndEndsSessions_exceptThoseThatStay() throws IOException {
+    RawClient idle = session();
+    RawClient running = session();
+    running.message('Q', "SELECT count(*) FROM generate_series(1, 1000000000000)").send();
+
+    hasLease = false;
+    RawClient staying =
+        connect().untyped(3 << 16, "user", "bo", "options", "-c isochrone.stay_connected=on", "");
+    assertThat(staying.answers()).endsWith("Z(I)");
+    server.server().sweep();
+
+    assertThat(connect().untyped(3 << 16, "user", "bo", "").answers()).isEqualTo("E(57P03) closed");
+    assertThat(idle.answers()).isEqualTo("E(57P01) closed");
+    assertThat(running.answers()).endsWith("E(57P01) closed");
+    assertThat(staying.query("SELECT 1")).endsWith("Z(I)");
   }
 
   @Test

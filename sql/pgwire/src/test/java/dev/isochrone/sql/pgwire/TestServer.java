@@ -32,10 +32,16 @@ public final class TestServer implements AutoCloseable {
   }
 
   static TestServer start(Authenticator authenticator) {
-    return start(TestPorts.free(), SqlServer.SESSIONS_MAX, Ticker.system(), authenticator);
+    return start(
+        TestPorts.free(),
+        SqlServer.SESSIONS_MAX,
+        Ticker.system(),
+        authenticator,
+        SqlServer.Node.ALONE);
   }
 
-  static TestServer start(int port, int sessionsMax, Ticker ticker, Authenticator authenticator) {
+  static TestServer start(
+      int port, int sessionsMax, Ticker ticker, Authenticator authenticator, SqlServer.Node node) {
     Engine engine =
         new Engine(
             PhysicalClock.system(),
@@ -44,12 +50,7 @@ public final class TestServer implements AutoCloseable {
             new SpillSpace(Path.of(System.getProperty("java.io.tmpdir"))));
     try {
       return new TestServer(
-          SqlServer.listen(
-              ListenConfig.loopback(port),
-              sessionsMax,
-              engine,
-              authenticator,
-              SqlServer.Node.ALONE));
+          SqlServer.listen(ListenConfig.loopback(port), sessionsMax, engine, authenticator, node));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -62,7 +63,12 @@ public final class TestServer implements AutoCloseable {
   /** Serves on the given port, or on a free one, until the process is ended. */
   public static void main(String[] arguments) throws InterruptedException {
     int port = arguments.length > 0 ? Integer.parseInt(arguments[0]) : TestPorts.free();
-    start(port, SqlServer.SESSIONS_MAX, Ticker.system(), anyUser(new MemoryStore()));
+    start(
+        port,
+        SqlServer.SESSIONS_MAX,
+        Ticker.system(),
+        anyUser(new MemoryStore()),
+        SqlServer.Node.ALONE);
     System.out.println("psql -h 127.0.0.1 -p " + port + " -U postgres");
     Thread.currentThread().join();
   }

@@ -303,8 +303,19 @@ final class NodeFeatures {
   /** Starts the periodic tasks, and announces that the node serves. */
   void start(NodeTasks tasks) {
     features.forEach(feature -> feature.schedule(tasks));
+    tasks.every(NodeTasks.TICK, this::announceHealth);
+    ports.getLast().announceServing();
+    announceHealth();
     tasks.start();
-    ports.forEach(RpcServer::announceServing);
+  }
+
+  /** Only the port for clients follows the region lease: servers need each other to regain it. */
+  private void announceHealth() {
+    if (node.controllers().checkInService().isEmpty()) {
+      ports.getFirst().announceServing();
+    } else {
+      ports.getFirst().announceNotServing();
+    }
   }
 
   /** Closes the features and ports. Blocks. */

@@ -9,6 +9,7 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
@@ -226,6 +227,11 @@ public final class ZoneNode implements AutoCloseable {
    */
   public boolean canServeWrites(int partition) {
     return replica(partition).map(PartitionReplica::isReadyForWrites).orElse(false);
+  }
+
+  /** Says why clients should use another node: this one has lacked its region lease for long. */
+  public Optional<Refusal> checkInService() {
+    return parts.controllers().checkInService();
   }
 
   /** The current status of this node and its replicas. */

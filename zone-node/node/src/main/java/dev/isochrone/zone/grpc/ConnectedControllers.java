@@ -63,6 +63,13 @@ public record ConnectedControllers(
   }
 
   @Override
+  public Optional<Refusal> checkInService() {
+    return cache
+        .newest()
+        .flatMap(copy -> lease.checkInService(copy.directory().overrides().versions().current()));
+  }
+
+  @Override
   public void report(Report report) {
     reports.accept(report);
   }

@@ -55,6 +55,9 @@ public interface ControllerLink extends ServersService.Controllers {
    */
   Optional<Refusal> checkLease(int homeVersion);
 
+  /** Says why clients should use another node: this one has lacked its region lease for long. */
+  Optional<Refusal> checkInService();
+
   /** Tells the controllers that the node runs, and how far its logs reach. */
   void report(Report report);
 

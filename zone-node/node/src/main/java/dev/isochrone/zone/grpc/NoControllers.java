@@ -44,6 +44,11 @@ final class NoControllers implements ControllerLink {
   }
 
   @Override
+  public Optional<Refusal> checkInService() {
+    return Optional.empty();
+  }
+
+  @Override
   public void report(Report report) {}
 
   @Override

@@ -8,6 +8,7 @@ import dev.isochrone.api.internal.v1.LoadGrpc;
 import dev.isochrone.api.internal.v1.MoveTenantAnswer;
 import dev.isochrone.api.internal.v1.SqlSessionsGrpc;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.CannotListenException;
 import dev.isochrone.server.Connections;
@@ -113,6 +114,11 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
         .filter(pid -> engine.activity().find(pid).isEmpty())
         .findFirst()
         .orElseThrow();
+  }
+
+  @Override
+  public Optional<String> whyOutOfService() {
+    return node.controllers().checkInService().map(Refusal::message);
   }
 
   /** The key stands for the session's user. A full audit log does not stop the cancel. */
