@@ -7,7 +7,7 @@ interface Answers {
   throughput: { from: string; to: string; bytesPerSecond: number }[];
   statements: Record<string, Statements | undefined>;
   charts: Point[];
-  health: { problems: Finding[]; regions: RegionHealth[] };
+  health: { problems: Finding[]; losses: RegionLoss[]; regions: RegionHealth[] };
   moves: { moves: { partitions: number[]; from: string[]; to: string[] }[]; upkeep: string[] };
   tables: TableSummary[];
   counts: Record<string, Count | undefined>;
@@ -68,6 +68,7 @@ type Point = {
 };
 
 type Finding = { isFailure: boolean; says: string; since: number | null; next: string };
+type RegionLoss = { needsOperator: boolean | null; says: string };
 type RegionHealth = { name: string; hasController: boolean; nodes: NodeHealth[]; partitions: PartitionHealth[] };
 type NodeHealth = {
   name: string;

@@ -3,6 +3,7 @@ package dev.isochrone.console;
 import dev.isochrone.client.ReplicaMoves;
 import dev.isochrone.diagnosis.Diagnosis;
 import dev.isochrone.diagnosis.Problem;
+import dev.isochrone.diagnosis.RegionLoss;
 import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.diagnosis.StatusResponses.ReplicaReport;
 import dev.isochrone.model.NodeId;
@@ -21,7 +22,9 @@ import java.util.Optional;
 
 /** What {@code isochrone status} shows. */
 final class HealthCalls {
-  record Health(List<Finding> problems, List<RegionHealth> regions) {}
+  record Health(List<Finding> problems, List<Loss> losses, List<RegionHealth> regions) {}
+
+  record Loss(Optional<Boolean> needsOperator, String says) {}
 
   record Finding(boolean isFailure, String says, Optional<Instant> since, String next) {
     static Finding of(Problem problem) {
@@ -61,6 +64,9 @@ final class HealthCalls {
     StatusResponses status = visit.status(List.of());
     return new Health(
         Diagnosis.request(visit.client(), status).stream().map(Finding::of).toList(),
+        RegionLoss.ofAll(status).stream()
+            .map(loss -> new Loss(loss.needsOperator(), loss.says()))
+            .toList(),
         status.directory().regions().values().stream()
             .map(region -> describe(region, status))
             .toList());

@@ -2,6 +2,7 @@ package dev.isochrone.cli.region;
 
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.OutputValue;
+import dev.isochrone.diagnosis.SurvivingTables;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.TableName;
@@ -13,12 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the removal of a region means for tables with a number of copies, or with residency by home.
+ * What the removal of a region means for tables that need copies or heirs in other regions.
  *
  * @param allRowsLost no other region has any of the lost region's rows of these tables
  * @param fewerCopies these tables ask for more copies than regions remain
+ * @param withoutHeir these tables must survive a region, and no possible heir remains
  */
-record CopyWarnings(Region region, List<TableName> allRowsLost, List<TableName> fewerCopies) {
+record CopyWarnings(
+    Region region,
+    List<TableName> allRowsLost,
+    List<TableName> fewerCopies,
+    List<TableName> withoutHeir) {
   /** Concludes from a directory that still has the region; otherwise there are no warnings. */
   static CopyWarnings of(Directory directory, RemovalOrder order) {
     Region region = order.region();
@@ -52,11 +58,24 @@ record CopyWarnings(Region region, List<TableName> allRowsLost, List<TableName> 
         fewerCopies.add(table.name());
       }
     }
-    return new CopyWarnings(region, allRowsLost, fewerCopies);
+    return new CopyWarnings(
+        region,
+        allRowsLost,
+        fewerCopies,
+        SurvivingTables.withoutHeirAfter(directory, order).stream().map(TableSpec::name).toList());
   }
 
   void addTo(CommandOutput result) {
-    result.json("all_rows_lost", allRowsLost).json("fewer_copies", fewerCopies);
+    result
+        .json("all_rows_lost", allRowsLost)
+        .json("fewer_copies", fewerCopies)
+        .json("without_heir", withoutHeir);
+    if (!withoutHeir.isEmpty()) {
+      result.text(
+          "no heir",
+          OutputValue.text(withoutHeir)
+              + ": no region remains that may inherit their rows, so commits are refused until you set survive = 'zone'");
+    }
     if (!allRowsLost.isEmpty()) {
       result.text(
           "all rows lost",

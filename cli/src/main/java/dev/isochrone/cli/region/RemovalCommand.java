@@ -155,7 +155,7 @@ abstract class RemovalCommand extends ClientCommand {
             "voters",
             OutputValue.text(preview.voters())
                 + (preview.voters().size() < SAFE_VOTERS
-                    ? "; without any one of them, tables and regions can't change"
+                    ? "; without any one of them, tables and regions can't change, and region leases run out"
                     : ""));
   }
 

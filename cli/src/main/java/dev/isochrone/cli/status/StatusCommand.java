@@ -8,6 +8,7 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.diagnosis.BackupProblems;
 import dev.isochrone.diagnosis.Diagnosis;
 import dev.isochrone.diagnosis.Problem;
+import dev.isochrone.diagnosis.RegionLoss;
 import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.diagnosis.StatusResponses.ReplicaReport;
 import dev.isochrone.hlc.PhysicalClock;
@@ -18,6 +19,7 @@ import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus.Leadership;
 import dev.isochrone.wire.cluster.ReplicaStatus.Storage;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,7 +40,7 @@ import picocli.CommandLine.Command;
     name = "status",
     description = {
       "Shows the state of all nodes: leaders, log progress and replication lag.",
-      "Below the table it lists problems, when they started and what to do about them.",
+      "Below the table it says what the loss of each region would cost, and lists problems, when they started and what to do about them.",
       "Exit code 3: something does not work. Warnings don't change the exit code."
     },
     footer = {
@@ -95,6 +97,16 @@ public final class StatusCommand extends ClientCommand {
           .json("since", Problem::since)
           .json("next", Problem::next);
 
+  private static final TableColumns<RegionLoss> LOSSES =
+      new TableColumns<RegionLoss>()
+          .json("region", RegionLoss::region)
+          .json("needs_operator", RegionLoss::needsOperator)
+          .json("surviving_tables", RegionLoss::surviving)
+          .json("lagging_tables", RegionLoss::lagging)
+          .json("lag_millis", loss -> loss.lag().map(Duration::toMillis))
+          .json("tables_without_heir", RegionLoss::withoutHeir)
+          .json("says", RegionLoss::says);
+
   @Override
   protected ExitCode run() throws Exception {
     IsochroneClient client = connect();
@@ -104,6 +116,7 @@ public final class StatusCommand extends ClientCommand {
         new CommandOutput()
             .table(REPLICAS.headers(), rows(responses))
             .json("nodes", nodes(responses).toJson(responses.byNode().keySet()));
+    addLosses(result, RegionLoss.ofAll(responses));
     addProblems(result, problems);
     addSuspicions(result, responses);
     addBackups(result, client);
@@ -177,6 +190,12 @@ public final class StatusCommand extends ClientCommand {
     }
     upkeep.forEach(note -> result.text("upkeep", note));
     result.json("upkeep", upkeep);
+  }
+
+  private static void addLosses(CommandOutput result, List<RegionLoss> losses) {
+    result.line("");
+    losses.forEach(loss -> result.line(loss.says()));
+    result.json("region_losses", LOSSES.toJson(losses));
   }
 
   static void addProblems(CommandOutput result, List<Problem> problems) {

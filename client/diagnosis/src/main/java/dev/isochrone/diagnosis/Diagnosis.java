@@ -88,6 +88,7 @@ public final class Diagnosis {
     }
     diagnosis.problems.addAll(Backlogs.of(responses));
     diagnosis.problems.addAll(Majorities.of(responses));
+    diagnosis.problems.addAll(SurvivingTables.problems(responses.directory()));
     diagnosis.problems.addAll(StalledWork.of(responses));
     diagnosis.reportRevertedDirectory();
     diagnosis.checkLinks();

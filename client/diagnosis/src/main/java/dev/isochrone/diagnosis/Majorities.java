@@ -22,10 +22,7 @@ final class Majorities {
   /** Returns the problems of the global directory and of the regions' directories. */
   static List<Problem> of(StatusResponses responses) {
     return of(
-        responses.responding().stream()
-            .flatMap(node -> node.around().controllers().stream())
-            .flatMap(controller -> controller.votes().stream())
-            .toList(),
+        responses.votes(any -> true),
         responses.directory().regions().keySet(),
         directory -> restoreCommand(responses, directory));
   }
@@ -82,8 +79,7 @@ final class Majorities {
   }
 
   /** A controller that is cut off misses a majority that the others have. */
-  private static Optional<DirectoryVotes> best(
-      List<DirectoryVotes> reports, Optional<Region> directory) {
+  static Optional<DirectoryVotes> best(List<DirectoryVotes> reports, Optional<Region> directory) {
     return reports.stream()
         .filter(votes -> votes.region().equals(directory))
         .max(

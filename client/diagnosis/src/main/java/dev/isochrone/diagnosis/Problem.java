@@ -50,6 +50,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     STALLED,
     HELD_UP,
     FEW_VOTES,
+    MANUAL_FAILOVER,
     UPGRADE_NOT_FINAL,
     RESIDENCY,
     RELOCATION,
@@ -67,6 +68,7 @@ public record Problem(Kind kind, String where, String says, Optional<Instant> si
     public boolean isFailure() {
       return this != HELD_UP
           && this != FEW_VOTES
+          && this != MANUAL_FAILOVER
           && this != RESIDENCY
           && this != RELOCATION
           && this != BACKUP

@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.cluster.DirectoryVotes;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.grpc.Address;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The status responses of all nodes, or why a node did not respond. */
@@ -130,6 +132,22 @@ public record StatusResponses(Directory directory, SortedMap<NodeId, Outcome<Nod
     return responding(region).stream()
         .flatMap(node -> node.around().controllers().stream())
         .anyMatch(controller -> controller.silent().isZero());
+  }
+
+  /** Returns what the controllers have told the nodes about the votes in their directories. */
+  List<DirectoryVotes> votes(Predicate<NodeStatus.Controller> which) {
+    return responding().stream()
+        .flatMap(node -> node.around().controllers().stream())
+        .filter(which)
+        .flatMap(controller -> controller.votes().stream())
+        .toList();
+  }
+
+  /** Returns the voters of the global directory; none if no answering controller names them. */
+  public List<DirectoryVotes.Voter> voters() {
+    return Majorities.best(votes(controller -> controller.silent().isZero()), Optional.empty())
+        .map(DirectoryVotes::voters)
+        .orElse(List.of());
   }
 
   /** Returns all reported replicas of a partition. */

@@ -60,6 +60,11 @@ public record LeasePolicy(int version, Settings settings, boolean isInForce) {
     return !settings.length().isZero();
   }
 
+  /** Whether the controllers fail a silent region over by themselves. */
+  public boolean isAutomatic() {
+    return isInForce && !settings.automaticAfter().isZero();
+  }
+
   /** The length of the leases on which a failover may rely. */
   public Optional<Duration> fence() {
     return isInForce ? Optional.of(settings.length()) : Optional.empty();

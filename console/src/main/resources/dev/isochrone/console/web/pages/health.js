@@ -69,16 +69,23 @@ const regionCard = (region) =>
     region.hasController && h(Moves, { region: region.name }),
   );
 
+/** @param {RegionLoss} loss */
+function lossLine({ needsOperator, says }) {
+  const known = needsOperator ? badge('warn', 'operator') : badge('good', 'automatic');
+  return h('p', null, needsOperator === null ? badge('warn', 'unknown') : known, ' ', says);
+}
+
 export function HealthPage() {
   const health = useQuery('health', {}, 3000);
   const ofBackups = useQuery('backups', {}, 60_000);
-  return loaded(health, ({ problems, regions }) => [
+  return loaded(health, ({ problems, losses, regions }) => [
     card(
       'Problems',
       problems.length === 0 && h('p', null, badge('good', 'healthy'), ' All nodes answer, and all partitions and links work.'),
       findings([...problems, ...(ofBackups.value?.problems ?? [])]),
       ofBackups.error && note(`The state of backups is unknown: ${ofBackups.error.message}`),
     ),
+    card('If a region is lost now', losses.map(lossLine)),
     card('The last hour, in UTC', h(Charts, { health: regions })),
     regions.map(regionCard),
   ]);
