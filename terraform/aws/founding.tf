@@ -5,8 +5,11 @@ locals {
   wanted  = yamldecode(module.topology.founding)
 
   # The controllers' founding file: today's regions, each as it was created. So new nodes in one region change no server of another,
-  # and `isochrone region add` can be repeated.
-  world = yamlencode(merge(local.founded, { regions = { for name, region in terraform_data.region : name => region.input.settings } }))
+  # and `isochrone region add` can be repeated. `failover` is today's, too: each new controller sets it with `isochrone init`.
+  world = yamlencode(merge(local.wanted, {
+    cluster = local.founded.cluster
+    regions = { for name, region in terraform_data.region : name => region.input.settings }
+  }))
 }
 
 # The cluster as it was first applied.

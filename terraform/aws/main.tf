@@ -16,6 +16,7 @@ module "topology" {
   scale               = var.scale
   controller_settings = var.controller_settings
   allow_even_votes    = var.allow_even_votes
+  failover            = var.failover
   residency_domains   = var.residency_domains
   data_dir            = "/var/lib/isochrone"
   node_settings       = var.node_settings
@@ -65,6 +66,7 @@ module "region" {
   release  = merge(var.release, { bucket = replace(var.release.bucket, "{region}", each.key) })
 
   joined_later  = each.value.joined_later
+  has_leases    = var.failover == "automatic"
   wrapping_keys = [for arn in var.wrapping_keys : arn if split(":", arn)[3] == each.key]
   backups       = { for name, it in var.backups : name => it if it.region == each.key }
 }

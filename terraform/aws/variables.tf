@@ -196,3 +196,9 @@ variable "controller_settings" {
   default     = {}
   nullable    = false
 }
+
+variable "failover" {
+  description = "automatic: the controllers fail a lost region over, see docs/operating/failover.md. manual: an operator does. Null: the cluster keeps its setting, which is manual at first."
+  type        = string
+  default     = null
+}

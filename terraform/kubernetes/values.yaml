@@ -4,6 +4,10 @@ cluster: isochrone
 regions: {} # {eu-west: {zones: [a, b, c], partitions: 16}}; without partitions, a region spreads over more nodes only after splits
 residency_domains: {}
 
+# automatic: the controllers fail a lost region over (docs/operating/failover.md). manual: an operator does. Each install and upgrade
+# sets it. Null: the cluster keeps its setting, which is manual at first.
+failover: null
+
 # Additional settings for the file of every storage server, see docs/configuration.md: {store: {memtable: 128MiB}}.
 node_settings: {}
 controller_settings: {} # the same for controllers: {scale: {max-nodes: 4}}

@@ -6,6 +6,7 @@ module "topology" {
   scale               = var.scale
   controller_settings = var.controller_settings
   allow_even_votes    = var.allow_even_votes
+  failover            = var.failover
   residency_domains   = var.residency_domains
   founding_file       = "../../../world.yaml"
   node_settings       = merge(var.node_settings, { engine = merge(try(var.node_settings.engine, {}), { allow-ram-disk = true }) })
@@ -112,6 +113,21 @@ resource "terraform_data" "cluster" {
   }
 
   depends_on = [terraform_data.servers]
+}
+
+# The founding file sets `failover` in a new cluster. This sets it in a running one, and waits until it is in force.
+resource "terraform_data" "failover" {
+  count = var.failover == null ? 0 : 1
+
+  triggers_replace = var.failover
+
+  provisioner "local-exec" {
+    interpreter = [local.environment.ISOCHRONE, "region", "leases", "--timeout", "60", "--failover"]
+    command     = var.failover
+    environment = merge(local.environment, { ISOCHRONE_ENDPOINTS = join(",", values(module.topology.endpoints)) })
+  }
+
+  depends_on = [terraform_data.cluster, terraform_data.servers]
 }
 
 resource "terraform_data" "residency_domain" {

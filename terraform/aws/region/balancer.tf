@@ -35,9 +35,13 @@ resource "aws_lb_target_group" "region" {
   # Nodes limit and audit logins by address. By default, TCP targets of type 'ip' see only the load balancer's.
   preserve_client_ip = true
 
+  # A node without a lease still accepts connections. If all nodes fail the check, AWS uses all, so operators still reach them.
   health_check {
-    protocol = "TCP"
-    interval = 10
+    protocol            = var.has_leases ? "HTTPS" : "TCP"
+    port                = var.has_leases ? var.ports.http : "traffic-port"
+    path                = var.has_leases ? "/balancer" : null
+    interval            = var.has_leases ? 5 : 10
+    unhealthy_threshold = var.has_leases ? 2 : 3
   }
 }
 

@@ -29,11 +29,15 @@ locals {
   }
 
   # Connections within the region: source, target, first port, last port.
-  inner = merge({
-    "servers to each other"   = ["servers", "servers", var.ports.internal, var.ports.raft]
-    "balancer to nodes"       = ["balancer", "servers", var.ports.client, var.ports.client]
-    "servers to AWS services" = ["servers", "endpoints", 443, 443]
-  }, length(var.backups) == 0 ? {} : { "backups to nodes" = ["servers", "servers", var.ports.client, var.ports.client] })
+  inner = merge(
+    {
+      "servers to each other"   = ["servers", "servers", var.ports.internal, var.ports.raft]
+      "balancer to nodes"       = ["balancer", "servers", var.ports.client, var.ports.client]
+      "servers to AWS services" = ["servers", "endpoints", 443, 443]
+    },
+    length(var.backups) == 0 ? {} : { "backups to nodes" = ["servers", "servers", var.ports.client, var.ports.client] },
+    var.has_leases ? { "checks of the balancer" = ["balancer", "servers", var.ports.http, var.ports.http] } : {},
+  )
 
   # Connections from the networks in 'callers': target, source, port. Clients call the load balancer first, and then nodes directly.
   outer = merge(

@@ -67,3 +67,8 @@ variable "release" {
   description = "Bucket, key and checksum of the release's tarball."
   type        = object({ bucket = string, key = string, sha256 = string })
 }
+
+variable "has_leases" {
+  description = "Whether nodes need region leases. The load balancer then avoids those that have none."
+  type        = bool
+}

@@ -54,3 +54,14 @@ run "upgrade_of_one_node" {
     release = { bucket = "releases-{region}", key = "next.tar.gz", sha256 = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad" }
   }
 }
+
+run "automatic_failover" {
+  command = plan
+  variables {
+    failover = "automatic"
+  }
+  assert {
+    condition     = yamldecode(local.world).failover == "automatic"
+    error_message = "New controllers of a running cluster should get today's setting."
+  }
+}

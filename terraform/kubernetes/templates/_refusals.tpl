@@ -23,6 +23,9 @@ Rejects invalid clusters that values.schema.json can't detect. The messages are 
 {{- if not $data -}}
   {{- fail "No region would store data: at least one region must not have 'witness: true'." -}}
 {{- end -}}
+{{- if and (eq (.Values.failover | default "") "automatic") (lt (len $data) 2) -}}
+  {{- fail "Automatic failover needs votes in three regions, and two regions with data. Add regions; the third may have 'witness: true'." -}}
+{{- end -}}
 {{- range $domain, $regions := .Values.residency_domains -}}
   {{- range $regions -}}
     {{- if not (has . $data) -}}

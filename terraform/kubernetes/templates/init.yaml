@@ -1,6 +1,6 @@
 {{- $region := .Values.region }}
-# Creates the cluster as soon as controllers in a majority of the regions answer. Every region runs this Job; it does nothing if the
-# cluster exists. A Job can't be changed, so each revision of the release has its own.
+# Creates the cluster as soon as controllers in a majority of the regions answer. Every region runs this Job; in an existing cluster
+# it only sets `failover`, which the immutable founding file therefore lacks. A Job can't be changed, so each revision of the release has its own.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -21,7 +21,7 @@ spec:
       containers:
         - name: init
           {{- include "isochrone.container" . | nindent 10 }}
-          args: [init, -f, /etc/isochrone/world.yaml, --timeout, "300"]
+          args: [init, -f, /etc/isochrone/world.yaml, --timeout, "300"{{ with .Values.failover }}, --failover, {{ . }}{{ end }}]
           env:
             - { name: ISOCHRONE_TLS_CA, value: /etc/isochrone/tls/ca.crt }
             - { name: ISOCHRONE_TLS_CERT, value: /etc/isochrone/tls/node.crt }

@@ -91,6 +91,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # Not /balancer: while no node has a region lease, pods must still become ready, so that they can be evicted and replaced.
           readinessProbe:
             httpGet: { path: /readyz, port: http, scheme: HTTPS }
             periodSeconds: 5

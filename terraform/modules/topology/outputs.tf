@@ -14,7 +14,7 @@ output "servers" {
 
 output "founding" {
   description = "The founding file: every controller has it under 'cluster', and `isochrone init -f` reads it."
-  value       = yamlencode(local.founding)
+  value       = yamlencode(merge(local.founding, var.failover == null ? {} : { failover = var.failover }))
 }
 
 output "subnets" {

@@ -220,3 +220,19 @@ variable "controller_settings" {
   default     = {}
   nullable    = false
 }
+
+variable "failover" {
+  description = "automatic: the controllers fail a lost region over, see docs/operating/failover.md. manual: an operator does. Null: the cluster keeps its setting, which is manual at first."
+  type        = string
+  default     = null
+
+  validation {
+    condition     = contains(["automatic", "manual"], coalesce(var.failover, "manual"))
+    error_message = "failover must be automatic or manual."
+  }
+
+  validation {
+    condition     = var.failover != "automatic" || (length(var.regions) >= 3 && length([for region in var.regions : region if !region.witness]) >= 2)
+    error_message = "Automatic failover needs votes in three regions, and two regions with data. Add regions; the third may have 'witness = true'."
+  }
+}

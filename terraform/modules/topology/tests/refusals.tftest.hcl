@@ -144,3 +144,27 @@ run "settings_that_the_map_makes" {
   }
   expect_failures = [var.node_settings]
 }
+
+run "automatic_failover_needs_an_heir" {
+  command = plan
+  variables {
+    failover = "automatic"
+    regions = {
+      eu-west  = { cidr = "127.20.1.0/24", zones = ["a", "b", "c"] }
+      us-east  = { cidr = "127.20.2.0/24", zones = ["a"], witness = true }
+      ap-south = { cidr = "127.20.3.0/24", zones = ["a"], witness = true }
+    }
+  }
+  expect_failures = [var.failover]
+}
+
+run "automatic_failover_is_in_the_founding_file" {
+  command = plan
+  variables {
+    failover = "automatic"
+  }
+  assert {
+    condition     = yamldecode(output.founding).failover == "automatic"
+    error_message = "The founding file should have the setting."
+  }
+}

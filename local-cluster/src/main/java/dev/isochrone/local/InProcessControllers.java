@@ -88,7 +88,7 @@ final class InProcessControllers {
               new TreeMap<>(Map.of(controllerOf(entry.region()).name(), controller)),
               /* joinedLater= */ null));
     }
-    return new FoundingFile(config.name(), regions);
+    return new FoundingFile(config.name(), regions, /* failover= */ null);
   }
 
   static NodeId controllerOf(Region region) {

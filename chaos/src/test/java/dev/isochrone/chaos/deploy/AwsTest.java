@@ -209,6 +209,16 @@ class AwsTest {
   }
 
   @Test
+  void plan_automaticFailover_changesChecksAndTemplatesOfControllers() {
+    assertThat(mockedPlan.changes("automatic_failover"))
+        .anyMatch(change -> change.matches("update .*aws_lb_target_group.*"))
+        .allMatch(
+            change ->
+                change.matches(
+                    "update .*(aws_lb_target_group|aws_launch_template.*-ctl-).*|create .*checks of the balancer.*"));
+  }
+
+  @Test
   void plan_newRelease_replacesNoServer() {
     assertThat(mockedPlan.changes("new_release"))
         .isNotEmpty()

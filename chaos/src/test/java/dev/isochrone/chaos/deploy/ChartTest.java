@@ -279,6 +279,21 @@ class ChartTest {
     assertThat(chart.tryRender("eu-west").status()).isNotZero();
   }
 
+  @Test
+  void render_failover_reachesOnlyTheJob_andNeedsAnHeir() throws Exception {
+    String region = "{\"zones\": [\"a\", \"b\", \"c\"]}";
+    Chart three =
+        chart("{\"regions\": {\"eu\": %1$s, \"us\": %1$s, \"ap\": %1$s}}".formatted(region));
+    String unset = three.render("eu");
+
+    assertThat(unset).doesNotContain("--failover");
+    assertThat(three.render("eu", "--set", "failover=automatic"))
+        .isEqualTo(unset.replace("\"300\"]", "\"300\", --failover, automatic]"))
+        .isNotEqualTo(unset);
+    Chart one = chart("{\"failover\": \"automatic\", \"regions\": {\"eu\": %s}}".formatted(region));
+    assertThat(one.tryRender("eu").text()).contains("Automatic failover needs");
+  }
+
   /** Kubernetes refuses an upgrade that changes the founding file. */
   @Test
   void upgrade_moreNodes_keepsFoundingFile() throws Exception {

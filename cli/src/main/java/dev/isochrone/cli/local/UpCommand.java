@@ -4,7 +4,9 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.command.PrintingCommand;
+import dev.isochrone.cli.region.FailoverOption;
 import dev.isochrone.cli.server.HttpPages;
+import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.local.deployment.FreeLoopbackRange;
 import dev.isochrone.local.deployment.LocalDeployment;
@@ -13,9 +15,13 @@ import dev.isochrone.local.deployment.LocalDeploymentFile.NodePart;
 import dev.isochrone.local.proxy.ToxiproxyProgram;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.FailoverMode;
 import dev.isochrone.server.encryption.WrappingKeyUri;
 import dev.isochrone.server.encryption.WrappingKeys;
+import dev.isochrone.wire.failover.LeaseState;
 import dev.isochrone.wire.grpc.Address;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,6 +54,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  isochrone local up",
+      "  isochrone local up --failover automatic",
       "  isochrone local up --dir /tmp/two --regions eu-west,us-east --zones 1",
       "  isochrone local up --dir /tmp/far --wan eu-west:us-east=80ms,eu-west:ap-south=120ms~10ms"
     })
@@ -88,6 +96,8 @@ final class UpCommand extends PrintingCommand {
       description = "Encrypt the disks from now on; the wrapping key is DIR/wrapping.key.")
   private boolean encrypt;
 
+  @Mixin private FailoverOption failover = new FailoverOption();
+
   @Option(
       names = "--proxies",
       description =
@@ -127,6 +137,9 @@ final class UpCommand extends PrintingCommand {
     if (encrypt) {
       enableEncryption(deployment);
     }
+    if (failover.mode().isPresent()) {
+      setFailover(deployment, failover.mode().get());
+    }
     boolean all = ServerTable.print(deployment, output);
     Path environment = EnvironmentFile.write(localClusterOption.dir(), deployment);
     err.println();
@@ -159,6 +172,28 @@ final class UpCommand extends PrintingCommand {
     }
   }
 
+  private void setFailover(LocalDeployment deployment, FailoverMode mode)
+      throws IOException, RefusedException, InterruptedException {
+    ClientConfig config = deployment.clientConfig().withTimeout(Duration.ofSeconds(timeoutSeconds));
+    try (IsochroneClient client = IsochroneClient.connect(config)) {
+      LeaseState state = client.failovers().setLeases(mode.settings());
+      if (state.policy().isOn() && !state.policy().isInForce()) {
+        String why = "failover becomes automatic once these nodes know it: " + state.unaware();
+        throw Refusal.of(RefusalCode.NOT_READY, why).asException();
+      }
+    }
+  }
+
+  private void requireFitForFailover(LocalDeploymentFile file) throws InputException {
+    List<LocalDeploymentFile.RegionPart> present =
+        file.regions().values().stream().filter(region -> !region.hasLeft()).toList();
+    long data = present.stream().filter(region -> !region.nodes().isEmpty()).count();
+    Optional<String> unfit = failover.mode().flatMap(mode -> mode.check(present.size(), data));
+    if (unfit.isPresent()) {
+      throw new InputException("--failover: " + unfit.get());
+    }
+  }
+
   private LocalDeployment openExisting() throws IOException, InputException, InterruptedException {
     LocalDeployment deployment = localClusterOption.open();
     List<String> differing = differingOptions(deployment.file());
@@ -173,6 +208,7 @@ final class UpCommand extends PrintingCommand {
     if (!regions.isEmpty()) {
       addRegions(deployment);
     }
+    requireFitForFailover(deployment.file());
     return deployment;
   }
 
@@ -251,6 +287,7 @@ final class UpCommand extends PrintingCommand {
       int network = FreeLoopbackRange.find(RandomGenerator.getDefault());
       LocalDeploymentFile file =
           LocalDeploymentFile.plan("local", layout, partitions == 0 ? 1 : partitions, network);
+      requireFitForFailover(file);
       if (proxies || !wan.isEmpty()) {
         file = file.with(planProxies());
       }

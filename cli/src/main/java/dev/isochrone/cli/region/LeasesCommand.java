@@ -7,22 +7,31 @@ import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.OutputValue;
 import dev.isochrone.client.Failovers;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.diagnosis.StatusResponses;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.FailoverMode;
 import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.server.config.DurationText;
+import dev.isochrone.wire.cluster.DirectoryVotes.Voter;
 import dev.isochrone.wire.failover.LeaseState;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code isochrone region leases}. */
 @Command(
     name = "leases",
     description = {
-      "Shows or sets region leases, which fence a region before its failover. They are off by default.",
+      "Shows or sets automatic failover, and the region leases that fence a region before its failover. Both are off by default.",
       "The cost: a region that reaches no majority of the voting controllers for one lease refuses writes and strong reads of its rows. Without any majority, all regions do, and leases can't be turned off."
     },
     footer = {
+      "  isochrone region leases --failover automatic",
       "  isochrone region leases --length 10s",
       "  isochrone region leases --length 10s --automatic-after 1m",
       "  isochrone region leases --off"
@@ -30,6 +39,8 @@ import picocli.CommandLine.Option;
 final class LeasesCommand extends ClientCommand {
   /** A shorter lease can run out while the controllers elect a leader. */
   private static final Duration SAFE_LENGTH = Duration.ofSeconds(8);
+
+  @Mixin private FailoverOption failover = new FailoverOption();
 
   @Option(
       names = "--length",
@@ -50,7 +61,11 @@ final class LeasesCommand extends ClientCommand {
   @Override
   protected ExitCode run() throws Exception {
     Optional<LeasePolicy.Settings> settings = settings();
-    Failovers failovers = connect().failovers();
+    IsochroneClient client = connect();
+    if (failover.mode().equals(Optional.of(FailoverMode.AUTOMATIC))) {
+      requireFitForAutomatic(StatusResponses.request(client));
+    }
+    Failovers failovers = client.failovers();
     LeaseState state =
         settings.isPresent() ? failovers.setLeases(settings.get()) : failovers.leases();
     output.print(describe(state));
@@ -58,8 +73,28 @@ final class LeasesCommand extends ClientCommand {
     return isPending ? ExitCode.LATER : ExitCode.DONE;
   }
 
+  private static void requireFitForAutomatic(StatusResponses responses)
+      throws InputException, RefusedException {
+    long voting = responses.voters().stream().map(Voter::region).distinct().count();
+    int data = responses.directory().regions().size();
+    if (voting == 0 && data > 1) {
+      throw Refusal.of(
+              RefusalCode.NO_LEADER, "no controller says who votes; see 'isochrone status'")
+          .asException();
+    }
+    Optional<String> unfit = FailoverMode.AUTOMATIC.check(voting, data);
+    if (unfit.isPresent()) {
+      throw new InputException(unfit.get());
+    }
+  }
+
   private Optional<LeasePolicy.Settings> settings() throws InputException {
-    if (length.isEmpty() && automaticAfter.isEmpty()) {
+    if (failover.mode().isPresent()) {
+      if (isOff || !length.isEmpty() || !automaticAfter.isEmpty()) {
+        throw new InputException("--failover excludes --length, --automatic-after and --off");
+      }
+      return failover.mode().map(FailoverMode::settings);
+    } else if (length.isEmpty() && automaticAfter.isEmpty()) {
       return isOff ? Optional.of(LeasePolicy.Settings.OFF) : Optional.empty();
     } else if (isOff || length.isEmpty()) {
       throw new InputException("give either --off, or --length with or without --automatic-after");

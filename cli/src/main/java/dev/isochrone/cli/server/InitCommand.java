@@ -7,6 +7,7 @@ import dev.isochrone.cli.command.PrintingCommand;
 import dev.isochrone.cli.command.TlsOptions;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
+import dev.isochrone.cli.region.FailoverOption;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.ClusterId;
@@ -14,6 +15,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.FailoverMode;
 import dev.isochrone.region.config.FoundingFile;
 import dev.isochrone.region.config.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.directory.RegionRole;
@@ -26,6 +28,7 @@ import dev.isochrone.wire.grpc.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -41,8 +44,8 @@ import picocli.CommandLine.Option;
     description = {
       "Creates the cluster described in a file.",
       "The controllers of all its regions must be running.",
-      "Running it again has no effect. It is refused if the controllers already belong to"
-          + " another cluster.",
+      "Running it again only sets 'failover', if the option or the file has it. It is refused if"
+          + " the controllers already belong to another cluster.",
       "With TLS, use a node certificate, because the command connects to the controllers'"
           + " internal port."
     },
@@ -70,6 +73,8 @@ public final class InitCommand extends PrintingCommand {
       description = "How long to wait for the controllers (default: ${DEFAULT-VALUE}).")
   private int timeoutSeconds;
 
+  @Mixin private FailoverOption failover = new FailoverOption();
+
   @Mixin private TlsOptions tls = new TlsOptions();
 
   @Override
@@ -79,6 +84,12 @@ public final class InitCommand extends PrintingCommand {
     }
     FoundingFile foundingFile = FoundingFile.read(file);
     List<RegionSpec> specs = Inputs.parse(file + ": ", foundingFile::specs);
+    Optional<FailoverMode> mode =
+        failover.mode().or(() -> Optional.ofNullable(foundingFile.failover()));
+    Optional<String> unfit = mode.flatMap(foundingFile::check);
+    if (unfit.isPresent()) {
+      throw new InputException(file + ": " + unfit.get());
+    }
     List<Address> voters =
         foundingFile.controllerEntries().stream()
             .filter(ControllerEntry::votes)
@@ -89,7 +100,11 @@ public final class InitCommand extends PrintingCommand {
       ClusterInitializer initializer =
           new ClusterInitializer(new ControllerClient(channels, voters));
       TimeLimit deadline = TimeLimit.in(Duration.ofSeconds(timeoutSeconds), ticker);
-      print(foundingFile, specs, create(initializer, foundingFile, deadline));
+      ClusterId cluster = create(initializer, foundingFile, deadline);
+      if (mode.isPresent()) {
+        var unused = repeat(() -> initializer.setLeases(cluster, mode.get().settings()), deadline);
+      }
+      print(foundingFile, specs, cluster, mode);
       return ExitCode.DONE;
     }
   }
@@ -130,7 +145,11 @@ public final class InitCommand extends PrintingCommand {
     }
   }
 
-  private void print(FoundingFile foundingFile, List<RegionSpec> specs, ClusterId cluster) {
+  private void print(
+      FoundingFile foundingFile,
+      List<RegionSpec> specs,
+      ClusterId cluster,
+      Optional<FailoverMode> mode) {
     CommandOutput result =
         new CommandOutput()
             .text("cluster", foundingFile.cluster() + ", " + cluster.hex())
@@ -138,6 +157,7 @@ public final class InitCommand extends PrintingCommand {
             .json("id", cluster.hex())
             .json("regions", REGIONS.toJson(specs));
     specs.forEach(spec -> result.text("region " + spec.region(), describe(spec)));
+    mode.ifPresent(set -> result.text("failover", set.name().toLowerCase(Locale.ROOT)));
     output.print(result.text("next", "start the nodes: isochrone node --config FILE"));
   }
 

@@ -300,9 +300,12 @@ final class SmallRegions implements AutoCloseable {
     skippedMillis.addAndGet(time.toMillis());
   }
 
-  Connection connectSql(String region) throws SQLException {
+  /** Connects to the first of these regions that serves. */
+  Connection connectSql(String... regions) throws SQLException {
+    List<String> hosts =
+        Stream.of(regions).map(region -> address(region, NodeFile.Sql.PORT_OFFSET)).toList();
     return DriverManager.getConnection(
-        "jdbc:postgresql://" + address(region, NodeFile.Sql.PORT_OFFSET) + "/isochrone?user=test");
+        "jdbc:postgresql://" + String.join(",", hosts) + "/isochrone?user=test");
   }
 
   String endpoint(String region) {

@@ -432,7 +432,7 @@ public record LocalDeploymentFile(
             parts.put(name, part.founding(this));
           }
         });
-    return new FoundingFile(cluster, parts);
+    return new FoundingFile(cluster, parts, /* failover= */ null);
   }
 
   /** Returns whether servers address each other by name. */

@@ -5,6 +5,7 @@ import static dev.isochrone.server.config.YamlFile.required;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.table.FailoverMode;
 import dev.isochrone.placement.ring.LayoutPlanner;
 import dev.isochrone.region.config.RegionControllerConfig.ControllerEntry;
 import dev.isochrone.region.directory.RegionRole;
@@ -32,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster display name
  * @param regions by name; at least one with data
+ * @param failover what each {@code init} sets; absent: the cluster keeps its setting
  */
-public record FoundingFile(String cluster, SortedMap<String, RegionPart> regions) {
+public record FoundingFile(
+    String cluster, SortedMap<String, RegionPart> regions, @Nullable FailoverMode failover) {
 
   /**
    * A region.
@@ -169,6 +172,12 @@ public record FoundingFile(String cluster, SortedMap<String, RegionPart> regions
         ? Optional.of(
             "two regions need a third vote: add a region with 'witness: true', which holds no data")
         : Optional.empty();
+  }
+
+  /** Why these regions, with those that join later, can't have the mode; empty if they can. */
+  public Optional<String> check(FailoverMode mode) {
+    return mode.check(
+        regions.size(), regions.values().stream().filter(region -> !region.isWitness()).count());
   }
 
   /** Reads the file. */

@@ -6,11 +6,17 @@ import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.FetchRequest;
 import dev.isochrone.api.internal.v1.InitRequest;
 import dev.isochrone.api.internal.v1.JoinRequest;
+import dev.isochrone.api.v1.FailoversGrpc;
+import dev.isochrone.api.v1.LeasesRequest;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.server.directory.ControllerClient;
+import dev.isochrone.server.directory.Relays;
 import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.failover.LeaseState;
+import dev.isochrone.wire.failover.LeaseWire;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -46,6 +52,17 @@ public record ClusterInitializer(ControllerClient voters) {
                 .setRegion(DirectoriesWire.toProto(spec))
                 .build())
         .thenApply(outcome -> outcome.map(answer -> null));
+  }
+
+  /** Sets region leases, also before any node runs. Idempotent. */
+  public CompletableFuture<Outcome<LeaseState>> setLeases(
+      ClusterId cluster, LeasePolicy.Settings settings) {
+    LeasesRequest request =
+        LeasesRequest.newBuilder().setSettings(LeaseWire.toProto(settings)).build();
+    return voters
+        .callLeader(
+            Relays.methodFor(FailoversGrpc.getLeasesMethod()), Relays.wrap(cluster, request))
+        .thenApply(outcome -> outcome.flatMap(LeaseWire::fromProto));
   }
 
   /**

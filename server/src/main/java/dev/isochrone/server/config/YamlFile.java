@@ -23,6 +23,7 @@ import dev.isochrone.model.document.ControlCharacters;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.table.ConflictPolicy;
+import dev.isochrone.model.table.FailoverMode;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.MergeType;
@@ -237,6 +238,7 @@ public final class YamlFile {
     registerEnum(module, Consistency.class);
     registerEnum(module, FollowUsers.Mode.class);
     registerEnum(module, FollowUsers.Unit.class);
+    registerEnum(module, FailoverMode.class);
     return YAMLMapper.builder(YAMLFactory.builder().stringQuotingChecker(new KeyQuoting()).build())
         .addModule(module)
         .propertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE)
