@@ -175,6 +175,12 @@ public enum FormatFeature {
   VALUES_OF_MOVED_KEYS(5),
   /** The global directory decides transactions in doubt. */
   RULINGS(5),
+
+  /** Write concerns leave out a failed-over region, which counts again before its failover ends. */
+  RETURNING_REGIONS(5),
+
+  /** With automatic failover, a majority of the regions grants advisory locks. */
+  MAJORITY_LOCKS(5),
   /** Commits of a table can wait until they would survive the loss of their region. */
   SURVIVAL(5);
 

@@ -29,7 +29,18 @@ public record Standbys(Directory directory) {
     return of(region, choiceOf(region));
   }
 
-  /** The same with another choice than the directory's. */
+  /**
+   * The regions for which a commit waits: the standbys, and those that return from a failover. The
+   * end of the failover makes such a region the standby of rows that have no other heir.
+   */
+  public List<RegionEntry> awaitedBy(Region region) {
+    Stream<RegionEntry> returning =
+        directory.overrides().versions().returning().stream()
+            .flatMap(back -> directory.region(back).stream());
+    return Stream.concat(of(region).stream(), returning).toList();
+  }
+
+  /** The standbys with another choice than the directory's. */
   public List<RegionEntry> of(Region region, StandbyChoice choice) {
     return directory.tables().values().stream()
         .filter(table -> table.attributes().isTransactional())

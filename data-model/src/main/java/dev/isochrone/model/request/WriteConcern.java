@@ -10,7 +10,7 @@ public record WriteConcern(int count) {
   /** Only the region that takes the write. The others get it afterwards. */
   public static final WriteConcern HOME = new WriteConcern(1);
 
-  /** All regions that hold the rows. */
+  /** All regions that hold the rows, except those that are failed over. */
   public static final WriteConcern ALL = new WriteConcern(Integer.MAX_VALUE);
 
   /**
@@ -18,6 +18,9 @@ public record WriteConcern(int count) {
    * use it, for their own transactions.
    */
   public static final WriteConcern STANDBYS = new WriteConcern(Integer.MAX_VALUE - 1);
+
+  /** Even the regions that are failed over. Only erasures use it, within a node. */
+  public static final WriteConcern EVERY_COPY = new WriteConcern(Integer.MAX_VALUE - 2);
 
   private static final String COUNT_PREFIX = "regions=";
 
@@ -34,7 +37,7 @@ public record WriteConcern(int count) {
 
   /** The number of regions that must have applied the write, if {@code holders} hold the rows. */
   public int regionsOf(int holders) {
-    return equals(ALL) ? holders : equals(STANDBYS) ? 1 : count;
+    return equals(ALL) || equals(EVERY_COPY) ? holders : equals(STANDBYS) ? 1 : count;
   }
 
   /**

@@ -204,6 +204,7 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case END_DEPARTURES ->
           new DepartureCommand.EndDepartures(CodecSupport.list(in, DepartureCodecs::departure));
       case HomeCodecs.RECORD_LOSS -> HomeCodecs.recordLoss(in);
+      case HomeCodecs.COUNT_REGION -> HomeCodecs.countRegion(in);
       case HomeCodecs.MOVE_HOME -> HomeCodecs.moveHome(in);
       case HomeCodecs.FAIL_OVER -> HomeCodecs.failOver(in, /* keepsAll= */ false);
       case HomeCodecs.FAIL_OVER_KEEPING_ALL -> HomeCodecs.failOver(in, /* keepsAll= */ true);

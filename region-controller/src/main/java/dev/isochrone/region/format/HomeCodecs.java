@@ -40,6 +40,7 @@ final class HomeCodecs {
   static final int ADVANCE_CUT = 22;
   static final int CHOOSE_STANDBYS = 23;
   static final int RECORD_LOSS = 29;
+  static final int COUNT_REGION = 102;
 
   private HomeCodecs() {}
 
@@ -62,6 +63,9 @@ final class HomeCodecs {
     } else if (command instanceof HomeCommand.RecordLoss loss) {
       TopologyCodecs.region(out.u8(RECORD_LOSS), loss.region());
       out.hlc(loss.before()).hlc(loss.now());
+    } else if (command instanceof HomeCommand.CountRegion count) {
+      TopologyCodecs.region(out.u8(COUNT_REGION), count.region());
+      out.u32(count.version()).u8(count.counts() ? 1 : 0);
     } else if (command instanceof FailBack failBack) {
       request(out.u8(FAIL_BACK), failBack.request());
       TopologyCodecs.region(out, failBack.region());
@@ -150,6 +154,10 @@ final class HomeCodecs {
 
   static EndFailover endFailover(ByteReader in) throws FormatException {
     return new EndFailover(TopologyCodecs.region(in), version(in));
+  }
+
+  static HomeCommand countRegion(ByteReader in) throws FormatException {
+    return new HomeCommand.CountRegion(TopologyCodecs.region(in), version(in), in.u8() == 1);
   }
 
   static HomeCommand recordLoss(ByteReader in) throws FormatException {

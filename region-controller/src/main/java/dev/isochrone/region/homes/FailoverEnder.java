@@ -1,5 +1,6 @@
 package dev.isochrone.region.homes;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.table.HomeVersions;
@@ -10,9 +11,11 @@ import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.core.DepartureCalls;
 import dev.isochrone.region.core.OperationDriver;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.homes.HomeCommand.CountRegion;
 import dev.isochrone.region.homes.HomeCommand.EndFailover;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +30,28 @@ import org.slf4j.LoggerFactory;
 /**
  * Ends failovers while this controller leads the global directory, once the other regions have all
  * that the failed region wrote, and it has caught up with them. Thread-safe; never blocks.
+ *
+ * <p>Writes don't wait for a failed-over region, so it must get them before it can be an heir. Like
+ * a replica that rejoins Kafka's in-sync set, it first counts again, and then catches up:
+ *
+ * <pre>
+ *   the region   if it                                                 then it
+ *   is away      has handed in its late writes, and is seconds behind  returns, at a new home version
+ *   returns      falls behind again                                    is away
+ *   returns      has all commits before that version                   is no longer failed over
+ * </pre>
  */
-final class FailoverEnder extends OperationDriver<EndFailover> {
+final class FailoverEnder extends OperationDriver<HomeCommand> {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverEnder.class);
+
+  private static final Duration LAG_MAX = Duration.ofSeconds(5);
 
   private final DepartureCalls calls;
 
   private final Map<Region, String> waitsFor = new ConcurrentHashMap<>();
+
+  // Accessed by the running attempt only.
+  private final EarlierCommits earlierCommits = new EarlierCommits();
 
   FailoverEnder(ControlPlane controlPlane, DepartureCalls calls) {
     super(controlPlane);
@@ -47,13 +65,20 @@ final class FailoverEnder extends OperationDriver<EndFailover> {
       Directory directory = state.directory();
       attempt(
           "the end of a failover",
-          () -> calls.survey(directory).thenApply(nodes -> endFirst(directory, nodes)));
+          () -> calls.survey(directory).thenApply(nodes -> stepOfFirst(state, nodes)));
     }
   }
 
   @Override
-  protected void onCommitted(EndFailover end) {
-    LOG.info("region {} has handed in its late writes; its failover ends", end.region());
+  protected void onCommitted(HomeCommand step) {
+    if (step instanceof EndFailover end) {
+      LOG.info("region {} has handed in its late writes; its failover ends", end.region());
+    } else if (step instanceof CountRegion count) {
+      LOG.info(
+          "region {} {}",
+          count.region(),
+          count.counts() ? "counts again" : "has fallen behind again");
+    }
   }
 
   /** What the end of a failover waited for at the last look. */
@@ -65,24 +90,67 @@ final class FailoverEnder extends OperationDriver<EndFailover> {
     return failed + " has not handed its late writes to " + receiver + " yet";
   }
 
-  private Outcome<EndFailover> endFirst(Directory directory, List<NodeStatus> nodes) {
+  private Outcome<HomeCommand> stepOfFirst(GlobalDirectoryState state, List<NodeStatus> nodes) {
+    Directory directory = state.directory();
     HomeVersions versions = directory.overrides().versions();
+    boolean hasTwoSteps = FormatFeature.RETURNING_REGIONS.isOn(state.formatLevel());
     for (Map.Entry<Region, Integer> open : versions.failovers().entrySet()) {
       Region region = open.getKey();
       if (versions.openCut(region).isPresent()) {
         continue;
       }
+      boolean counts = versions.counts(region);
+      Optional<String> lag = hasTwoSteps ? findLag(directory, region, nodes) : Optional.empty();
+      if (counts && lag.isPresent()) {
+        return Outcome.done(new CountRegion(region, open.getValue(), /* counts= */ false));
+      }
       Optional<String> obstacle =
           findObstacle(directory, region, open.getValue(), nodes)
               .map(receiver -> lateWritesMissing(region, receiver))
-              .or(() -> findBehind(directory, region, nodes));
-      if (obstacle.isEmpty()) {
+              .or(() -> findBehind(directory, region, nodes))
+              .or(() -> counts ? findUnresolved(directory, region, nodes) : lag);
+      if (obstacle.isPresent()) {
+        waitsFor.put(region, obstacle.get());
+      } else if (hasTwoSteps && !counts) {
+        waitsFor.put(region, region + " is catching up");
+        return Outcome.done(new CountRegion(region, open.getValue(), /* counts= */ true));
+      } else {
         waitsFor.remove(region);
+        earlierCommits.clear();
         return Outcome.done(new EndFailover(region, open.getValue()));
       }
-      waitsFor.put(region, obstacle.get());
     }
     return waitFor("the cuts and links of " + versions.failovers().keySet());
+  }
+
+  /** Finds a region whose writes would wait long if the failed one counted. Pure. */
+  static Optional<String> findLag(Directory directory, Region failed, List<NodeStatus> nodes) {
+    List<Region> senders = serving(directory).stream().map(RegionEntry::region).toList();
+    return nodes.stream()
+        .filter(node -> senders.contains(node.region()))
+        .filter(
+            node ->
+                node.replicas().stream()
+                    .flatMap(replica -> replica.outbox().links().stream())
+                    .filter(link -> link.peer().equals(failed))
+                    .anyMatch(link -> link.behind().loss().orElse(LAG_MAX).compareTo(LAG_MAX) >= 0))
+        .findFirst()
+        .map(
+            node ->
+                "%s is over %s s behind %s".formatted(failed, LAG_MAX.toSeconds(), node.region()));
+  }
+
+  /**
+   * Finds a region that has commits which did not wait for the failed one, and which it could lose.
+   */
+  private Optional<String> findUnresolved(
+      Directory directory, Region failed, List<NodeStatus> nodes) {
+    RegionEntry back = directory.region(failed).orElseThrow();
+    int version = directory.overrides().versions().current();
+    return serving(directory).stream()
+        .filter(other -> !earlierCommits.areIn(back, other.region(), version, nodes))
+        .findFirst()
+        .map(other -> failed + " lacks commits of " + other.region());
   }
 
   /**

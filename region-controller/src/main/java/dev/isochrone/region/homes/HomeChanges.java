@@ -33,7 +33,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -69,6 +71,8 @@ final class HomeChanges {
       return choose(choose);
     } else if (command instanceof HomeCommand.RecordLoss loss) {
       return recordLoss(loss);
+    } else if (command instanceof HomeCommand.CountRegion count) {
+      return count(count);
     }
     return end((EndFailover) command);
   }
@@ -258,6 +262,19 @@ final class HomeChanges {
     return commit(
         versions.with(
             cut.at().isEmpty() ? cut.withTime(advance.time()) : cut.withEnd(advance.time())));
+  }
+
+  private CommandResult<GlobalDirectoryState> count(HomeCommand.CountRegion count) {
+    SortedSet<Region> returning = new TreeSet<>(next.returning());
+    if (!Integer.valueOf(count.version()).equals(next.failovers().get(count.region()))
+        || next.counts(count.region()) == count.counts()) {
+      return CommandResult.done(state);
+    } else if (!count.counts()) {
+      returning.remove(count.region());
+      return commit(homes.versions().withReturning(returning));
+    }
+    returning.add(count.region());
+    return unless(Operation.END_FAILOVER.check(state), () -> commit(next.withReturning(returning)));
   }
 
   /**

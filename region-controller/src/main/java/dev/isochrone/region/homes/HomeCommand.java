@@ -57,6 +57,13 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
   record AdvanceCut(Cut cut, int homeVersion, HlcTimestamp time) implements HomeCommand {}
 
   /**
+   * Lets writes wait for a failed-over region again, and raises the home version; or undoes that.
+   *
+   * @param version the home version of the failover; nothing changes if the mark has another one
+   */
+  record CountRegion(Region region, int version, boolean counts) implements HomeCommand {}
+
+  /**
    * Removes the mark of a failed-over region, once the heirs have all that it wrote.
    *
    * @param version the home version of the failover; nothing changes if the mark has another one

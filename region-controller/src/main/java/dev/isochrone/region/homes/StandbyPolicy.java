@@ -1,6 +1,5 @@
 package dev.isochrone.region.homes;
 
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
@@ -11,7 +10,6 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.wire.cluster.NodeStatus;
-import dev.isochrone.wire.cluster.ReplicaStatus.Arrived;
 import dev.isochrone.wire.failover.Standbys;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Chooses the standbys of one region from surveys of the nodes: docs/adr/0159. Not thread-safe.
@@ -32,7 +29,6 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class StandbyPolicy {
-  private record Candidate(Region standby, int since) {}
 
   private final Region region;
   private final Duration patience;
@@ -41,8 +37,7 @@ final class StandbyPolicy {
   /** The regions that don't keep up with this one, and when they count as away. */
   private final Map<Region, TimeLimit> lagging = new HashMap<>();
 
-  /** No commit without intents at a next standby is later than its barrier. */
-  private final Map<Candidate, HlcTimestamp> barriers = new HashMap<>();
+  private final EarlierCommits earlierCommits = new EarlierCommits();
 
   StandbyPolicy(Region region, Duration patience, Ticker ticker) {
     this.region = region;
@@ -75,11 +70,12 @@ final class StandbyPolicy {
       if (isAnyIn(next, away)) {
         return StandbyChoice.avoiding(choice.avoided());
       }
-      return next.stream().allMatch(each -> hasEarlierCommits(each, choice.since(), nodes))
+      return next.stream()
+              .allMatch(each -> earlierCommits.areIn(each, region, choice.since(), nodes))
           ? ended
           : choice;
     }
-    barriers.clear();
+    earlierCommits.clear();
     boolean begins =
         !away.equals(choice.avoided())
             && (!away.containsAll(choice.avoided()) || isAnyIn(standbys.of(region), away))
@@ -97,7 +93,10 @@ final class StandbyPolicy {
       if (!other.equals(region)) {
         resolvedMillis.put(
             other,
-            arrivedIn(other, nodes).mapToLong(from -> from.resolved().millis()).max().orElse(0));
+            EarlierCommits.arrived(region, other, nodes)
+                .mapToLong(from -> from.resolved().millis())
+                .max()
+                .orElse(0));
       }
     }
     long enough = resolvedMillis.values().stream().reduce(0L, Math::max) - patience.toMillis() / 2;
@@ -114,35 +113,6 @@ final class StandbyPolicy {
           }
         });
     return away;
-  }
-
-  /**
-   * The freeze brings the rows of all commits that older directories routed. But these may have
-   * committed after the freeze, so a cut could revert them until all that has arrived is resolved.
-   */
-  private boolean hasEarlierCommits(RegionEntry standby, int since, List<NodeStatus> nodes) {
-    if (FailoverEnder.findLacking(standby, region, from -> from.receivedFreeze() >= since, nodes)
-            .isPresent()
-        || arrivedIn(standby.region(), nodes).anyMatch(Arrived::isFreezeWithheld)) {
-      return false;
-    }
-    HlcTimestamp latest =
-        arrivedIn(standby.region(), nodes)
-            .map(Arrived::frontier)
-            .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
-    HlcTimestamp barrier =
-        barriers.merge(new Candidate(standby.region(), since), latest, HlcTimestamp::min);
-    return FailoverEnder.findLacking(
-            standby, region, from -> !barrier.isAfter(from.resolved()), nodes)
-        .isEmpty();
-  }
-
-  private Stream<Arrived> arrivedIn(Region receiver, List<NodeStatus> nodes) {
-    return nodes.stream()
-        .filter(node -> node.region().equals(receiver))
-        .flatMap(node -> node.replicas().stream())
-        .flatMap(replica -> replica.arrived().stream())
-        .filter(from -> from.region().equals(region));
   }
 
   private static boolean isAnyIn(List<RegionEntry> standbys, Set<Region> regions) {

@@ -32,6 +32,7 @@ import dev.isochrone.region.directory.MovedHomes;
 import dev.isochrone.region.directory.Places;
 import dev.isochrone.region.directory.ReconcileSteps;
 import dev.isochrone.region.directory.RegionRole;
+import dev.isochrone.region.homes.HomeCommand.CountRegion;
 import dev.isochrone.region.homes.HomeCommand.EndFailover;
 import dev.isochrone.region.homes.HomeCommand.FailOver;
 import dev.isochrone.region.homes.HomeCommand.MoveHome;
@@ -193,6 +194,24 @@ class HomeChangesTest {
     homes.apply(new FailOver(homes.request(), EU, Optional.empty()));
     assertHome(key("NL", 1), ASIA, 5, Map.of(US, 4, EU, 5));
     homes.assertRefused(homes.failOver(ASIA, EU), RefusalCode.INVALID_REQUEST, "no other region");
+  }
+
+  @Test
+  void countRegion_raisesTheHomeVersion_untilTheRegionFallsBehindOrFailsAgain() {
+    homes.apply(homes.failOver(US, EU));
+    homes.apply(new CountRegion(US, 3, /* counts= */ true));
+    assertThat(homes.state.homes().versions().counts(US)).isTrue();
+    assertThat(homes.version()).isEqualTo(4);
+
+    homes.apply(new CountRegion(US, 3, /* counts= */ false));
+    assertThat(homes.state.homes().versions().counts(US)).isFalse();
+
+    homes.apply(new CountRegion(US, 3, /* counts= */ true));
+    homes.apply(new EndFailover(US, 3));
+    homes.apply(homes.failBack(US));
+    homes.apply(homes.failOver(US, EU));
+    homes.apply(new CountRegion(US, 3, /* counts= */ true)); // A late one of the first failover.
+    assertThat(homes.state.homes().versions().counts(US)).isFalse();
   }
 
   @Test

@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** The golden files of moved homes; see {@link DirectoryGoldenTest}. */
@@ -124,6 +125,23 @@ class HomesGoldenTest {
               next.formatLevel = 4;
               next.homes =
                   MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).withStandbys(choices));
+            }));
+  }
+
+  @Test
+  void returningRegion_matchesGoldenFiles() throws Exception {
+    var versions = new HomeVersions(5, new TreeMap<>(Map.of(EU, 4)));
+
+    require("count-region", new HomeCommand.CountRegion(EU, 4, /* counts= */ true));
+    DirectoryGoldenTest.require(
+        "global-state-returning",
+        new GlobalStateCodec(),
+        GlobalDirectoryState.EMPTY.copy(
+            next -> {
+              next.version = 12;
+              next.cluster = Optional.of(Places.CLUSTER);
+              next.formatLevel = 5;
+              next.homes = MovedHomes.NONE.with(versions.withReturning(new TreeSet<>(Set.of(EU))));
             }));
   }
 

@@ -114,7 +114,7 @@ public record RowEraser(
     return gateway
         .writes()
         .replicated()
-        .write(slice.leader, slice.traces.get(0).row, WriteConcern.ALL, write, deadline)
+        .write(slice.leader, slice.traces.get(0).row, WriteConcern.EVERY_COPY, write, deadline)
         .thenApply(
             written ->
                 written.map(

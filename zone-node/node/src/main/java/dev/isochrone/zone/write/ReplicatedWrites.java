@@ -3,6 +3,7 @@ package dev.isochrone.zone.write;
 import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
@@ -33,6 +34,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -45,6 +47,7 @@ public final class ReplicatedWrites {
   private final Region region;
   private final Supplier<Directory> directory;
 
+  private final IntSupplier formatLevel;
   private final LockQueue locks;
   private final Allowance queued;
 
@@ -56,9 +59,15 @@ public final class ReplicatedWrites {
    *
    * @param bytesMax of unanswered writes with the concern {@code home}, and again of all others
    */
-  ReplicatedWrites(Region region, Supplier<Directory> directory, LockQueue locks, long bytesMax) {
+  ReplicatedWrites(
+      Region region,
+      Supplier<Directory> directory,
+      IntSupplier formatLevel,
+      LockQueue locks,
+      long bytesMax) {
     this.region = region;
     this.directory = directory;
+    this.formatLevel = formatLevel;
     this.locks = locks;
     this.queued = new Allowance(bytesMax, "too many writes wait for the logs of this node");
     this.waiting = new Allowance(bytesMax, "too many writes wait for other regions");
@@ -120,7 +129,7 @@ public final class ReplicatedWrites {
       TimeLimit answerBy) {
     List<RegionEntry> peers =
         peersWith(directory.get(), row.table(), region).stream()
-            .filter(peer -> isAwaited(peer.region(), row, concern))
+            .filter(peer -> isAwaited(peer.region(), replica, row, concern))
             .toList();
     return awaitPeers(
             replica, row, peers, concern.regionsOf(peers.size() + 1) - 1, version, answerBy)
@@ -131,13 +140,20 @@ public final class ReplicatedWrites {
   }
 
   /**
-   * An index is filled without regions that are failed over. They inherit nothing before their
-   * failover ends, and by then they have its entries.
+   * The concern {@code all} means the regions that count. An index is filled without the others at
+   * any format level, because its publication raises the home version, which they must have.
    */
-  private boolean isAwaited(Region peer, LocatedRow row, WriteConcern concern) {
-    return !concern.equals(WriteConcern.ALL)
-        || row.table().attributes().links().kind() != Links.Kind.INDEX
-        || !directory.get().overrides().versions().isFailedOver(peer);
+  private boolean isAwaited(
+      Region peer, PartitionReplica replica, LocatedRow row, WriteConcern concern) {
+    HomeVersions versions = directory.get().overrides().versions();
+    if (!concern.equals(WriteConcern.ALL) || versions.counts(peer)) {
+      return true;
+    } else if (row.table().attributes().links().kind() == Links.Kind.INDEX) {
+      return false;
+    }
+    // By a later directory than this node's, the region may count again.
+    return !FormatFeature.RETURNING_REGIONS.isOn(formatLevel.getAsInt())
+        || replica.metadata().parts().freeze().homeVersion() > versions.current();
   }
 
   /**
@@ -149,11 +165,12 @@ public final class ReplicatedWrites {
       WriteConcern concern,
       Version version,
       TimeLimit answerBy) {
-    boolean mustSurvive = concern.equals(WriteConcern.ALL) || concern.equals(WriteConcern.STANDBYS);
+    boolean mustSurvive =
+        List.of(WriteConcern.ALL, WriteConcern.EVERY_COPY, WriteConcern.STANDBYS).contains(concern);
     if (!mustSurvive || !row.table().attributes().isTransactional()) {
       return CompletableFuture.completedFuture(Outcome.done(version));
     }
-    List<RegionEntry> standbys = new Standbys(directory.get()).of(region);
+    List<RegionEntry> standbys = new Standbys(directory.get()).awaitedBy(region);
     return awaitPeers(replica, row, standbys, standbys.size(), version, answerBy);
   }
 
@@ -197,7 +214,7 @@ public final class ReplicatedWrites {
     Set<Region> holders = nextHolders(current, row);
     List<RegionEntry> next =
         holders.stream()
-            .filter(holder -> !holder.equals(region) && isAwaited(holder, row, concern))
+            .filter(holder -> !holder.equals(region) && isAwaited(holder, replica, row, concern))
             .flatMap(holder -> current.region(holder).stream())
             .toList();
     int own = holders.contains(region) ? 1 : 0;

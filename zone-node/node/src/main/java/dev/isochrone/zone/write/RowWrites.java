@@ -72,7 +72,8 @@ public final class RowWrites {
                     localNode.region().origin(),
                     localNode.node()));
     this.replicated =
-        new ReplicatedWrites(router.localRegion(), router::directory, locks, budget.writeBytes());
+        new ReplicatedWrites(
+            router.localRegion(), router::directory, formatLevel, locks, budget.writeBytes());
   }
 
   public WriteAdmission admission() {

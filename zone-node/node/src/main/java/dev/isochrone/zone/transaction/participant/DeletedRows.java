@@ -286,7 +286,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
               .await(
                   leader,
                   routes.locate(lastErasure.key()),
-                  WriteConcern.ALL,
+                  WriteConcern.EVERY_COPY,
                   lastErasure.row().version(),
                   Answers.timeToAnswer(deadline))
               .thenApply(outcome -> outcome.map(any -> page));
