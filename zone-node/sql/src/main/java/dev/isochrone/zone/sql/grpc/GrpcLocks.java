@@ -6,6 +6,7 @@ import dev.isochrone.api.internal.v1.SqlLocksGrpc;
 import dev.isochrone.api.internal.v1.VisitRequest;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
@@ -45,8 +46,12 @@ final class GrpcLocks implements LockEnvironment {
   private volatile Members members;
 
   private record Members(
-      long version, Map<NodeId, NodeEntry> nodes, Map<Region, Set<NodeId>> regions, Region home) {
-    static Members of(Directory directory) {
+      long version,
+      int formatLevel,
+      Map<NodeId, NodeEntry> nodes,
+      Map<Region, Set<NodeId>> regions,
+      Set<Region> homes) {
+    static Members of(Directory directory, int formatLevel) {
       Map<NodeId, NodeEntry> nodes = new TreeMap<>();
       Map<Region, Set<NodeId>> regions = new TreeMap<>();
       directory
@@ -58,26 +63,47 @@ final class GrpcLocks implements LockEnvironment {
                   regions.put(region, entry.nodes().keySet());
                 }
               });
-      Region oldest =
+      return new Members(
+          directory.version(),
+          formatLevel,
+          nodes,
+          regions,
+          advisoryHomes(directory, regions.keySet(), formatLevel));
+    }
+
+    /**
+     * With automatic failover, each region needs a majority anyway, so all share the advisory
+     * locks. Otherwise the oldest one has them, and can go on by itself.
+     */
+    private static Set<Region> advisoryHomes(
+        Directory directory, Set<Region> serving, int formatLevel) {
+      Set<Region> all = directory.regions().keySet();
+      if (FormatFeature.MAJORITY_LOCKS.isOn(formatLevel)
+          && !directory.overrides().versions().leases().settings().automaticAfter().isZero()
+          && all.size() > 2
+          && serving.size() > all.size() / 2) {
+        return all;
+      }
+      return Set.of(
           directory.regions().values().stream()
-              .filter(entry -> regions.containsKey(entry.region()))
+              .filter(entry -> serving.contains(entry.region()))
               .min(Comparator.comparing(RegionEntry::origin))
               .map(RegionEntry::region)
-              .orElse(directory.regions().firstKey());
-      return new Members(directory.version(), nodes, regions, oldest);
+              .orElse(directory.regions().firstKey()));
     }
   }
 
   GrpcLocks(NodeParts node) {
     this.node = node;
-    this.members = Members.of(node.directory().get());
+    this.members = Members.of(node.directory().get(), node.formatLevel());
   }
 
   private Members members() {
     Directory directory = node.directory().get();
     Members known = members;
-    if (known.version() != directory.version()) {
-      known = Members.of(directory);
+    int formatLevel = node.formatLevel();
+    if (known.version() != directory.version() || known.formatLevel() != formatLevel) {
+      known = Members.of(directory, formatLevel);
       members = known;
     }
     return known;
@@ -109,14 +135,14 @@ final class GrpcLocks implements LockEnvironment {
   }
 
   @Override
-  public Region advisoryHome() {
-    return members().home();
+  public Set<Region> advisoryHomes() {
+    return members().homes();
   }
 
   @Override
   public boolean servesAdvisoryHome() {
     int homeVersion = node.directory().get().overrides().versions().current();
-    return advisoryHome().equals(node.region().region())
+    return advisoryHomes().contains(node.region().region())
         && node.controllers().checkLease(homeVersion).isEmpty();
   }
 

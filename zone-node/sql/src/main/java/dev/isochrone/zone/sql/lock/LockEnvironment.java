@@ -39,9 +39,10 @@ public interface LockEnvironment {
     return Sets.intersection(all, some).size() > all.size() / 2;
   }
 
-  Region advisoryHome();
+  /** The regions of which a majority grants advisory locks. It may name failed-over ones. */
+  Set<Region> advisoryHomes();
 
-  /** Whether this node is in that region, and may serve it. */
+  /** Whether this node is in one of them, and may serve it. */
   boolean servesAdvisoryHome();
 
   LockPeer peer(NodeId other);

@@ -43,13 +43,16 @@ public final class LockKeeper implements LockPeer {
   /** The tables with a strong claim. A table enters before any vote reads the weak locks. */
   private final Set<LockName> contended = ConcurrentHashMap.newKeySet();
 
-  @GuardedBy("this") private final Map<LockName, LockClaims> locks = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<LockName, LockClaims> locks = new HashMap<>();
 
   /** In the order of expiry. */
-  @GuardedBy("this") private final Map<Id, Received> received = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<Id, Received> received = new LinkedHashMap<>();
 
   /** Those that are only queued, in the order of their earlier expiry. */
-  @GuardedBy("this") private final Map<Id, Received> queued = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<Id, Received> queued = new LinkedHashMap<>();
 
   private final Guests guests = new Guests();
 
@@ -61,16 +64,18 @@ public final class LockKeeper implements LockPeer {
   private final TimeLimit forgottenExpiry;
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
-  @GuardedBy("this") private Region home;
+  @GuardedBy("this")
+  private Set<Region> homes;
 
-  @GuardedBy("this") private TimeLimit formerHomeExpiry;
+  @GuardedBy("this")
+  private TimeLimit formerHomeExpiry;
 
   /** The collection is a live view of the weak locks of all owners at this node. */
   public LockKeeper(LockEnvironment cluster, Collection<WeakLocks> weakLocks) {
     this.weakLocks = weakLocks;
     this.cluster = cluster;
     this.forgottenExpiry = TimeLimit.in(EXPIRY, cluster.ticker());
-    this.home = cluster.advisoryHome();
+    this.homes = cluster.advisoryHomes();
     this.formerHomeExpiry = TimeLimit.in(Duration.ZERO, cluster.ticker());
     uncollected.addAll(cluster.nodes());
     uncollected.remove(cluster.self());
@@ -309,9 +314,9 @@ public final class LockKeeper implements LockPeer {
   }
 
   private synchronized void followHome() {
-    Region present = cluster.advisoryHome();
-    if (!present.equals(home)) {
-      home = present;
+    Set<Region> present = cluster.advisoryHomes();
+    if (!present.equals(homes)) {
+      homes = present;
       formerHomeExpiry = TimeLimit.in(EXPIRY, cluster.ticker());
     }
   }

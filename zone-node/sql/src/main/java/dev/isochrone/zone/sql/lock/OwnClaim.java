@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -31,14 +32,18 @@ public final class OwnClaim {
   private final LockKeeper local;
   private final Supplier<HlcTimestamp> versions;
 
-  @GuardedBy("this") private final Map<NodeId, TimeLimit> leases = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<NodeId, TimeLimit> leases = new HashMap<>();
 
-  @GuardedBy("this") private Claim claim;
+  @GuardedBy("this")
+  private Claim claim;
 
-  @GuardedBy("this") private boolean isLost;
+  @GuardedBy("this")
+  private boolean isLost;
 
   /** When the last majority ends. It outlasts a change of the home's nodes. */
-  @GuardedBy("this") private long validUntilNanos;
+  @GuardedBy("this")
+  private long validUntilNanos;
 
   private volatile Set<Region> tableHomes = Set.of();
   private final Set<NodeId> guests = ConcurrentHashMap.newKeySet();
@@ -137,12 +142,21 @@ public final class OwnClaim {
   }
 
   Set<NodeId> keepers() {
-    return get().name().isTable() ? cluster.nodes() : nodesOf(cluster.advisoryHome());
+    if (get().name().isTable()) {
+      return cluster.nodes();
+    }
+    Set<NodeId> nodes = new TreeSet<>();
+    cluster.advisoryHomes().forEach(home -> nodes.addAll(nodesOf(home)));
+    return nodes;
   }
 
   boolean isQuorum(Set<NodeId> nodes) {
-    return (get().name().isTable() ? tableHomes : Set.of(cluster.advisoryHome()))
-        .stream().allMatch(home -> cluster.isMajority(nodes, home));
+    if (get().name().isTable()) {
+      return tableHomes.stream().allMatch(home -> cluster.isMajority(nodes, home));
+    }
+    Set<Region> homes = cluster.advisoryHomes();
+    return homes.stream().filter(home -> cluster.isMajority(nodes, home)).count()
+        > homes.size() / 2;
   }
 
   /** Adds nodes outside the table's homes that may hold weak locks on it. */

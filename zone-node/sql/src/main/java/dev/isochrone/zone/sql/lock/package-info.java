@@ -9,7 +9,8 @@
  *   table, weak mode      the gateway             the gateway
  *   table, strong mode    all nodes               a majority of each home, and all its nodes
  *                                                 and guests that answer
- *   advisory              the nodes of its home   a majority of them
+ *   advisory              the nodes of its homes  a majority of the nodes in each of a majority
+ *                                                 of these regions
  * </pre>
  *
  * <p>A <b>guest</b> is a node outside a table's homes that uses the table. Before its first lock it

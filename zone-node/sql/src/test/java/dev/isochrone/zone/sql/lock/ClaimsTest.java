@@ -41,16 +41,18 @@ class ClaimsTest {
   private static final LockName TABLE = LockName.ofTable(7);
 
   private final Map<Region, Set<NodeId>> regions =
-      Map.of(
-          EU,
-          Set.of(new NodeId("a"), new NodeId("b"), new NodeId("c")),
-          ASIA,
-          Set.of(new NodeId("d")));
+      new TreeMap<>(
+          Map.of(
+              EU,
+              Set.of(new NodeId("a"), new NodeId("b"), new NodeId("c")),
+              ASIA,
+              Set.of(new NodeId("d"))));
   private final Map<NodeId, Node> nodes = new TreeMap<>();
   private final Set<Node> cutOff = new HashSet<>();
   private final Set<Node> stalled = new HashSet<>();
   private Set<Node> brokenLink = Set.of();
-  private Region home = EU;
+  private Set<Node> island = Set.of();
+  private Set<Region> homes = Set.of(EU);
   private long millis = 1_000;
   private int callCount;
   private Consumer<Runnable> network = Runnable::run;
@@ -132,7 +134,7 @@ class ClaimsTest {
   void home_changes_grantsNothingUntilTheOldLeasesHaveEnded() {
     OwnClaim first = a.tryKey().orElseThrow();
     cutOff.add(d);
-    home = ASIA;
+    homes = Set.of(ASIA);
     assertThat(d.tryKey()).isEmpty();
     pass(13);
     assertThat(first.isLost()).isTrue();
@@ -290,10 +292,44 @@ class ClaimsTest {
   @Test
   void home_changes_holderThatReachesItKeepsItsLock() {
     OwnClaim held = a.tryKey().orElseThrow();
-    home = ASIA;
+    homes = Set.of(ASIA);
     pass(20);
     assertThat(held.isLost()).isFalse();
     assertThat(d.tryKey()).isEmpty();
+  }
+
+  @Test
+  void threeHomes_oneIsCutOff_othersKeepAndGrantLocksAtOnce() {
+    Node e = joinThirdHome();
+    OwnClaim held = d.tryKey().orElseThrow();
+    cutOff.addAll(List.of(a, b, c));
+    pass(30);
+    assertThat(held.isLost()).isFalse();
+    assertThat(e.tryKey()).isEmpty();
+
+    d.release(held);
+    assertThat(a.tryKey()).isEmpty();
+    assertThat(e.tryKey()).isPresent();
+  }
+
+  @Test
+  void threeHomes_holderIsCutOffWithMostNodes_losesItsLockBeforeAnotherGetsIt() {
+    Node e = joinThirdHome();
+    OwnClaim held = a.tryKey().orElseThrow();
+    island = Set.of(a, b, c);
+    pass(9);
+    assertThat(held.isLost()).isTrue();
+    assertThat(e.tryKey()).isEmpty();
+    pass(4);
+    assertThat(e.tryKey()).isPresent();
+  }
+
+  private Node joinThirdHome() {
+    regions.put(new Region("us"), Set.of(new NodeId("e")));
+    homes = Set.copyOf(regions.keySet());
+    Node e = new Node("e");
+    pass(14);
+    return e;
   }
 
   @ParameterizedTest
@@ -417,13 +453,13 @@ class ClaimsTest {
     }
 
     @Override
-    public Region advisoryHome() {
-      return home;
+    public Set<Region> advisoryHomes() {
+      return homes;
     }
 
     @Override
     public boolean servesAdvisoryHome() {
-      return regions.getOrDefault(home, Set.of()).contains(id);
+      return homes.stream().anyMatch(home -> regions.getOrDefault(home, Set.of()).contains(id));
     }
 
     @Override
@@ -463,7 +499,10 @@ class ClaimsTest {
       if (stalled.contains(to)) {
         return new CompletableFuture<>();
       }
-      return cutOff.contains(this) || cutOff.contains(to) || brokenLink.equals(Set.of(this, to))
+      return cutOff.contains(this)
+              || cutOff.contains(to)
+              || brokenLink.equals(Set.of(this, to))
+              || island.contains(this) != island.contains(to)
           ? CompletableFuture.completedFuture(Optional.empty())
           : CompletableFuture.completedFuture(true)
               .thenComposeAsync(any -> serve.get(), network::accept)
