@@ -6,6 +6,7 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedOrder;
 import dev.isochrone.model.feed.FeedPosition;
+import dev.isochrone.model.feed.NotificationRows;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -369,7 +370,11 @@ final class ReplicaFeed {
 
   private void requireHistory(FeedPosition after) throws RefusedException {
     boolean isCopying = replica.store().history().isCopying(rows.table().id());
-    HlcTimestamp floor = gateway.moments().floor(rows.table(), replica);
+    // Replicas keep history past its window while a region is away, and listeners may use that.
+    HlcTimestamp floor =
+        NotificationRows.isQueue(rows.table())
+            ? replica.store().history().floor(rows.table().id())
+            : gateway.moments().floor(rows.table(), replica);
     if (floor.isAfter(after.wholeUpTo())) {
       throw isCopying
           ? RowHistory.COPYING.asException()
