@@ -581,8 +581,8 @@ public final class ReplicaManager implements LocalReplicas {
 
   /** Closes the present time in all partitions that this node leads, with one entry per log. */
   public void closeTimestamps() {
-    Runnable all = () -> openReplicas.values().forEach(open -> open.replica().closeTimestamp());
-    context.replicaContext().responseBatch().run(all);
+    PartitionReplica.closeTimestamps(
+        openReplicas.values().stream().map(OpenReplica::replica).toList());
   }
 
   /** Whether the partition's outbox has got the rows that learners need for these departures. */

@@ -2,6 +2,7 @@ package dev.isochrone.zone.transaction.coordinator;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.Origin;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -18,7 +19,10 @@ import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -66,24 +70,32 @@ record Survival(
       return Step.OK;
     }
     TimeLimit end = limit.get();
-    int homeVersion = plan.deciders().homeVersion();
+    HlcTimestamp last = stamps.values().stream().reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+    Call call = new Call.AwaitSurvival(last, plan.deciders().homeVersion());
+    Map<Origin, OriginPartition> byRegion = new TreeMap<>();
+    stamps.keySet().forEach(partition -> byRegion.putIfAbsent(partition.origin(), partition));
     return trips
-        .together(
-            stamps.entrySet().stream()
-                .map(
-                    each ->
-                        insist(
-                            each.getKey(),
-                            new Call.AwaitSurvival(each.getValue(), homeVersion),
-                            end)))
+        .together(byRegion.values().stream().map(partition -> askLogs(partition, call, end)))
         .mapRefusal(Survival::unconfirmed);
   }
 
-  private Step<Reply> insist(OriginPartition partition, Call call, TimeLimit end) {
-    return calls.repeat(
-        refusal -> mayRepeat.getAsBoolean() && Refusals.isTransientOrUnknown(refusal),
-        end,
-        () -> trips.send(calls.routes().successor(partition), call, calls.in(ATTEMPT_MAX)));
+  /**
+   * A cut is as early as the slowest partition of the region, so the call makes each log close the
+   * time at once. The log whose batch arrives last hears that all have arrived, and answers first.
+   */
+  private Step<Reply> askLogs(OriginPartition written, Call call, TimeLimit end) {
+    AtomicBoolean isAnswered = new AtomicBoolean();
+    Predicate<Refusal> isRepeated =
+        refusal ->
+            !isAnswered.get() && mayRepeat.getAsBoolean() && Refusals.isTransientOrUnknown(refusal);
+    return Step.any(
+            calls.routes().logsBeside(written).stream()
+                .map(log -> calls.repeat(isRepeated, end, () -> ask(log, call))))
+        .always(() -> isAnswered.set(true));
+  }
+
+  private Step<Reply> ask(OriginPartition partition, Call call) {
+    return trips.send(calls.routes().successor(partition), call, calls.in(ATTEMPT_MAX));
   }
 
   private static Refusal unconfirmed(Refusal cause) {

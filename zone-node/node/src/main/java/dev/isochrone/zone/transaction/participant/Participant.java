@@ -18,6 +18,7 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.failover.Standbys;
 import dev.isochrone.zone.partition.ApplyResult;
@@ -238,7 +239,8 @@ public final class Participant {
     if (routes.isFailedOver(homes.self().region().origin())) {
       return Step.refused(FAILED_OVER); // Without rows it has no standbys, but its cut may be open.
     }
-    List<RegionEntry> standbys = new Standbys(routes.directory()).of(homes.gateway().localRegion());
+    List<RegionEntry> standbys =
+        new Standbys(routes.directory()).awaitedBy(homes.gateway().localRegion());
     PeerQuorum all = PeerQuorum.resolvedBy(Lists.transform(standbys, RegionEntry::origin), upTo);
     return new Step<>(leader.awaitPeers(all, answerBy).thenApply(Outcome::done))
         .then(
@@ -260,10 +262,24 @@ public final class Participant {
       PartitionReplica leader, Call.AwaitSurvival call, TimeLimit answerBy) {
     Origin region = homes.self().region().origin();
     BooleanSupplier isCut = () -> !homes.routes().cutsAfter(region, call.homeVersion()).isEmpty();
+    closeLog(leader, call.upTo());
     return awaitStandbys(leader, call.upTo(), answerBy)
         .handle(
             done -> isCut.getAsBoolean() ? Step.refused(CUT) : Step.done(done),
             refusal -> Step.refused(isCut.getAsBoolean() ? CUT : refusal));
+  }
+
+  /** Closes a time in the idle partitions of a leader's log, which would wait for their timers. */
+  private void closeLog(PartitionReplica leader, HlcTimestamp upTo) {
+    Layout layout = homes.self().region().layout();
+    List<PartitionReplica> sharing =
+        layout.partitions().stream()
+            .flatMap(partition -> replicas.findLeader(partition.id()).stream())
+            .filter(replica -> replica.groupId().equals(leader.groupId()))
+            .toList();
+    if (sharing.stream().anyMatch(replica -> upTo.isAfter(replica.metadata().time().closed()))) {
+      PartitionReplica.closeTimestamps(sharing);
+    }
   }
 
   /**

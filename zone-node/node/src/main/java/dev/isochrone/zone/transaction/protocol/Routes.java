@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -245,6 +246,18 @@ public record Routes(Directory directory) {
                 new OriginPartition(
                     region.origin(), region.layout().partition(partition.partition()).log()))
         .orElse(partition);
+  }
+
+  /** One partition of each log in a partition's region, beginning with that partition. */
+  public List<OriginPartition> logsBeside(OriginPartition partition) {
+    Map<Integer, OriginPartition> byLog = new LinkedHashMap<>();
+    byLog.put(log(partition).partition(), partition);
+    directory.origin(partition.origin()).stream()
+        .flatMap(region -> region.layout().partitions().stream())
+        .forEach(
+            each ->
+                byLog.putIfAbsent(each.log(), new OriginPartition(partition.origin(), each.id())));
+    return List.copyOf(byLog.values());
   }
 
   public int homeVersion() {

@@ -97,6 +97,21 @@ public record Step<T>(CompletableFuture<Outcome<T>> future) {
             .thenApply(any -> values(steps)));
   }
 
+  /** Ends with the first value of any step, or with a refusal once all are refused. */
+  public static <T> Step<T> any(Stream<Step<T>> started) {
+    CompletableFuture<Outcome<T>> first = new CompletableFuture<>();
+    Step<T> last =
+        all(started.map(
+                step ->
+                    step.map(
+                        value -> {
+                          first.complete(Outcome.done(value));
+                          return value;
+                        })))
+            .map(values -> values.get(0));
+    return new Step<>(first.applyToEither(last.future, outcome -> outcome));
+  }
+
   private static <T> Outcome<List<T>> values(List<Step<T>> ended) {
     List<T> values = new ArrayList<>(ended.size());
     for (Step<T> step : ended) {

@@ -706,6 +706,17 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     }
   }
 
+  /** The same for some replicas of one node, with one entry for each log. */
+  public static void closeTimestamps(List<PartitionReplica> replicas) {
+    if (!replicas.isEmpty()) {
+      replicas
+          .get(0)
+          .context
+          .responseBatch()
+          .run(() -> replicas.forEach(PartitionReplica::closeTimestamp));
+    }
+  }
+
   /** Leaves the log and abandons the store without flushing, as a crash would. */
   public void kill() {
     group.close();
