@@ -7,14 +7,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -72,6 +77,30 @@ class RegionOutageTest {
   }
 
   @Test
+  void database_survivesRegion_soDoItsPresentAndLaterTables() throws Exception {
+    eu.run("CREATE DATABASE bank");
+    try (Sql bank =
+        Sql.connect(
+            cluster.servers().sqlAddress(cluster.node(EU).id()), "user=postgres&PGDBNAME=bank")) {
+      bank.run("CREATE TABLE old (id int)", "CREATE TABLE bound (id int) WITH (residency = 'eu')");
+      String set = "ALTER DATABASE bank SET isochrone.survive = 'region'";
+      assertThatThrownBy(() -> eu.run(set)).hasMessageContaining("bound can't survive the loss of");
+      bank.run("DROP TABLE bound");
+      eu.run(set);
+      bank.run(
+          "CREATE TABLE later (id int); CREATE TABLE copied AS TABLE old",
+          "CREATE TABLE cheap (id int) WITH (survive = 'zone'); CREATE TEMP TABLE scratch (id int)");
+
+      String surviving = "SELECT relname FROM pg_class WHERE 'survive=region' = ANY (reloptions)";
+      assertThat(bank.rows(surviving)).containsExactlyInAnyOrder("old", "later", "copied");
+      assertThatThrownBy(() -> bank.run("SET isochrone.survive = 'zone'"))
+          .hasMessageContaining("belongs to a database");
+      bank.run("ALTER DATABASE bank SET isochrone.survive = 'zone'");
+      assertThat(bank.rows(surviving)).isEmpty();
+    }
+  }
+
+  @Test
   void relocation_leavesNoHeir_isRefused() {
     cluster
         .run(EU, "table relocate notes --copies none", any -> {})
@@ -110,6 +139,68 @@ class RegionOutageTest {
   }
 
   @Test
+  @Tag("full")
+  void listener_regionIsAwayForLongerThanNotificationsStay_goesOn(@TempDir Path dir)
+      throws Exception {
+    try (Cluster two = new Cluster(dir, Set.of(EU, US), 1);
+        Sql listener = two.connectSql(EU)) {
+      listener.run("LISTEN jobs", "NOTIFY jobs, 'first'");
+      patiently().until(() -> Triggering.payloads(listener).contains("first"));
+      two.stop(US);
+      for (int i = 0; i < 3; i++) {
+        two.pause(Duration.ofMinutes(4));
+        listener.run("NOTIFY jobs, 'alone'");
+        patiently().until(() -> Triggering.payloads(listener).contains("alone"));
+      }
+      two.restart(US);
+      try (Sql back = two.connectSql(US)) {
+        back.run("NOTIFY jobs, 'back'");
+      }
+      patiently().until(() -> Triggering.payloads(listener).contains("back"));
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void writeConcernAll_failedRegionReturnsWithABacklog_waitsForItOnlyOnceItKeepsUp(
+      @TempDir Path dir) throws Exception {
+    try (Cluster three = new Cluster(dir, Set.of(EU, US, ASIA), 2)) {
+      Consumer<String> run = command -> three.run(EU, command, any -> {}).requireDone();
+      String link = " --from eu-west --to ap-south";
+      run.accept("table create pays --key id --pinned eu-west");
+      run.accept("table create far --key id --pinned ap-south");
+      three.kill(ASIA);
+      run.accept("region failover ap-south --to us-east --isolated");
+      run.accept("replication pause" + link);
+      run.accept("put pays 1 {} --write-concern all");
+
+      three.restart(ASIA);
+      patiently().until(() -> refusalOfFailback(three).contains("behind eu-west"));
+      run.accept("put pays 2 {} --write-concern all");
+      run.accept("replication resume" + link);
+      run.accept("region failback ap-south");
+
+      run.accept("replication pause" + link);
+      assertThat(three.run(EU, "put pays 3 {} --write-concern all --timeout 2", any -> {}).output())
+          .contains("will reach ap-south later");
+      three.kill(EU);
+      three.run(US, "region failover eu-west --to ap-south --isolated", any -> {}).requireDone();
+      three.run(ASIA, "get pays 2", any -> {}).requireDone();
+    }
+  }
+
+  private static String refusalOfFailback(Cluster cluster) throws Exception {
+    var config =
+        ClientConfig.forEndpoints(cluster.node(EU).client().address())
+            .withTimeout(Duration.ofSeconds(2));
+    try (IsochroneClient client = IsochroneClient.connect(config)) {
+      return "it is accepted for " + client.failovers().previewFailBack(ASIA);
+    } catch (RefusedException e) {
+      return e.refusal().message();
+    }
+  }
+
+  @Test
   @Order(Integer.MAX_VALUE)
   void shop_europesStandbyDies_losesNothingAndGoesOn() throws Exception {
     Region victim = cluster.standbysOf(EU).get(0);
@@ -139,6 +230,10 @@ class RegionOutageTest {
       }
       patiently().until(() -> eu.rows("TABLE sales_eu"), List.of("10")::equals);
       patiently().until(() -> far.rows("TABLE sales_far"), List.of("10")::equals);
+      for (Sql each : List.of(eu, far)) {
+        each.run("SET isochrone.write_concern = 'all'", "INSERT INTO orders (item) VALUES ('all')");
+      }
+      run("put notes 2 {} --write-concern all");
     }
   }
 

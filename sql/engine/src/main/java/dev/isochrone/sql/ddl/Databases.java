@@ -100,6 +100,11 @@ public final class Databases {
     } else if (statement instanceof Definition.SetInDatabase set) {
       databases.editor.run(
           edit -> databases.configure(edit, old -> onSet.apply(old, set.change())));
+      if (set.change() instanceof Control.Set one
+          && one.name().equals(Database.SURVIVE)
+          && !one.values().isEmpty()) {
+        databases.editor.run(edit -> SurviveOption.setInDatabase(edit, set.name()));
+      }
     } else {
       databases.editor.run(edit -> databases.alter(edit, (Definition.AlterDatabase) statement));
     }

@@ -60,6 +60,8 @@ final class NewTables {
     }
     if (options.has("survive")) {
       editor.run(edit -> SurviveOption.set(edit, created(edit, name), options));
+    } else if (editor.view().schema().database().survivesRegion()) {
+      editor.run(edit -> SurviveOption.inherit(edit, created(edit, name), /* survives= */ true));
     }
   }
 

@@ -2,10 +2,14 @@ package dev.isochrone.sql.ddl;
 
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
 
-/** The option {@code survive} of a table. */
+/** The option {@code survive} of a table, and the setting that a database gives to its tables. */
 final class SurviveOption {
   private SurviveOption() {}
 
@@ -16,7 +20,37 @@ final class SurviveOption {
     if (survives && (!had || options.hasPlacement())) {
       check(edit, table.spec());
     }
-    if (survives != had) {
+    put(edit, table, survives);
+  }
+
+  /** Gives the present tables of a database the value of its setting. */
+  static void setInDatabase(Edit edit, String name) {
+    SqlObject holder = Owners.holderOf(edit, Guarded.ofDatabase(edit.schema(), name));
+    Schema schema = edit.schema().around(holder.spec().name());
+    checkIsOn(edit);
+    schema.tables().forEach(table -> inherit(edit, table, schema.database().survivesRegion()));
+  }
+
+  /** Gives a table the value of its database, if it can have the option. */
+  static void inherit(Edit edit, Table table, boolean survives) {
+    TableSpec spec = table.spec();
+    if (Temporary.has(spec) || table.materialization().isPresent()) {
+      return;
+    } else if (!spec.attributes().hasDefinition() || spec.isMultiMaster()) {
+      if (survives && edit.authority().canSee(spec)) {
+        edit.notice(
+            "%s keeps survive = 'zone', because it has a policy or was not created in SQL"
+                .formatted(spec.label()));
+      }
+      return;
+    } else if (survives) {
+      check(edit, spec);
+    }
+    put(edit, table, survives);
+  }
+
+  private static void put(Edit edit, Table table, boolean survives) {
+    if (survives != table.spec().attributes().survivesRegion()) {
       Table adopted = edit.adopt(table);
       TableSpec spec = adopted.spec();
       edit.put(spec.with(spec.attributes().withSurvival(survives)), adopted.object().definition());
@@ -31,11 +65,16 @@ final class SurviveOption {
     }
   }
 
-  private static void check(Edit edit, TableSpec table) {
+  private static void checkIsOn(Edit edit) {
     if (!edit.store().isOn(FormatFeature.SURVIVAL)) {
       throw SqlException.notSupported("survive = 'region' during an upgrade")
           .withHint("Run 'isochrone upgrade finalize'.");
-    } else if (table.isMultiMaster()) {
+    }
+  }
+
+  private static void check(Edit edit, TableSpec table) {
+    checkIsOn(edit);
+    if (table.isMultiMaster()) {
       throw SqlException.notSupported("survive = 'region' for a table with a policy")
           .withHint("Set isochrone.write_concern to 'regions=2'.");
     }

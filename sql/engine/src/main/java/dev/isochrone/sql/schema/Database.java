@@ -32,6 +32,9 @@ public record Database(
   public static final ImmutableSet<String> BUILT_IN =
       ImmutableSet.of(QualifiedName.DATABASE, "postgres", "template0", "template1");
 
+  /** The stored setting that gives all tables of a database their option {@code survive}. */
+  public static final String SURVIVE = "isochrone.survive";
+
   static Database of(SqlObject object) {
     String prefix = StoredNames.prefixIn(object.spec().name().namespace());
     DatabaseState state = (DatabaseState) object.definition().body();
@@ -43,6 +46,10 @@ public record Database(
 
   public static SqlException undefined(String name) {
     return SqlState.INVALID_CATALOG_NAME.error("database \"%s\" does not exist", name);
+  }
+
+  public boolean survivesRegion() {
+    return "region".equals(state.settings().get(SURVIVE));
   }
 
   public boolean exists() {

@@ -2,6 +2,8 @@ package dev.isochrone.sql.session;
 
 import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.syntax.Control;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,7 +17,22 @@ final class LoginSettings {
 
   private LoginSettings() {}
 
-  /** Returns the settings after a {@code SET} or {@code RESET}. */
+  /** Returns the settings of a role after a {@code SET} or {@code RESET}. */
+  static Map<String, String> changeOfRole(Map<String, String> before, Control change) {
+    Map<String, String> after = change(before, change);
+    if (after.containsKey(Database.SURVIVE)) {
+      throw onlyOfDatabases();
+    }
+    return after;
+  }
+
+  static SqlException onlyOfDatabases() {
+    return SqlState.CANT_CHANGE_RUNTIME_PARAM
+        .error("parameter \"%s\" belongs to a database", Database.SURVIVE)
+        .withHint("Use ALTER DATABASE ... SET, or the option survive of a table.");
+  }
+
+  /** The same for a database. */
   static Map<String, String> change(Map<String, String> before, Control change) {
     Map<String, String> after = new LinkedHashMap<>(before);
     if (!(change instanceof Control.Set set)) {

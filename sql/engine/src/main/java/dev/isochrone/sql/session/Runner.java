@@ -143,7 +143,7 @@ record Runner(
     beginWrite("a change of the schema");
     if (definition instanceof AccessStatement access) {
       return AccessStatements.run(
-          context.library(), context, access, this::checkAlone, LoginSettings::change);
+          context.library(), context, access, this::checkAlone, LoginSettings::changeOfRole);
     } else if (definition instanceof Definition.OfDatabase statement) {
       return Databases.run(
           context.library(), context, statement, this::checkAlone, LoginSettings::change);

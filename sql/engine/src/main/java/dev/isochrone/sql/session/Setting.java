@@ -10,6 +10,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.SearchFunctions;
 import dev.isochrone.sql.optimize.Planner;
 import dev.isochrone.sql.plan.Costs;
+import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Encoding;
@@ -117,6 +118,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               flag(PUSH_DOWN, "on"),
               choice(REGIONS, "all", "local"),
               flag(Planner.REWRITE, "on"),
+              choice(Database.SURVIVE, "zone", "region"),
               choice(UNKNOWN_DATABASE, "default", "error"),
               new Setting(WRITE_CONCERN, "home", value -> WriteConcern.parse(value).toString()),
               flag("jit", "off"),

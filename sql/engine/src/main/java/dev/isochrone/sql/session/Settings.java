@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.type.Encoding;
 import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Zones;
@@ -99,6 +100,7 @@ final class Settings {
   void logIn(Map<String, String> ofRole, Map<String, String> ofDatabase) {
     ofRole.forEach(initial::putIfAbsent);
     ofDatabase.forEach(initial::putIfAbsent);
+    initial.compute(Database.SURVIVE, (key, ignored) -> ofDatabase.get(key));
     initial.put(
         SUPERUSER, roleCheck.test(Authority.ROLE, valueIn(initial, Authority.ROLE)) ? "on" : "off");
     restore(snapshotOf(initial, initial));
@@ -205,7 +207,9 @@ final class Settings {
   void set(String name, String text, boolean isLocal) {
     String key = key(name);
     String value = check(key, text);
-    if (key.equals("datestyle")) {
+    if (key.equals(Database.SURVIVE)) {
+      throw LoginSettings.onlyOfDatabases();
+    } else if (key.equals("datestyle")) {
       value = styles().withDateStyle(text).dateStyle();
     }
     boolean restricts = key.equals(Setting.READ_ONLY) && value.equals("on");
