@@ -5,7 +5,6 @@ import static dev.isochrone.cli.demo.DemoTable.EU_WEST;
 import static dev.isochrone.cli.demo.DemoTable.US_EAST;
 
 import dev.isochrone.cli.output.Terminal;
-import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.importer.PutWindow;
@@ -17,10 +16,11 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.row.Settlement;
+import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.wire.cluster.LinkOrder;
 import dev.isochrone.wire.conflict.LostTransaction;
-import dev.isochrone.wire.failover.FailoverOrder;
+import dev.isochrone.wire.failover.LeaseState;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -41,6 +41,12 @@ final class DemoTour {
       CREATE TABLE orders (id serial PRIMARY KEY, product_id int REFERENCES products,
         customer_id int NOT NULL REFERENCES customers);
       INSERT INTO products (name, price) VALUES ('tea', 4.50), ('teapot', 29)""";
+  private static final String PAYMENTS =
+      """
+      CREATE TABLE payments (id serial PRIMARY KEY, amount numeric(8,2),
+        customer_id int NOT NULL REFERENCES customers)
+        WITH (home_of = 'customer_id', survive = 'region')""";
+
   private static final String PRICE = "SELECT price FROM products WHERE id = 1";
 
   private record Customer(DemoSession session, String id) {
@@ -137,18 +143,26 @@ final class DemoTour {
 
   private void failOver(Customer bob, DemoSession europe)
       throws IOException, SQLException, RefusedException, InterruptedException {
-    output.chapter("us-east crashes before Bob's second order has left it, and is failed over");
+    output.chapter("us-east crashes, and nobody has to get up");
+    output.command("region leases --failover automatic");
+    LeaseState unusedLeases = client.failovers().setLeases(LeasePolicy.Settings.AUTOMATIC);
+    output.line("a commit of this table waits for a second region; an order does not");
+    bob.session().show("RESET ALL");
+    bob.session().show(PAYMENTS);
+    bob.session()
+        .show("INSERT INTO payments (customer_id, amount) VALUES (%s, 4.50)".formatted(bob.id()));
     setPaused(/* isPaused= */ true);
     bob.order();
     cluster.kill(US_EAST);
-    output.command("region failover us-east --isolated");
-    FailoverPreview unused = client.failovers().failOver(FailoverOrder.of(US_EAST).isolated());
+    output.line("us-east is down; the controllers fail it over after 16 s");
+    DemoWait.until("us-east was not failed over", this::isAmericaFailedOver);
     client
         .failovers()
         .awaitCut(US_EAST, Duration.ofMinutes(1), output::result)
         .ifPresent(output::result);
     europe.show(
         "SELECT name, home_region('customers', sql_home) FROM customers WHERE id = " + bob.id());
+    europe.show("SELECT amount FROM payments WHERE customer_id = " + bob.id());
     output.line("Bob orders again; ids jump after a failover, so that none repeats");
     new Customer(europe, bob.id()).order();
     europe.show(bob.ordersQuery());
@@ -158,12 +172,18 @@ final class DemoTour {
     setPaused(/* isPaused= */ false);
     output.command("region failback us-east");
     List<TableName> unusedTables = client.failovers().failBack(US_EAST);
+    unusedLeases = client.failovers().setLeases(LeasePolicy.Settings.OFF);
     output.command("lost replay --all");
     LostTransaction.Settled replayed =
         client.lostTransactions().settleAll(Settlement.REPLAY, /* isPartial= */ false);
     output.result("replayed transactions: " + replayed.count());
     replayed.skipped().values().forEach(output::result);
     europe.show(bob.ordersQuery());
+  }
+
+  private boolean isAmericaFailedOver() throws RefusedException, InterruptedException {
+    LeaseState unused = client.failovers().leases(); // It fetches the directory.
+    return client.directory().overrides().versions().isFailedOver(US_EAST);
   }
 
   private void erase(Customer ada) throws SQLException {

@@ -9,7 +9,7 @@ final class DemoWait {
   private static final int POLL_MILLIS = 50;
 
   interface Check<E extends Exception> {
-    boolean holds() throws E;
+    boolean holds() throws E, InterruptedException;
   }
 
   private DemoWait() {}

@@ -31,6 +31,7 @@ class DemoCommandTest {
             "0 round trips between regions",
             "| {\"text\": \"Tea week\"} eu-west",
             "| Free shipping",
+            "| amount | 4.50",
             "| replayed transactions: 1",
             "| customers erase 1 | orders erase 1",
             "| name sql_home | Bob us-east | Mira ap-south",
