@@ -31,13 +31,16 @@
       <artifactId>isochrone-diagnosis</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-backup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

@@ -17,7 +17,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +60,44 @@ class SmallDrillsTest {
     assertThat(held.hasHeld).isTrue();
   }
 
+  /** The short form of the drill {@code outage}. A kill can miss all commits, so it may repeat. */
+  @Test
+  @Tag("ci")
+  @Timeout(1_200)
+  void outage_regionIsKilledDuringACommit_allRequestsWorkAgainWithoutAnOperator() throws Exception {
+    Drill outage = DrillCatalogue.find("outage").orElseThrow();
+    List<TimedFault> faults =
+        Stream.of(
+                "for 7s, use automatic failover",
+                "for 7s, slow A from others by 40ms",
+                "for 7s, slow B from C by 40ms",
+                "after 4s, for 1s, kill A",
+                "after 6s, for 500ms, fail back A")
+            .map(TimedFault::parse)
+            .toList();
+    Drill drill =
+        DrillTestCluster.withoutTimeLimits(
+            new Drill(
+                "short-outage",
+                outage.about(),
+                outage.workloads(),
+                Duration.ZERO,
+                1,
+                faults,
+                outage.limits()));
+    List<String> noDoubt = List.of("cluster: a commit in doubt was ended");
+    try (DrillTestCluster cluster =
+        DrillTestCluster.start(dir.resolve("world"), drill, outage.cluster().orElseThrow())) {
+      List<CheckResult> results;
+      int attempts = 0;
+      do {
+        results = cluster.run(drill, drill.name(), new HeldKill()).record().checkResults();
+      } while (DrillTestCluster.failed(results).equals(noDoubt) && ++attempts < 4);
+
+      assertThat(DrillTestCluster.failed(results)).as("%s", results).isEmpty();
+    }
+  }
+
   @Test
   @Tag("full")
   @Timeout(1_800)
@@ -83,6 +124,33 @@ class SmallDrillsTest {
       results.addAll(cluster.checkDisks(run.leaderships(), dir));
 
       assertThat(DrillTestCluster.failed(results)).as("%s", results).isEmpty();
+    }
+  }
+
+  /** Keeps the region dead until each client has got an answer to a later request. */
+  private static final class HeldKill implements RunEvents {
+    /** Six kinds of requests in three regions, and the backup. */
+    private static final int CLIENTS = 19;
+
+    private boolean hasHeld;
+
+    @Override
+    public void onFaultExpired(Supplier<History> history) {
+      long since = Ticker.system().nanos();
+      if (!hasHeld) {
+        Awaitility.await()
+            .atMost(DrillTestCluster.RECOVERY_MAX)
+            .pollInterval(Duration.ofMillis(500))
+            .until(() -> answeredSince(history.get(), since), clients -> clients.size() == CLIENTS);
+      }
+      hasHeld = true;
+    }
+
+    private static Set<String> answeredSince(History history, long nanos) {
+      return history.operations().stream()
+          .filter(each -> each.isAnswered() && each.invokedNanos() > nanos)
+          .map(each -> each.key() + " in " + each.client().region())
+          .collect(Collectors.toSet());
     }
   }
 

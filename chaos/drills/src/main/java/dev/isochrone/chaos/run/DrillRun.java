@@ -30,6 +30,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * One run of a drill, from calibration to the check results:
@@ -310,7 +312,15 @@ public final class DrillRun {
               new Verdict.Inconclusive("the run was ended early", figures)));
     }
     WaitTimeChecker waitTimes = new WaitTimeChecker(history(), phases.get(0).toNanos());
-    waitTimes.check(drill.limits().unansweredMax()).forEach(this::addCheckResult);
+    SortedMap<String, Duration> limits = new TreeMap<>(drill.limits().unansweredMax());
+    for (String workload : drill.workloads()) {
+      List<String> kinds = workloads.kindsOf(workload);
+      if (!kinds.isEmpty()) {
+        Optional<Duration> limit = Optional.ofNullable(limits.remove(workload));
+        waitTimes.checkKinds(workload, kinds, limit).forEach(this::addCheckResult);
+      }
+    }
+    waitTimes.check(limits).forEach(this::addCheckResult);
     if (drill.faults().stream().anyMatch(timed -> timed.fault().keepsWrites())) {
       checkWrites(regions.get(0).name(), phases.get(0).toNanos());
     }

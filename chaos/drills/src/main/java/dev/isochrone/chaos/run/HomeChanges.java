@@ -94,7 +94,9 @@ final class HomeChanges implements AutoCloseable {
       failBack(regions.get(failBack.region()));
       return () -> {};
     } else if (change instanceof Fault.UseLeases leases) {
-      return useLeases(leases.length());
+      return useLeases(new LeasePolicy.Settings(leases.length(), Duration.ZERO));
+    } else if (change instanceof Fault.UseAutomaticFailover) {
+      return useAutomaticFailover();
     } else if (change instanceof Fault.Split split) {
       return split(regions.get(split.region()), splits);
     } else if (change instanceof Fault.Merge merge) {
@@ -225,12 +227,21 @@ final class HomeChanges implements AutoCloseable {
     }
   }
 
-  private Nemesis.FaultRemoval useLeases(Duration length) throws IOException {
+  private Nemesis.FaultRemoval useAutomaticFailover() throws IOException {
+    RuledCommits ruled = new RuledCommits(params.deployment());
+    Nemesis.FaultRemoval leases = useLeases(LeasePolicy.Settings.AUTOMATIC);
+    return () -> {
+      checkResults.accept(ruled.check());
+      leases.run();
+    };
+  }
+
+  private Nemesis.FaultRemoval useLeases(LeasePolicy.Settings settings) throws IOException {
     LeasePolicy.Settings before =
         order(
             "the question for leases",
             operator -> operator.failovers().leases().policy().settings());
-    setLeases(new LeasePolicy.Settings(length, Duration.ZERO));
+    setLeases(settings);
     return () -> setLeases(before);
   }
 

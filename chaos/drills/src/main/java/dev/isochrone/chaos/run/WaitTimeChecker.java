@@ -2,6 +2,7 @@ package dev.isochrone.chaos.run;
 
 import dev.isochrone.chaos.check.AvailabilityChecker;
 import dev.isochrone.chaos.check.AvailabilityLimits;
+import dev.isochrone.chaos.check.Verdict;
 import dev.isochrone.chaos.history.Action;
 import dev.isochrone.chaos.history.History;
 import dev.isochrone.chaos.history.Level;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -57,6 +59,28 @@ public final class WaitTimeChecker {
                             limit.toNanos() + longestBefore, Long.MAX_VALUE, Long.MAX_VALUE))));
           }
         });
+    return results;
+  }
+
+  /**
+   * Checks each kind of a workload's requests in each region. The limit holds as it is, because an
+   * outage does not end sooner on a faster machine.
+   */
+  List<CheckResult> checkKinds(String workload, List<String> kinds, Optional<Duration> limit) {
+    var limits =
+        new AvailabilityLimits(
+            limit.map(Duration::toNanos).orElse(Long.MAX_VALUE), Long.MAX_VALUE, Long.MAX_VALUE);
+    List<CheckResult> results = new ArrayList<>();
+    for (String kind : kinds) {
+      for (String region : regions()) {
+        History requests =
+            requestsOf(workload, region).filter(each -> each.key().equals(workload + "/" + kind));
+        if (!requests.operations().isEmpty()) {
+          Verdict verdict = AvailabilityChecker.check(requests, key -> region, limits);
+          results.add(new CheckResult(workload, kind + " answered in " + region, verdict));
+        }
+      }
+    }
     return results;
   }
 

@@ -67,6 +67,14 @@ public final class WorkloadGroup implements AutoCloseable {
         .toList();
   }
 
+  /** Returns the kinds of requests that a workload distinguishes. */
+  List<String> kindsOf(String name) {
+    return workloads.stream()
+        .filter(workload -> workload.name().equals(name))
+        .flatMap(workload -> workload.kinds().stream())
+        .toList();
+  }
+
   public void stop() throws InterruptedException {
     for (DrillWorkload workload : workloads) {
       workload.stop();

@@ -141,6 +141,17 @@ public sealed interface Fault {
   }
 
   /**
+   * The controllers fail a silent region over by themselves. The drill is inconclusive unless they
+   * also end a commit in doubt meanwhile.
+   */
+  record UseAutomaticFailover() implements ChangeHomes {
+    @Override
+    public int requiredRegions() {
+      return 3;
+    }
+  }
+
+  /**
    * The next partition of a region is split, for good. Begins when all servers serve, and ends with
    * the split.
    */

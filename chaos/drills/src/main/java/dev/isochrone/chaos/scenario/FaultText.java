@@ -54,6 +54,7 @@ final class FaultText {
           new Syntax(
               "use leases of (\\w+)",
               matcher -> new Fault.UseLeases(DurationText.parse(matcher.group(1)))),
+          new Syntax("use automatic failover", matcher -> new Fault.UseAutomaticFailover()),
           new Syntax("split ([A-Z])", matcher -> new Fault.Split(region(matcher.group(1)))),
           new Syntax("merge ([A-Z])", matcher -> new Fault.Merge(region(matcher.group(1)))),
           new Syntax("fail back ([A-Z])", matcher -> new Fault.FailBack(region(matcher.group(1)))),
@@ -100,7 +101,7 @@ final class FaultText {
             + "' is not a fault; use 'kill leader of A', 'kill at every step of a copy', 'unplug leader of A', 'pause leader of A', 'empty"
             + " disk of follower of A', 'lose logs of follower of A', 'revert disk of follower of A', 'replace"
             + " follower of A', 'drain follower of A', 'double follower of A', 'lose disk of"
-            + " controllers of A', 'join region like A', 'outlast A', 'remove region A', 'lose region A', 'move rows of A to B', 'fail over A to B', 'fail back A', 'split A', 'merge A', 'use leases of 4s', 'restart nodes of A in turn', 'move clock of leader of A 1h ahead', 'press 3 times', 'refuse A from others', 'cut A from others', 'slow A from B by 150ms~20ms', 'narrow A from"
+            + " controllers of A', 'join region like A', 'outlast A', 'remove region A', 'lose region A', 'move rows of A to B', 'fail over A to B', 'fail back A', 'split A', 'merge A', 'use leases of 4s', 'use automatic failover', 'restart nodes of A in turn', 'move clock of leader of A 1h ahead', 'press 3 times', 'refuse A from others', 'cut A from others', 'slow A from B by 150ms~20ms', 'narrow A from"
             + " B to 250KB/s', 'slice A from B into 64B every 100us' or 'reset A from B after 2s';"
             + " those from 'cut' on may end with 'one way'");
   }
@@ -132,6 +133,8 @@ final class FaultText {
       return "fail back " + letter(failBack.region());
     } else if (fault instanceof Fault.UseLeases leases) {
       return "use leases of " + DurationText.of(leases.length());
+    } else if (fault instanceof Fault.UseAutomaticFailover) {
+      return "use automatic failover";
     } else if (fault instanceof Fault.Merge merge) {
       return "merge " + letter(merge.region());
     } else if (fault instanceof Fault.Split split) {

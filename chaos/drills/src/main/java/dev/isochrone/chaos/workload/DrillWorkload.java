@@ -87,6 +87,11 @@ public final class DrillWorkload implements AutoCloseable {
         schema.awaitPropagation(directory -> directory.table(id).isPresent());
   }
 
+  /** See {@link WorkloadDefinition#kinds}. */
+  public List<String> kinds() {
+    return definition.kinds();
+  }
+
   /** Starts the workers. */
   public void start() {
     pool.start();
@@ -172,6 +177,7 @@ public final class DrillWorkload implements AutoCloseable {
     closed = true;
     pool.close();
     try {
+      definition.cleanUp();
       if (!context.keepsTable()) {
         drop();
       } else if (!definition.closingStatements().isEmpty()) {
@@ -195,7 +201,10 @@ public final class DrillWorkload implements AutoCloseable {
 
   private void define(List<String> statements) throws RefusedException {
     try (SqlSession session =
-        new SqlSession(context, context.remainingRegions().get(0), /* node= */ 0, DEFINITION_MAX)) {
+        new SqlSession(
+            context,
+            context.nodeByNode(context.remainingRegions().get(0), /* first= */ 0),
+            DEFINITION_MAX)) {
       session.begin(SqlSession.Mode.AUTOCOMMIT);
       for (String statement : statements) {
         session.execute(statement);

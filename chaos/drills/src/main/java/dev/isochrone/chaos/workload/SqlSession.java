@@ -3,7 +3,6 @@ package dev.isochrone.chaos.workload;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.local.LocalCertificates;
 import dev.isochrone.model.Endpoint;
-import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -16,15 +15,19 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
 
 /**
- * A connection of pgJDBC to a node of one region, in the schema of a workload's table. After a
- * failure of the node it connects to the next one. Not thread-safe.
+ * A connection of pgJDBC in the schema of a workload's table. After a failure of its node it
+ * connects again. Not thread-safe.
  *
  * <p>An error ends the transaction and becomes a refusal. Unless that is {@code OUTCOME_UNKNOWN},
  * the transaction had no effect.
@@ -37,9 +40,9 @@ final class SqlSession implements AutoCloseable {
   private static final Pattern UNKNOWN = Pattern.compile("40003|08...");
 
   private final WorkloadContext context;
-  private final Region region;
+  private final Hosts hosts;
   private final Duration timeout;
-  private int node;
+  private int failures;
   private boolean isAutocommit;
   private @Nullable Connection connection;
 
@@ -50,14 +53,17 @@ final class SqlSession implements AutoCloseable {
     SERIALIZABLE
   }
 
+  /** The nodes that the URL names after so many failures. */
+  interface Hosts {
+    List<Endpoint> after(int failures) throws RefusedException;
+  }
+
   /**
-   * @param node the number of the first node to try
    * @param timeout of a statement
    */
-  SqlSession(WorkloadContext context, Region region, int node, Duration timeout) {
+  SqlSession(WorkloadContext context, Hosts hosts, Duration timeout) {
     this.context = context;
-    this.region = region;
-    this.node = node;
+    this.hosts = hosts;
     this.timeout = timeout;
   }
 
@@ -114,6 +120,18 @@ final class SqlSession implements AutoCloseable {
     return numbers(1, sql, parameters).get(0);
   }
 
+  /** Returns the payloads that have arrived, or else the next ones within this time. */
+  List<String> awaitNotifications(Duration max) throws RefusedException {
+    try {
+      PGConnection driver = Objects.requireNonNull(connection).unwrap(PGConnection.class);
+      return Arrays.stream(driver.getNotifications((int) max.toMillis()))
+          .map(PGNotification::getParameter)
+          .toList();
+    } catch (SQLException e) {
+      throw onError(e, /* mayCommit= */ false);
+    }
+  }
+
   void commit() throws RefusedException {
     try {
       if (!isAutocommit) {
@@ -149,9 +167,11 @@ final class SqlSession implements AutoCloseable {
   private Connection connect() throws SQLException, RefusedException {
     Connection open = connection;
     if (open == null) {
-      Endpoint client = context.node(region, node);
-      Address address = NodeFile.Sql.beside(new Address(client.host(), client.port())).listen();
-      open = DriverManager.getConnection("jdbc:postgresql://" + address + "/isochrone", login());
+      String addresses =
+          hosts.after(failures).stream()
+              .map(client -> NodeFile.Sql.beside(Address.of(client)).listen().toString())
+              .collect(Collectors.joining(","));
+      open = DriverManager.getConnection("jdbc:postgresql://" + addresses + "/isochrone", login());
       connection = open;
     }
     return open;
@@ -193,7 +213,7 @@ final class SqlSession implements AutoCloseable {
           default -> RefusalCode.NOT_READY;
         };
     if (code == RefusalCode.NOT_READY) {
-      node++;
+      failures++;
       close();
     } else {
       rollBack();

@@ -26,6 +26,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -176,9 +177,30 @@ final class WorkloadContext implements AutoCloseable {
 
   /** The same with another timeout for its statements. */
   SqlSession newSession(Region region, Duration timeout) {
-    SqlSession session = new SqlSession(this, region, sessions.size(), timeout);
+    return newSession(nodeByNode(region, sessions.size()), timeout);
+  }
+
+  /** The same with a URL that names all nodes, those of this region first. */
+  SqlSession newRoamingSession(Region region, Duration timeout) {
+    return newSession(
+        failures ->
+            client(region).directory().regions().values().stream()
+                .sorted(Comparator.comparing(entry -> !entry.region().equals(region)))
+                .flatMap(entry -> entry.nodes().values().stream())
+                .map(NodeEntry::client)
+                .toList(),
+        timeout);
+  }
+
+  private SqlSession newSession(SqlSession.Hosts hosts, Duration timeout) {
+    SqlSession session = new SqlSession(this, hosts, timeout);
     sessions.add(session);
     return session;
+  }
+
+  /** One node of a region, and the next one after each failure. */
+  SqlSession.Hosts nodeByNode(Region region, int first) {
+    return failures -> List.of(node(region, first + failures));
   }
 
   /** Returns access to single nodes. */

@@ -39,6 +39,17 @@ interface WorkloadDefinition {
     return row;
   }
 
+  /**
+   * Returns the keys that stand for kinds of requests, each of which must be answered within the
+   * drill's limit. Without them, any answer counts.
+   */
+  default List<String> kinds() {
+    return List.of();
+  }
+
+  /** Removes what the workload has made beside its tables, once its workers have ended. */
+  default void cleanUp() throws RefusedException {}
+
   /** Creates the workers. Called once. */
   List<WorkerPool.Worker> workers();
 

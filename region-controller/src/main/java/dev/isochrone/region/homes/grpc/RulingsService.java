@@ -19,9 +19,13 @@ import dev.isochrone.server.Services;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.ProtoBytes;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The gRPC service {@code isochrone.internal.v1.Rulings}. */
 public record RulingsService(ControlPlane controlPlane) {
+  private static final Logger LOG = LoggerFactory.getLogger(RulingsService.class);
+
   /** Adds the methods to the port for servers. */
   public void serve(Services services) {
     services.add(RulingsGrpc.getProposeMethod(), this::propose, RulingsService::toProto);
@@ -35,14 +39,25 @@ public record RulingsService(ControlPlane controlPlane) {
   private CompletableFuture<Outcome<Ruling.Answer>> propose(ProposeRulingRequest request)
       throws RefusedException {
     Ruling ruling = new Ruling(FieldPath.of("committed_hlc").hlc(request.getCommittedHlc()));
+    TransactionId id = idOf(request.getTransaction());
     return change(
-        request.getClusterId(),
-        new RulingCommand.Propose(
-            new Ruling.Proposal(
-                idOf(request.getTransaction()),
-                ruling,
-                request.getDrops(),
-                request.getHomeVersion())));
+            request.getClusterId(),
+            new RulingCommand.Propose(
+                new Ruling.Proposal(id, ruling, request.getDrops(), request.getHomeVersion())))
+        .thenApply(outcome -> log(id, outcome));
+  }
+
+  private static Outcome<Ruling.Answer> log(TransactionId id, Outcome<Ruling.Answer> outcome) {
+    outcome
+        .toOptional()
+        .flatMap(Ruling.Answer::ruling)
+        .ifPresent(
+            ruling ->
+                LOG.info(
+                    "transaction {} was in doubt, and is {}",
+                    id,
+                    ruling.isCommit() ? "committed" : "aborted"));
+    return outcome;
   }
 
   private CompletableFuture<Outcome<Ruling.Answer>> change(String cluster, RulingCommand command)
