@@ -38,6 +38,15 @@ class SurvivalTracesTest extends BankFixture {
   }
 
   @Test
+  void commit_anotherPartitionIsIdle_closesItsTimeWithoutATimer() {
+    var outcome = commit(transfer(beginAsSql(), ann, amy));
+
+    HlcTimestamp written = banks.eu.replicas.get(0).lastChange();
+    assertThat(banks.eu.replicas.get(1).metadata().time().closed()).isGreaterThanOrEqualTo(written);
+    done(outcome);
+  }
+
+  @Test
   void commit_waitsForTheStandby_holdsNoLocks() {
     banks.unlinked.addAll(banks.eu.replicas);
     var outcome = commit(transfer(banks.eu, ann, bob));
