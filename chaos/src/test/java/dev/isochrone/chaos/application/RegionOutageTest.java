@@ -85,8 +85,9 @@ class RegionOutageTest {
       bank.run("CREATE TABLE old (id int)", "CREATE TABLE bound (id int) WITH (residency = 'eu')");
       String set = "ALTER DATABASE bank SET isochrone.survive = 'region'";
       assertThatThrownBy(() -> eu.run(set)).hasMessageContaining("bound can't survive the loss of");
-      bank.run("DROP TABLE bound");
+      bank.run("DROP TABLE bound", "BEGIN; CREATE TABLE racing (id int)");
       eu.run(set);
+      assertThat(bank.start("COMMIT").get()).isEqualTo("40001");
       bank.run(
           "CREATE TABLE later (id int); CREATE TABLE copied AS TABLE old",
           "CREATE TABLE cheap (id int) WITH (survive = 'zone'); CREATE TEMP TABLE scratch (id int)");

@@ -17,6 +17,7 @@ import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +53,9 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
 
   // Accessed by the running attempt only.
   private final EarlierCommits earlierCommits = new EarlierCommits();
+
+  /** A home version at which each region counted. Later DDL must not make it begin again. */
+  private final Map<Region, Integer> returnedAt = new HashMap<>();
 
   FailoverEnder(ControlPlane controlPlane, DepartureCalls calls) {
     super(controlPlane);
@@ -94,6 +98,7 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
     Directory directory = state.directory();
     HomeVersions versions = directory.overrides().versions();
     boolean hasTwoSteps = FormatFeature.RETURNING_REGIONS.isOn(state.formatLevel());
+    returnedAt.keySet().retainAll(versions.returning());
     for (Map.Entry<Region, Integer> open : versions.failovers().entrySet()) {
       Region region = open.getKey();
       if (versions.openCut(region).isPresent()) {
@@ -133,7 +138,7 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
                 node.replicas().stream()
                     .flatMap(replica -> replica.outbox().links().stream())
                     .filter(link -> link.peer().equals(failed))
-                    .anyMatch(link -> link.behind().loss().orElse(LAG_MAX).compareTo(LAG_MAX) >= 0))
+                    .anyMatch(link -> link.behind().lag().orElse(LAG_MAX).compareTo(LAG_MAX) >= 0))
         .findFirst()
         .map(
             node ->
@@ -146,10 +151,11 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
   private Optional<String> findUnresolved(
       Directory directory, Region failed, List<NodeStatus> nodes) {
     RegionEntry back = directory.region(failed).orElseThrow();
-    int version = directory.overrides().versions().current();
+    int version =
+        returnedAt.computeIfAbsent(failed, any -> directory.overrides().versions().current());
     return serving(directory).stream()
         .filter(other -> !earlierCommits.areIn(back, other.region(), version, nodes))
-        .findFirst()
+        .reduce((first, next) -> first) // Each question sets a barrier.
         .map(other -> failed + " lacks commits of " + other.region());
   }
 

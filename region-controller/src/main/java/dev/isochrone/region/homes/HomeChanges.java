@@ -284,7 +284,9 @@ final class HomeChanges {
    */
   private CommandResult<GlobalDirectoryState> end(EndFailover end) {
     if (!Integer.valueOf(end.version()).equals(homes.versions().failovers().get(end.region()))
-        || homes.versions().openCut(end.region()).isPresent()) {
+        || homes.versions().openCut(end.region()).isPresent()
+        || (FormatFeature.RETURNING_REGIONS.isOn(state.formatLevel())
+            && !homes.versions().counts(end.region()))) {
       return CommandResult.done(state);
     }
     HomeVersions ended =

@@ -79,7 +79,7 @@ class CutStagesTest {
   }
 
   @Test
-  void endFailover_waitsForTheCutAndRaisesTheHomeVersion() {
+  void endFailover_waitsForTheCutAndTheReturn_andRaisesTheHomeVersion() {
     failOver(ASIA, /* keepsAll= */ false);
     int version = versions().current();
     advance(AT);
@@ -88,9 +88,13 @@ class CutStagesTest {
 
     advance(END);
     apply(new HomeCommand.EndFailover(ASIA, version));
+    assertThat(state.homes().isFailedOver(ASIA)).isTrue();
+
+    apply(new HomeCommand.CountRegion(ASIA, version, /* counts= */ true));
+    apply(new HomeCommand.EndFailover(ASIA, version));
 
     assertThat(state.homes().isFailedOver(ASIA)).isFalse();
-    assertThat(versions().current()).isEqualTo(version + 1);
+    assertThat(versions().current()).isEqualTo(version + 2);
     assertThat(versions().cuts())
         .containsExactly(Cut.begin(ASIA, version).withTime(AT).withEnd(END));
   }

@@ -101,7 +101,7 @@ class StandbyPolicyTest {
     apply(
         new HomeCommand.FailOver(
             new HomeRequest("r", versions().current(), Instant.EPOCH), FIRST, Optional.empty()));
-    apply(new HomeCommand.EndFailover(FIRST, versions().current()));
+    endFailover(FIRST);
 
     assertThat(versions().failovers()).isEmpty();
     assertStandbys(SECOND);
@@ -114,7 +114,7 @@ class StandbyPolicyTest {
             new HomeRequest("r", versions().current(), Instant.EPOCH), FIRST, Optional.empty()));
     TableSpec table = Places.pinned("later", SECOND).with(TableAttributes.DEFAULT.transactional());
     apply(new TableCommand.CreateTable("later", table));
-    apply(new HomeCommand.EndFailover(FIRST, versions().current()));
+    endFailover(FIRST);
 
     assertThat(versions().failovers()).isEmpty();
     assertThat(versions().standbysOf(SECOND).avoided()).containsExactly(FIRST);
@@ -184,6 +184,12 @@ class StandbyPolicyTest {
                         any.queue(),
                         any.digest()))
             .toArray(ReplicaStatus[]::new));
+  }
+
+  private void endFailover(Region region) {
+    int version = versions().failovers().getOrDefault(region, 0);
+    apply(new HomeCommand.CountRegion(region, version, /* counts= */ true));
+    apply(new HomeCommand.EndFailover(region, version));
   }
 
   private HomeVersions versions() {

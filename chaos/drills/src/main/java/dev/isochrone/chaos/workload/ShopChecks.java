@@ -94,7 +94,10 @@ final class ShopChecks {
     Findings findings = new Findings();
     ids.entrySet().stream()
         .filter(id -> id.getCount() > 1)
-        .forEach(id -> findings.add(Violation.ELEMENT_TWICE, id.getElement(), "was given twice"));
+        .forEach(
+            id ->
+                findings.add(
+                    Violation.ELEMENT_TWICE, String.valueOf(id.getElement()), "was given twice"));
     return findings.verdict(ids.size(), "ids");
   }
 }

@@ -253,6 +253,7 @@ public final class Undrop {
       } else if (table.id() != wanted.spec().id() && object.definition().owner().isEmpty()) {
         notes.add("also undropped: " + object.name());
       }
+      edit.schema().databaseOf(table.name()).noteWeaker(object).ifPresent(notes::add);
     }
   }
 

@@ -52,6 +52,16 @@ public record Database(
     return "region".equals(state.settings().get(SURVIVE));
   }
 
+  /** A note for a table that returns from a time before the database had its setting. */
+  public Optional<String> noteWeaker(SqlObject table) {
+    return survivesRegion()
+            && table.definition().body() instanceof TableDefinition
+            && !table.spec().attributes().survivesRegion()
+        ? Optional.of(
+            table.name() + " has survive = 'zone', unlike its database; ALTER TABLE sets it")
+        : Optional.empty();
+  }
+
   public boolean exists() {
     return !state.isDropped();
   }

@@ -8,6 +8,7 @@ import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Dependency;
 import dev.isochrone.sql.schema.Index;
@@ -181,11 +182,21 @@ public final class PrivateSchema {
     Set<TableName> ownNames =
         after.values().stream().map(TableSpec::name).collect(Collectors.toSet());
     if (!before.values().stream().allMatch(table -> has(newest, table))
-        || theirs.stream().anyMatch(table -> ownNames.contains(table.name()))) {
+        || theirs.stream().anyMatch(table -> ownNames.contains(table.name()))
+        || !survivors(newest).equals(survivors(basis))
+        || (!theirs.isEmpty() && !survivors(schema).equals(survivors(basis)))) {
       return Optional.empty();
     }
     return Optional.of(new PrivateSchema(newest, before, after, schema, newest))
         .filter(both -> both.keeps(schema, after.values()) && both.keeps(newest, theirs));
+  }
+
+  /** The databases that pass {@code survive} on. A change of them must see every new table. */
+  private static List<String> survivors(Schema schema) {
+    return schema.databases().stream()
+        .filter(Database::survivesRegion)
+        .map(Database::prefix)
+        .toList();
   }
 
   private static boolean has(Schema schema, TableSpec table) {

@@ -214,10 +214,13 @@ record CommitPlan(
 
   /** The command that commits at the primary, once it has prepared so many parts. */
   TransactionCommand.Commit commit(TransactionId id, int parts, HlcTimestamp prepared) {
-    boolean hasAllIntents =
-        standbys.values().stream().flatMap(List::stream).map(Mutation::key).distinct().count()
-            == shares.values().stream().mapToInt(share -> share.writes().size()).sum();
-    return new TransactionCommand.Commit(id, deciders, parts, prepared, others(), hasAllIntents);
+    return new TransactionCommand.Commit(id, deciders, parts, prepared, others(), hasAllIntents());
+  }
+
+  /** Whether each write goes to a standby before the commit. */
+  boolean hasAllIntents() {
+    return standbys.values().stream().flatMap(List::stream).map(Mutation::key).distinct().count()
+        == shares.values().stream().mapToInt(share -> share.writes().size()).sum();
   }
 
   /**

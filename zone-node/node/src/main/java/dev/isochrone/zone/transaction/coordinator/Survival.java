@@ -62,11 +62,11 @@ record Survival(
   }
 
   /**
-   * Waits until the standbys have what each partition has written at these times. A commit with a
-   * deputy need not, because it has left intents with them.
+   * Waits until the standbys have what each partition has written at these times. A commit that has
+   * left intents for all its writes need not.
    */
   Step<?> await(CommitPlan plan, Map<OriginPartition, HlcTimestamp> stamps) {
-    if (!plan.mustSurvive() || plan.deciders().deputy().isPresent()) {
+    if (!plan.mustSurvive() || plan.hasAllIntents()) {
       return Step.OK;
     }
     TimeLimit end = limit.get();

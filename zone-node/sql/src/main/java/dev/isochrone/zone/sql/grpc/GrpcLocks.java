@@ -6,7 +6,6 @@ import dev.isochrone.api.internal.v1.SqlLocksGrpc;
 import dev.isochrone.api.internal.v1.VisitRequest;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
@@ -15,13 +14,13 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
-import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.sql.lock.AdvisoryHomes;
 import dev.isochrone.zone.sql.lock.Claim;
 import dev.isochrone.zone.sql.lock.LockEnvironment;
 import dev.isochrone.zone.sql.lock.LockPeer;
@@ -29,7 +28,6 @@ import dev.isochrone.zone.sql.lock.Receipt;
 import dev.isochrone.zone.sql.lock.Vote;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +48,7 @@ final class GrpcLocks implements LockEnvironment {
       int formatLevel,
       Map<NodeId, NodeEntry> nodes,
       Map<Region, Set<NodeId>> regions,
-      Set<Region> homes) {
+      AdvisoryHomes homes) {
     static Members of(Directory directory, int formatLevel) {
       Map<NodeId, NodeEntry> nodes = new TreeMap<>();
       Map<Region, Set<NodeId>> regions = new TreeMap<>();
@@ -68,28 +66,7 @@ final class GrpcLocks implements LockEnvironment {
           formatLevel,
           nodes,
           regions,
-          advisoryHomes(directory, regions.keySet(), formatLevel));
-    }
-
-    /**
-     * With automatic failover, each region needs a majority anyway, so all share the advisory
-     * locks. Otherwise the oldest one has them, and can go on by itself.
-     */
-    private static Set<Region> advisoryHomes(
-        Directory directory, Set<Region> serving, int formatLevel) {
-      Set<Region> all = directory.regions().keySet();
-      if (FormatFeature.MAJORITY_LOCKS.isOn(formatLevel)
-          && !directory.overrides().versions().leases().settings().automaticAfter().isZero()
-          && all.size() > 2
-          && serving.size() > all.size() / 2) {
-        return all;
-      }
-      return Set.of(
-          directory.regions().values().stream()
-              .filter(entry -> serving.contains(entry.region()))
-              .min(Comparator.comparing(RegionEntry::origin))
-              .map(RegionEntry::region)
-              .orElse(directory.regions().firstKey()));
+          AdvisoryHomes.of(directory, formatLevel));
     }
   }
 
@@ -135,14 +112,14 @@ final class GrpcLocks implements LockEnvironment {
   }
 
   @Override
-  public Set<Region> advisoryHomes() {
+  public AdvisoryHomes advisoryHomes() {
     return members().homes();
   }
 
   @Override
   public boolean servesAdvisoryHome() {
     int homeVersion = node.directory().get().overrides().versions().current();
-    return advisoryHomes().contains(node.region().region())
+    return advisoryHomes().all().contains(node.region().region())
         && node.controllers().checkLease(homeVersion).isEmpty();
   }
 

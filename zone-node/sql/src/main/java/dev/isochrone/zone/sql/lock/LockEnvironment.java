@@ -39,8 +39,7 @@ public interface LockEnvironment {
     return Sets.intersection(all, some).size() > all.size() / 2;
   }
 
-  /** The regions of which a majority grants advisory locks. It may name failed-over ones. */
-  Set<Region> advisoryHomes();
+  AdvisoryHomes advisoryHomes();
 
   /** Whether this node is in one of them, and may serve it. */
   boolean servesAdvisoryHome();

@@ -61,11 +61,11 @@ public final class LockKeeper implements LockPeer {
   /** The nodes whose claims and visits this one may have forgotten when it restarted. */
   private final Set<NodeId> uncollected = ConcurrentHashMap.newKeySet();
 
-  private final TimeLimit forgottenExpiry;
+  private volatile TimeLimit forgottenExpiry;
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
   @GuardedBy("this")
-  private Set<Region> homes;
+  private AdvisoryHomes homes;
 
   @GuardedBy("this")
   private TimeLimit formerHomeExpiry;
@@ -74,11 +74,15 @@ public final class LockKeeper implements LockPeer {
   public LockKeeper(LockEnvironment cluster, Collection<WeakLocks> weakLocks) {
     this.weakLocks = weakLocks;
     this.cluster = cluster;
-    this.forgottenExpiry = TimeLimit.in(EXPIRY, cluster.ticker());
     this.homes = cluster.advisoryHomes();
     this.formerHomeExpiry = TimeLimit.in(Duration.ZERO, cluster.ticker());
-    uncollected.addAll(cluster.nodes());
-    uncollected.remove(cluster.self());
+    forgetClaims();
+  }
+
+  /** Votes are not valid until all nodes have named their claims, or these have expired. */
+  private void forgetClaims() {
+    forgottenExpiry = TimeLimit.in(EXPIRY, cluster.ticker());
+    uncollected.addAll(Sets.difference(cluster.nodes(), Set.of(cluster.self())));
   }
 
   /** Completes when each node that is not failed over has had the chance to name its locks. */
@@ -314,11 +318,13 @@ public final class LockKeeper implements LockPeer {
   }
 
   private synchronized void followHome() {
-    Set<Region> present = cluster.advisoryHomes();
-    if (!present.equals(homes)) {
-      homes = present;
+    AdvisoryHomes present = cluster.advisoryHomes();
+    if (!present.meets(homes)) {
       formerHomeExpiry = TimeLimit.in(EXPIRY, cluster.ticker());
+    } else if (present.required().isEmpty() && homes.required().isPresent()) {
+      forgetClaims(); // Locks from before the joint quorum may be in its required region alone.
     }
+    homes = present;
   }
 
   private synchronized List<CompletableFuture<Boolean>> expire() {

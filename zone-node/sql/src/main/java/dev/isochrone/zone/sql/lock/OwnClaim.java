@@ -146,7 +146,7 @@ public final class OwnClaim {
       return cluster.nodes();
     }
     Set<NodeId> nodes = new TreeSet<>();
-    cluster.advisoryHomes().forEach(home -> nodes.addAll(nodesOf(home)));
+    cluster.advisoryHomes().all().forEach(home -> nodes.addAll(nodesOf(home)));
     return nodes;
   }
 
@@ -154,9 +154,7 @@ public final class OwnClaim {
     if (get().name().isTable()) {
       return tableHomes.stream().allMatch(home -> cluster.isMajority(nodes, home));
     }
-    Set<Region> homes = cluster.advisoryHomes();
-    return homes.stream().filter(home -> cluster.isMajority(nodes, home)).count()
-        > homes.size() / 2;
+    return cluster.advisoryHomes().isQuorum(home -> cluster.isMajority(nodes, home));
   }
 
   /** Adds nodes outside the table's homes that may hold weak locks on it. */

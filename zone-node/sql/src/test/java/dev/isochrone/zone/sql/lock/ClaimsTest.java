@@ -52,7 +52,7 @@ class ClaimsTest {
   private final Set<Node> stalled = new HashSet<>();
   private Set<Node> brokenLink = Set.of();
   private Set<Node> island = Set.of();
-  private Set<Region> homes = Set.of(EU);
+  private AdvisoryHomes homes = AdvisoryHomes.only(EU);
   private long millis = 1_000;
   private int callCount;
   private Consumer<Runnable> network = Runnable::run;
@@ -134,7 +134,7 @@ class ClaimsTest {
   void home_changes_grantsNothingUntilTheOldLeasesHaveEnded() {
     OwnClaim first = a.tryKey().orElseThrow();
     cutOff.add(d);
-    homes = Set.of(ASIA);
+    homes = AdvisoryHomes.only(ASIA);
     assertThat(d.tryKey()).isEmpty();
     pass(13);
     assertThat(first.isLost()).isTrue();
@@ -292,7 +292,7 @@ class ClaimsTest {
   @Test
   void home_changes_holderThatReachesItKeepsItsLock() {
     OwnClaim held = a.tryKey().orElseThrow();
-    homes = Set.of(ASIA);
+    homes = AdvisoryHomes.only(ASIA);
     pass(20);
     assertThat(held.isLost()).isFalse();
     assertThat(d.tryKey()).isEmpty();
@@ -324,9 +324,28 @@ class ClaimsTest {
     assertThat(e.tryKey()).isPresent();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void homes_becomeAMajorityByAJointQuorum_pauseOnlyIfAHolderIsSilent(boolean isSilent) {
+    Node e = joinThirdHome();
+    homes = AdvisoryHomes.only(EU);
+    pass(14);
+    assertThat(a.tryKey()).isPresent();
+    island = isSilent ? Set.of(a, b, c) : Set.of();
+    homes = new AdvisoryHomes(regions.keySet(), Optional.of(EU));
+    assertThat(e.tryKey()).isEmpty();
+    homes = new AdvisoryHomes(regions.keySet(), Optional.empty());
+    assertThat(e.tryKey()).isEmpty();
+
+    pass(1);
+    assertThat(e.tryKey()).isEmpty();
+    LockName other = new LockName(LockName.Kind.ADVISORY, 2);
+    assertThat(e.tryLock(other, LockMode.EXCLUSIVE).isEmpty()).isEqualTo(isSilent);
+  }
+
   private Node joinThirdHome() {
     regions.put(new Region("us"), Set.of(new NodeId("e")));
-    homes = Set.copyOf(regions.keySet());
+    homes = new AdvisoryHomes(regions.keySet(), Optional.empty());
     Node e = new Node("e");
     pass(14);
     return e;
@@ -453,13 +472,14 @@ class ClaimsTest {
     }
 
     @Override
-    public Set<Region> advisoryHomes() {
+    public AdvisoryHomes advisoryHomes() {
       return homes;
     }
 
     @Override
     public boolean servesAdvisoryHome() {
-      return homes.stream().anyMatch(home -> regions.getOrDefault(home, Set.of()).contains(id));
+      return homes.all().stream()
+          .anyMatch(home -> regions.getOrDefault(home, Set.of()).contains(id));
     }
 
     @Override
