@@ -52,6 +52,9 @@ final class Spreading {
     life.set(table, "locality", isGlobal ? "global" : "by-row");
     List<Relation> spread = new ArrayList<>(isGlobal ? List.of() : inherit(life, table));
     spread.add(table);
+    if (!life.isResident()) { // A life's domain has no heir.
+      life.set(table, "survive", "region");
+    }
     for (int i = 0; i < STEPS; i++) {
       if (!isGlobal) {
         life.ours(
@@ -62,6 +65,7 @@ final class Spreading {
       life.take(life.choose.of(MEANWHILE));
     }
     Reads.verify(life);
+    life.set(table, "survive", "zone");
     for (Relation each : spread) {
       life.set(each, "home", life.choose.of(life.operator.serving()).name());
     }
