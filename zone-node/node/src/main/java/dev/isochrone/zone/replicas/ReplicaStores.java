@@ -49,7 +49,7 @@ public final class ReplicaStores {
 
   ReplicaStores(NodeParts context) {
     this.context = context;
-    this.windows = new TableWindows(context.directory());
+    this.windows = new TableWindows(context.directory(), context::formatLevel);
     this.historyIndexes = new IndexCache(context.config().memory().historyIndexBytes());
     this.budget =
         new MaintenanceBudget(

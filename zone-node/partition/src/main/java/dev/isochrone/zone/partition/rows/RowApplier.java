@@ -567,7 +567,7 @@ public record RowApplier(
       RowChangeSet changes, ConflictRecord late, RoutingRules rules, HlcTimestamp at) {
     if (!late.isWithdrawnLate()
         && !late.winner().stamp().origin().equals(rules.identity().self().origin())) {
-      changes.skipHistory(late.key(), at);
+      changes.noteLateVersion(late, at);
     }
   }
 

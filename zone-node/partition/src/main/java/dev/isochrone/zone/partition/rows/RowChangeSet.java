@@ -99,6 +99,11 @@ public final class RowChangeSet {
     historyChanges.add(history -> history.raiseFloor(key.tableId(), upTo));
   }
 
+  /** Notes that this region may have applied a version that never was the row at its heir. */
+  void noteLateVersion(ConflictRecord late, HlcTimestamp at) {
+    historyChanges.add(history -> history.onLateVersion(late, at));
+  }
+
   /** The conflict record of a version, including the collected changes. */
   Optional<ConflictRecord> conflict(ConflictId id) {
     return conflicts.containsKey(id) ? conflicts.get(id) : rows.conflict(id);

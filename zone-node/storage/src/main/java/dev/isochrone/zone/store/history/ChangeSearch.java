@@ -99,6 +99,7 @@ public final class ChangeSearch {
   private long readBytes;
   private HlcTimestamp upTo;
   private FeedPosition seen;
+  private boolean hasLateVersion;
 
   ChangeSearch(Query query, HistoryLog log, RowHistory history) {
     this.query = query;
@@ -130,6 +131,11 @@ public final class ChangeSearch {
         ChangeRun.take(
             changes, FeedPosition.endOf(upTo), query.limit, () -> readBytes > readBytesMax);
     return new Found(run, seen.min(run.upTo()));
+  }
+
+  /** Whether the found changes have a lost write that this replica can't correct in time. */
+  boolean hasLateVersion() {
+    return hasLateVersion;
   }
 
   /** Lowers {@link #upTo} until few blocks have changes up to it, and returns these. */
@@ -222,6 +228,7 @@ public final class ChangeSearch {
           arrival.last.merge().orElseThrow().row());
     }
     StoredRow after = findRow(new RowAndVersion(key, entry.arrived()));
+    hasLateVersion |= history.isLate(entry, after);
     boolean isInOrder = entry.arrivedAt().isAfter(view.series().disorderedUpTo());
     readBytes += entry.isOvertaken() ? HistoryConfig.BLOCK_BYTES : 0;
     Optional<StoredRow> before = isInOrder ? entry.row() : history.findBefore(entry);

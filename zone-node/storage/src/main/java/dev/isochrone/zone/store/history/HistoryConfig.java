@@ -1,9 +1,13 @@
 package dev.isochrone.zone.store.history;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.server.encryption.Keyring;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * What a replica's history needs from its node.
@@ -31,6 +35,19 @@ public record HistoryConfig(
     /** Whether a region is known to hold all rows of a table before a departure ends. */
     default boolean hasAllRowsBefore(Departure departure, int tableId, Origin holder) {
       return true;
+    }
+
+    /**
+     * The cut whose failover takes back such a version, if its row was inherited: the failed region
+     * wrote it between the cut and its end. A cut that is open may turn out not to concern it.
+     */
+    default Optional<Cut> findCut(int tableId, Version version, HlcTimestamp time) {
+      return Optional.empty();
+    }
+
+    /** Whether all nodes that may copy this history hide the versions of {@link #findCut}. */
+    default boolean hidesLateVersions() {
+      return false;
     }
   }
 

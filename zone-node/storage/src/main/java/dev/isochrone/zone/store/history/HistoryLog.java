@@ -9,7 +9,10 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SplitProgress;
@@ -81,37 +84,50 @@ public final class HistoryLog {
 
   private volatile boolean isClosed;
 
-  @GuardedBy("this") private final Map<Integer, Table> tables = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<Integer, Table> tables = new HashMap<>();
 
-  @GuardedBy("this") private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
 
-  @GuardedBy("this") private long unsyncedBytes;
+  @GuardedBy("this")
+  private long unsyncedBytes;
 
   /** Segments whose files are yet to be deleted. */
-  @GuardedBy("this") private final List<Segment> dropped = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<Segment> dropped = new ArrayList<>();
 
-  @GuardedBy("this") private int bufferedBytes;
+  @GuardedBy("this")
+  private int bufferedBytes;
 
-  @GuardedBy("this") private long segmentBytes;
+  @GuardedBy("this")
+  private long segmentBytes;
 
   /** No segment leaves its window before this time, unless a window changes. */
-  @GuardedBy("this") private long nextExpiryMillis;
+  @GuardedBy("this")
+  private long nextExpiryMillis;
 
   /** The oldest first. A merge can add one while the history of an earlier one is being copied. */
-  @GuardedBy("this") private final List<Gap> gaps = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<Gap> gaps = new ArrayList<>();
 
-  @GuardedBy("this") private PartitionMetadata applied;
+  @GuardedBy("this")
+  private PartitionMetadata applied;
 
   /** The last log entry that history has seen. It is ahead of {@link #applied} during a replay. */
-  @GuardedBy("this") private LogPosition seen;
+  @GuardedBy("this")
+  private LogPosition seen;
 
-  @GuardedBy("this") private long failures;
+  @GuardedBy("this")
+  private long failures;
 
   /** Counts the changes of multi-master rows in the present log entry. */
-  @GuardedBy("this") private int mergeSteps;
+  @GuardedBy("this")
+  private int mergeSteps;
 
   /** For each region that departs: the tables of which this region had all rows before. */
-  @GuardedBy("this") private final SetMultimap<Origin, Integer> wholeTables = HashMultimap.create();
+  @GuardedBy("this")
+  private final SetMultimap<Origin, Integer> wholeTables = HashMultimap.create();
 
   /** Continues from the files, for a store that was opened with this metadata. */
   public HistoryLog(HistoryConfig config, PartitionMetadata stored) {
@@ -175,6 +191,35 @@ public final class HistoryLog {
     table.series = table.series.withFloor(to);
   }
 
+  /**
+   * Apply thread: this replica may have a version that a failover has lost. Readers recognise those
+   * of a cut. For any other, the table's history begins anew at this time.
+   */
+  public void onLateVersion(ConflictRecord late, HlcTimestamp at) {
+    int tableId = late.key().tableId();
+    if (!config.windows().hidesLateVersions()
+        || findCut(tableId, late.loser().version(), late.loser().time(), late.winner()).isEmpty()) {
+      raiseFloor(tableId, at);
+    }
+  }
+
+  /** Whether {@link #findCut} may find one. */
+  boolean isOfCut(int tableId, StoredRow row) {
+    return config.windows().findCut(tableId, row.version(), row.time()).isPresent();
+  }
+
+  /**
+   * The cut that takes back a version of a row, given a greater version from after its failover.
+   */
+  Optional<Cut> findCut(int tableId, Version version, HlcTimestamp time, Version greater) {
+    return greater.homeEpoch() == version.homeEpoch()
+        ? Optional.empty()
+        : config
+            .windows()
+            .findCut(tableId, version, time)
+            .filter(cut -> greater.homeEpoch() >= cut.since());
+  }
+
   /** Apply thread: ends a log entry, after which the partition has this metadata. */
   public synchronized void endEntry(PartitionMetadata next) {
     PartitionMetadata before = applied;
@@ -198,7 +243,8 @@ public final class HistoryLog {
   }
 
   /** A removal can bring rows whose earlier versions have reached only other regions. */
-  @GuardedBy("this") private void onNextStage(Departure departure) {
+  @GuardedBy("this")
+  private void onNextStage(Departure departure) {
     Set<Integer> whole = wholeTables.get(departure.origin());
     for (int id : tableIds()) {
       if (config
@@ -211,7 +257,8 @@ public final class HistoryLog {
     }
   }
 
-  @GuardedBy("this") private boolean isReplaying() {
+  @GuardedBy("this")
+  private boolean isReplaying() {
     return seen.contains(applied.applied()) && seen.isAfter(applied.applied());
   }
 
@@ -376,7 +423,8 @@ public final class HistoryLog {
   }
 
   /** A gap is stored as floors: after a restart nothing closes it. */
-  @GuardedBy("this") private Manifest manifest() {
+  @GuardedBy("this")
+  private Manifest manifest() {
     SortedMap<Integer, Series> all = new TreeMap<>();
     floors(HlcTimestamp.MAX).forEach((id, floor) -> all.put(id, table(id).series.withFloor(floor)));
     return new Manifest(seen, all);

@@ -12,6 +12,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -49,6 +50,11 @@ public final class RowHistory {
           RefusalCode.NOT_READY,
           "the rows are new on this node, which is still copying their history",
           Duration.ofSeconds(1));
+
+  private static final Refusal LATE =
+      Refusal.of(
+          RefusalCode.HISTORY_GONE,
+          "this region's history has a write that a failover has lost; read in the region that was the heir, or as of a time before the failover or after its end");
 
   private final HistoryLog log;
   private final Segments segments;
@@ -140,7 +146,8 @@ public final class RowHistory {
               && near.covers(at)
               && near.greater().equals(newest.version())
               && !near.isErased()
-              && !maySkipVersions(near, at))
+              && !maySkipVersions(near, at)
+              && !isLate(near, newest, at))
           ? Outcome.done(near.row())
           : search(() -> RowHistory.this.findOld(key, newest, at, read -> block = read));
     }
@@ -184,10 +191,49 @@ public final class RowHistory {
               "a lost region may have written versions then that never arrived here; read as of an earlier time, or after "
                   + Instant.ofEpochMilli(found.get().until().millis())));
     }
+    if (found.isPresent() && isLate(found.get(), newest, at)) {
+      return Outcome.refused(LATE);
+    }
     Erasures erasures = new Erasures(segments, view);
     return found.isPresent()
         ? Outcome.done(found.get().row().filter(row -> !erasures.hides(key, row)))
         : gone(key.tableId(), newest.time());
+  }
+
+  /**
+   * The heir has replaced all lost versions by the end of its cut. Other regions get the late ones
+   * too, and the heir's correction only when the failed region returns.
+   */
+  private boolean isLate(OldVersion entry, StoredRow newest, HlcTimestamp at) {
+    return entry
+        .row()
+        .flatMap(row -> endOfCut(entry.key(), row, newest))
+        .filter(end -> !end.isAfter(at))
+        .isPresent();
+  }
+
+  /**
+   * Whether a feed would show a lost version that no later change corrects by the end of its cut.
+   */
+  boolean isLate(OldVersion arrival, StoredRow row) {
+    StoredKey key = arrival.key();
+    if (!log.isOfCut(key.tableId(), row)) {
+      return false;
+    }
+    Optional<StoredRow> newest = newest(key);
+    Optional<HlcTimestamp> end = newest.flatMap(last -> endOfCut(key, row, last));
+    return end.isPresent()
+        && asOf(key, newest, end.get())
+            .toOptional()
+            .flatMap(then -> then)
+            .filter(
+                then -> !row.time().isAfter(arrival.isOvertaken() ? then.time() : then.stampedAt()))
+            .isEmpty();
+  }
+
+  private Optional<HlcTimestamp> endOfCut(StoredKey key, StoredRow row, StoredRow newest) {
+    return log.findCut(key.tableId(), row.version(), row.time(), newest.version())
+        .flatMap(Cut::endedAt);
   }
 
   /**
@@ -329,7 +375,12 @@ public final class RowHistory {
 
   /** Finds the next changes of a feed. The caller then checks the table's {@link #floor}. */
   public Outcome<ChangeSearch.Found> findChanges(ChangeSearch.Query query) {
-    return search(() -> Outcome.done(new ChangeSearch(query, log, this).run()));
+    return search(
+        () -> {
+          ChangeSearch changes = new ChangeSearch(query, log, this);
+          ChangeSearch.Found found = changes.run();
+          return changes.hasLateVersion() ? Outcome.refused(LATE) : Outcome.done(found);
+        });
   }
 
   Optional<StoredRow> newest(StoredKey key) {

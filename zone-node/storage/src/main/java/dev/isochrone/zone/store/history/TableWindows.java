@@ -1,15 +1,26 @@
 package dev.isochrone.zone.store.history;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Finds the history windows of tables by their ids, in the newest directory. Thread-safe. */
-public record TableWindows(Supplier<Directory> directory) implements HistoryConfig.Windows {
+public record TableWindows(Supplier<Directory> directory, IntSupplier formatLevel)
+    implements HistoryConfig.Windows {
+  /** For a cluster whose nodes all have this release. */
+  public TableWindows(Supplier<Directory> directory) {
+    this(directory, FormatFeature.EXACT_LOSSES::level);
+  }
+
   /** ZERO if the table keeps no history, was dropped, or is not known here yet. */
   @Override
   public Duration apply(int tableId) {
@@ -31,5 +42,24 @@ public record TableWindows(Supplier<Directory> directory) implements HistoryConf
                 table.placement().copies().isAll()
                     || (region.isPresent() && now.holdsDomain(table, region.get())))
         .isPresent();
+  }
+
+  @Override
+  public Optional<Cut> findCut(int tableId, Version version, HlcTimestamp time) {
+    Directory now = directory.get();
+    for (Cut cut : now.overrides().versions().cuts()) {
+      if (version.homeEpoch() < cut.since()
+          && (cut.isOpen() ? cut.at().stream().allMatch(time::isAfter) : cut.hides(time))
+          && now.regionName(version.stamp().origin()).equals(Optional.of(cut.region()))
+          && now.table(tableId).filter(table -> table.attributes().isTransactional()).isPresent()) {
+        return Optional.of(cut);
+      }
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean hidesLateVersions() {
+    return FormatFeature.EXACT_LOSSES.isOn(formatLevel.getAsInt());
   }
 }
