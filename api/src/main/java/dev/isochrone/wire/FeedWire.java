@@ -16,6 +16,7 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.table.DomainName;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Converts the requests and pages of feeds to and from protobuf. */
@@ -40,6 +41,7 @@ public final class FeedWire {
             .setWaitMillis((int) request.waitMax().toMillis())
             .setPacked(true);
     scope.prefix().map(ScanWire::components).ifPresent(proto::setPrefix);
+    scope.withoutHomes().forEach(home -> proto.addWithoutHome(home.name()));
     if (request.start() instanceof FeedStart.Token start) {
       proto.setToken(ProtoBytes.toProto(start.token()));
     } else if (request.start() instanceof FeedStart.Moment start) {
@@ -76,7 +78,10 @@ public final class FeedWire {
         FieldPath.of("shard").construct(() -> new FeedScope.Shard(request.getShard(), shards)),
         request.getOrder() == ReadFeedRequest.Order.TRANSACTION
             ? FeedOrder.TRANSACTION
-            : FeedOrder.REGION);
+            : FeedOrder.REGION,
+        Set.copyOf(
+            FieldPath.of("without_home")
+                .list(request.getWithoutHomeList(), (name, path) -> path.region(name))));
   }
 
   private static FeedStart start(ReadFeedRequest request) throws RefusedException {

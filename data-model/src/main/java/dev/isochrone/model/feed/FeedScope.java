@@ -1,6 +1,7 @@
 package dev.isochrone.model.feed;
 
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
@@ -8,7 +9,10 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.DomainName;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
 /**
@@ -17,9 +21,14 @@ import java.util.zip.CRC32C;
  * @param prefix only rows whose key begins with these components
  * @param domain only rows of this domain. A table with residency by home needs it, unless the
  *     prefix has a whole partition key
+ * @param withoutHomes the feed lacks the rows of these homes, and does not wait for them
  */
 public record FeedScope(
-    Optional<Key> prefix, Optional<DomainName> domain, Shard shard, FeedOrder order) {
+    Optional<Key> prefix,
+    Optional<DomainName> domain,
+    Shard shard,
+    FeedOrder order,
+    Set<Region> withoutHomes) {
   /** All rows, by region. */
   public static final FeedScope ALL =
       new FeedScope(Optional.empty(), Optional.empty(), Shard.WHOLE, FeedOrder.REGION);
@@ -50,20 +59,34 @@ public record FeedScope(
     }
   }
 
+  public FeedScope {
+    withoutHomes = Collections.unmodifiableSortedSet(new TreeSet<>(withoutHomes));
+  }
+
+  /** A scope with the rows of all homes. */
+  public FeedScope(
+      Optional<Key> prefix, Optional<DomainName> domain, Shard shard, FeedOrder order) {
+    this(prefix, domain, shard, order, Set.of());
+  }
+
+  public FeedScope without(Set<Region> homes) {
+    return new FeedScope(prefix, domain, shard, order, homes);
+  }
+
   public FeedScope withPrefix(Key first) {
-    return new FeedScope(Optional.of(first), domain, shard, order);
+    return new FeedScope(Optional.of(first), domain, shard, order, withoutHomes);
   }
 
   public FeedScope inDomain(DomainName name) {
-    return new FeedScope(prefix, Optional.of(name), shard, order);
+    return new FeedScope(prefix, Optional.of(name), shard, order, withoutHomes);
   }
 
   public FeedScope with(Shard part) {
-    return new FeedScope(prefix, domain, part, order);
+    return new FeedScope(prefix, domain, part, order, withoutHomes);
   }
 
   public FeedScope with(FeedOrder other) {
-    return new FeedScope(prefix, domain, shard, other);
+    return new FeedScope(prefix, domain, shard, other, withoutHomes);
   }
 
   /** The rows of all shards and domains. */
@@ -83,6 +106,7 @@ public record FeedScope(
             .u8(shard.count)
             .string(order.name())
             .toArray());
+    withoutHomes.forEach(home -> sum.update(new ByteWriter().string(home.name()).toArray()));
     return (int) sum.getValue();
   }
 }

@@ -20,6 +20,7 @@ import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.placement.Succession;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.routing.RowRouter;
@@ -68,6 +69,7 @@ record FeedRows(
                 () ->
                     TableHomes.of(directory, table).stream()
                         .filter(home -> directory.mayHold(table, home.region(), region))
+                        .filter(home -> !scope.withoutHomes().contains(home.region()))
                         .toList());
     return new FeedRows(directory, region, table, scope, place, homes);
   }
@@ -142,7 +144,21 @@ record FeedRows(
     int slot = key.slot().orElseThrow().number();
     return isInShard(new SlotRange(slot, slot))
         && place.contains(key)
-        && !RowRouter.isOfOtherDomain(directory, table, key, region);
+        && !RowRouter.isOfOtherDomain(directory, table, key, region)
+        && (scope.withoutHomes().isEmpty()
+            || isMultiMaster()
+            || Succession.home(directory, table, key)
+                .filter(scope.withoutHomes()::contains)
+                .isEmpty());
+  }
+
+  /** Whether rows have come from a home that the feed leaves out, after a home version. */
+  boolean hasGainedRowsAfter(int version) {
+    return homes.stream()
+        .anyMatch(
+            home ->
+                scope.withoutHomes().stream()
+                    .anyMatch(left -> home.former().getOrDefault(left, 0) > version));
   }
 
   /** The regions that may have written the rows, now or earlier. */

@@ -108,6 +108,8 @@ final class FeedTokens {
         && token.homeVersion() < rows.table().versions().rule()
         && rows.table().isRelocated()) {
       throw ReplicaFeed.gone("a relocation may have brought rows into the domain, or out of it");
+    } else if (rows.hasGainedRowsAfter(token.homeVersion())) {
+      throw ReplicaFeed.gone("rows have come from a home that the feed leaves out");
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.feed;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.ChecksummedFormat;
@@ -12,6 +13,8 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.zone.store.history.ChangeRun;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Asks a replica for its part of a page.
@@ -35,33 +38,43 @@ public record PartQuery(
   /** Encodes the query. The replica's region stands for the domain. */
   public Bytes encode() {
     return FORMAT.encode(
-        out ->
-            out.u32(partition)
-                .u64(layoutVersion)
-                .u32(homeVersion)
-                .bytes(scope.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY))
-                .u8(scope.shard().index())
-                .u8(scope.shard().count())
-                .u8(scope.order() == FeedOrder.TRANSACTION ? 1 : 0)
-                .bytes(token.encode())
-                .u32(limit.changesMax())
-                .u32(limit.bytesMax())
-                .hlc(closeUpTo));
+        out -> {
+          out.u32(partition)
+              .u64(layoutVersion)
+              .u32(homeVersion)
+              .bytes(scope.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY))
+              .u8(scope.shard().index())
+              .u8(scope.shard().count())
+              .u8(scope.order() == FeedOrder.TRANSACTION ? 1 : 0)
+              .bytes(token.encode())
+              .u32(limit.changesMax())
+              .u32(limit.bytesMax())
+              .hlc(closeUpTo);
+          scope.withoutHomes().forEach(home -> out.string(home.name()));
+        });
   }
 
   public static PartQuery decode(Bytes bytes) throws FormatException {
     ByteReader in = FORMAT.decode(bytes);
-    PartQuery query =
-        new PartQuery(
-            in.nonNegativeInt("partition"),
-            in.nonNegativeLong("layout version"),
-            in.nonNegativeInt("home version"),
-            decodeScope(in),
-            FeedToken.decode(in.bytes()),
-            new ChangeRun.Limit(in.nonNegativeInt("changes"), in.nonNegativeInt("bytes")),
-            in.hlc());
-    in.checkEnd(FORMAT.name());
-    return query;
+    int partition = in.nonNegativeInt("partition");
+    long layoutVersion = in.nonNegativeLong("layout version");
+    int homeVersion = in.nonNegativeInt("home version");
+    FeedScope scope = decodeScope(in);
+    FeedToken token = FeedToken.decode(in.bytes());
+    var limit = new ChangeRun.Limit(in.nonNegativeInt("changes"), in.nonNegativeInt("bytes"));
+    HlcTimestamp closeUpTo = in.hlc();
+    Set<Region> withoutHomes = new TreeSet<>();
+    while (in.remaining() > 0) { // A node of 0.4.0 refuses a query that has any.
+      withoutHomes.add(new Region(in.string()));
+    }
+    return new PartQuery(
+        partition,
+        layoutVersion,
+        homeVersion,
+        scope.without(withoutHomes),
+        token,
+        limit,
+        closeUpTo);
   }
 
   private static FeedScope decodeScope(ByteReader in) throws FormatException {
