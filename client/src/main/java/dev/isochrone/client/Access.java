@@ -183,7 +183,8 @@ public final class Access {
                 AccessGrpc.getWhoAmIMethod(),
                 WhoAmIRequest.getDefaultInstance(),
                 AccessWire::fromProto),
-        answer -> obeys(answer, change));
+        answer -> obeys(answer, change),
+        region -> true);
   }
 
   private static boolean obeys(Outcome<CallerInfo> answer, Change change) {

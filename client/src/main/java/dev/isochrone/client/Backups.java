@@ -34,6 +34,7 @@ import dev.isochrone.wire.cluster.TableAttributesWire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -102,6 +103,14 @@ public final class Backups {
    */
   public Feed feed(TableName table, FeedScope scope, FeedStart start) {
     return client.feed(table, scope, start).stored();
+  }
+
+  /**
+   * Makes the client ask these regions last, as if they were failed over, until the next call. A
+   * region that is cut off from the others still answers, but its copies stand still.
+   */
+  public void avoid(Set<Region> regions) {
+    directories.avoid(regions);
   }
 
   /** The region whose copy of a multi-master table this client reads. */

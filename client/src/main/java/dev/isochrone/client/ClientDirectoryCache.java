@@ -50,11 +50,17 @@ final class ClientDirectoryCache implements AutoCloseable {
   private volatile RoutingTable routingTable;
   private volatile List<NodeId> suspected = List.of();
 
-  @GuardedBy("this") private @Nullable TimeLimit nextCheck;
+  @GuardedBy("this")
+  private @Nullable TimeLimit nextCheck;
 
-  @GuardedBy("this") private int checks;
+  @GuardedBy("this")
+  private int checks;
 
-  @GuardedBy("this") private @Nullable TimeLimit nextLayoutCheck;
+  @GuardedBy("this")
+  private Set<Region> avoided = Set.of();
+
+  @GuardedBy("this")
+  private @Nullable TimeLimit nextLayoutCheck;
 
   /**
    * Starts with this first version of the directory.
@@ -225,22 +231,29 @@ final class ClientDirectoryCache implements AutoCloseable {
     Directory directory = directory();
     if (fetched.cluster().id().equals(directory.cluster().id())
         && fetched.version() > directory.version()) {
-      routingTable = new RoutingTable(fetched, localRegion);
+      routingTable = new RoutingTable(fetched, localRegion, avoided);
       directoryFile.ifPresent(file -> file.save(fetched));
+    }
+  }
+
+  /** See {@link Backups#avoid}. */
+  synchronized void avoid(Set<Region> regions) {
+    if (!regions.equals(avoided)) {
+      avoided = Set.copyOf(regions);
+      routingTable = new RoutingTable(directory(), localRegion, avoided);
     }
   }
 
   /**
    * Returns the configured endpoints followed by all nodes, those of the caller's region first.
-   * Nodes of regions that are failed over come last.
+   * Nodes of regions that are failed over or avoided come last.
    */
   List<Address> servers() {
     Set<Address> servers = new LinkedHashSet<>(endpoints);
     routingTable.allNodes(/* rotation= */ 0).forEach(node -> servers.add(Address.of(node)));
-    Directory directory = directory();
     List<Address> failed =
-        directory.overrides().versions().failovers().keySet().stream()
-            .flatMap(region -> directory.region(region).stream())
+        directory().regions().values().stream()
+            .filter(region -> routingTable.isAvoided(region.region()))
             .flatMap(region -> region.nodes().values().stream())
             .map(node -> Address.of(node.client()))
             .toList();

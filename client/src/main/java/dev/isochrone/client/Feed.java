@@ -19,6 +19,7 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.FeedWire;
 import dev.isochrone.wire.FieldPath;
@@ -172,7 +173,10 @@ public final class Feed {
     }
   }
 
-  /** Each region has its own history, so the others are asked if one lacks changes. */
+  /**
+   * Each region has its own history, so the others are asked if one lacks changes. A failed-over
+   * region is not: it may not know that yet, and would continue with its lost writes.
+   */
   private FeedPage ask(FeedRequest request, TimeLimit deadline) throws RefusedException {
     List<Endpoint> nodes = candidates();
     try {
@@ -182,7 +186,7 @@ public final class Feed {
         throw e;
       }
       RefusedException failure = e;
-      for (Endpoint node : nodes) {
+      for (Endpoint node : nodes.stream().filter(each -> !isFailedOver(each)).toList()) {
         try {
           return ask(List.of(node), request, FailoverCall.attemptDeadline(deadline));
         } catch (RefusedException other) { // A node that may soon serve the feed has the last word.
@@ -191,6 +195,13 @@ public final class Feed {
       }
       throw failure;
     }
+  }
+
+  private boolean isFailedOver(Endpoint node) {
+    Directory directory = client.directory();
+    return directory.overrides().versions().failovers().keySet().stream()
+        .flatMap(region -> directory.region(region).stream())
+        .anyMatch(region -> region.nodes().containsKey(node.node()));
   }
 
   private FeedPage ask(List<Endpoint> nodes, FeedRequest request, TimeLimit deadline)

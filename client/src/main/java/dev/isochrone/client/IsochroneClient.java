@@ -323,7 +323,7 @@ public final class IsochroneClient implements AutoCloseable {
   /** Waits until this client and the nodes that answer have a change, or the timeout has passed. */
   void awaitDirectory(Predicate<Directory> hasChange) throws InterruptedException {
     TimeLimit deadline = newDeadline();
-    while (!(fetchDirectories(nodes(), deadline).values().stream().allMatch(hasChange)
+    while (!(fetchDirectories(nodes(this::counts), deadline).values().stream().allMatch(hasChange)
             && hasChange.test(directory()))
         && !deadline.isExpired()) {
       pause(POLL_MILLIS);
@@ -744,9 +744,14 @@ public final class IsochroneClient implements AutoCloseable {
     return pending;
   }
 
-  /** Asks the nodes until each has confirmed, and returns those that have not at the deadline. */
+  /**
+   * Asks the nodes until those of the awaited regions have confirmed, or the timeout has passed.
+   * Returns all that have not confirmed.
+   */
   <V> SortedSet<NodeId> awaitNodes(
-      BiFunction<List<NodeEntry>, TimeLimit, Map<NodeId, V>> ask, Predicate<V> confirms)
+      BiFunction<List<NodeEntry>, TimeLimit, Map<NodeId, V>> ask,
+      Predicate<V> confirms,
+      Predicate<Region> awaited)
       throws InterruptedException {
     TimeLimit deadline = newDeadline();
     SortedMap<NodeId, NodeEntry> missing = new TreeMap<>();
@@ -759,11 +764,17 @@ public final class IsochroneClient implements AutoCloseable {
                   missing.remove(node);
                 }
               });
-      if (missing.isEmpty() || deadline.isExpired()) {
+      if (nodes(awaited).stream().noneMatch(node -> missing.containsKey(node.id()))
+          || deadline.isExpired()) {
         return Collections.unmodifiableSortedSet(new TreeSet<>(missing.keySet()));
       }
       pause(POLL_MILLIS);
     }
+  }
+
+  /** Whether changes of the directory wait for a region's nodes. */
+  boolean counts(Region region) {
+    return directory().overrides().versions().counts(region);
   }
 
   /** Returns the nodes of all regions. */

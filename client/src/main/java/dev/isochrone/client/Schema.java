@@ -354,7 +354,7 @@ public final class Schema {
 
   /**
    * Waits until a change has reached every node and this client, for at most the configured
-   * timeout.
+   * timeout. It does not wait for the nodes of a failed-over region, but may return them.
    *
    * @param hasChange whether a directory contains the change
    * @return the nodes that had not received the change or did not answer by the timeout, in
@@ -362,7 +362,7 @@ public final class Schema {
    */
   public SortedSet<NodeId> awaitPropagation(Predicate<Directory> hasChange)
       throws InterruptedException {
-    return client.awaitNodes(client::fetchDirectories, hasChange);
+    return client.awaitNodes(client::fetchDirectories, hasChange, client::counts);
   }
 
   /**

@@ -37,6 +37,7 @@ public final class RoutingTable {
   private final Map<Region, List<RegionReplicas>> nearestFirst = new HashMap<>();
   private final Map<NodeId, RegionEntry> regionsOfNodes = new HashMap<>();
   private final Region localRegion;
+  private final Set<Region> avoided;
 
   /** The partition replicas of one region; {@code replicas} is indexed by partition id. */
   private record RegionReplicas(RegionEntry region, List<PartitionReplicas> replicas) {
@@ -50,6 +51,12 @@ public final class RoutingTable {
    * of the directory.
    */
   public RoutingTable(Directory directory, Region localRegion) {
+    this(directory, localRegion, Set.of());
+  }
+
+  /** The same for a client that avoids some regions as if they were failed over. */
+  public RoutingTable(Directory directory, Region localRegion, Set<Region> avoided) {
+    this.avoided = Set.copyOf(avoided);
     this.directory = directory;
     this.localRegion = localRegion;
     this.tables = new HashMap<>(directory.tables());
@@ -78,13 +85,14 @@ public final class RoutingTable {
     order.addAll(regions.keySet());
     order.retainAll(regions.keySet());
     return order.stream()
-        .sorted(Comparator.comparing(this::isFailedOver))
+        .sorted(Comparator.comparing(this::isAvoided))
         .map(this::regionReplicas)
         .toList();
   }
 
-  private boolean isFailedOver(Region region) {
-    return directory.overrides().versions().isFailedOver(region);
+  /** Whether the region is asked only for what no other can answer. */
+  public boolean isAvoided(Region region) {
+    return avoided.contains(region) || directory.overrides().versions().isFailedOver(region);
   }
 
   private RegionReplicas regionReplicas(Region region) {
@@ -116,7 +124,7 @@ public final class RoutingTable {
    */
   public Region servingRegion(TableSpec table) {
     Region region = directory.servingRegion(table, localRegion);
-    return isFailedOver(region)
+    return isAvoided(region)
         ? Succession.heir(directory, table, region, Optional.empty()).orElse(region)
         : region;
   }
