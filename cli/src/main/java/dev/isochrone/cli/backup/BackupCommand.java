@@ -16,11 +16,13 @@ import dev.isochrone.cli.command.PrintingCommand;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.server.config.DurationText;
 import dev.isochrone.server.encryption.WrappingKey;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -76,7 +78,7 @@ public final class BackupCommand extends CommandGroup {
     ExitCode run(Archive archive) throws Exception {
       Backup backup = Backup.read(archive);
       Manifest.Source source = backup.manifest().source();
-      output.print(
+      CommandOutput result =
           new CommandOutput()
               .table("tables", columns(backup), backup.manifest().tablesOfUsers())
               .line("")
@@ -84,7 +86,23 @@ public final class BackupCommand extends CommandGroup {
               .text("all tables", Backup.describe(backup.moments()))
               .json("cluster", source.cluster().hex())
               .json("domain", source.domain())
-              .json("restorable", toJson(backup.moments())));
+              .json("restorable", toJson(backup.moments()));
+      List<Set<Region>> outages =
+          backup.outages().stream()
+              .filter(away -> !backup.momentsOnlyWithout(away).isEmpty())
+              .toList();
+      outages.forEach(
+          away ->
+              result.text(
+                  "with " + Backup.optionFor(away),
+                  Backup.describe(backup.momentsOnlyWithout(away))));
+      output.print(
+          result.json(
+              "without_latest",
+              new TableColumns<Set<Region>>()
+                  .json("regions", List::copyOf)
+                  .json("restorable", away -> toJson(backup.momentsOnlyWithout(away)))
+                  .toJson(outages)));
       return ExitCode.DONE;
     }
 

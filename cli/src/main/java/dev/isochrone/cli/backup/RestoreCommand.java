@@ -16,9 +16,11 @@ import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
 import dev.isochrone.cli.row.MomentText;
+import dev.isochrone.cli.sql.TableChecks;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -28,6 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -85,6 +89,20 @@ public final class RestoreCommand extends ClientCommand {
   private Map<String, String> regions = Map.of();
 
   @Option(
+      names = "--without-latest",
+      paramLabel = "REGION",
+      description =
+          "Allow a moment at which this region was away. Its rows are then as of the start of its outage, and transactions over regions can be torn; can be repeated.")
+  private List<String> awayRegions = List.of();
+
+  @Option(
+      names = "--sql-port",
+      paramLabel = "PORT",
+      description =
+          "The nodes' port for SQL, for the checks after --without-latest (default: 4 above that for clients).")
+  private Optional<Integer> sqlPort = Optional.empty();
+
+  @Option(
       names = "--erased-subject",
       paramLabel = "NAME",
       description =
@@ -124,9 +142,35 @@ public final class RestoreCommand extends ClientCommand {
               "restoring the moment %s (%s)"
                   .formatted(restore.moment(), MomentText.time(restore.moment())));
       err().flush();
-      print(restore.run());
+      Restore.Result result = restore.run();
+      CommandOutput text = describe(result);
+      ExitCode exit =
+          result.wholeMoment().equals(result.moment())
+              ? ExitCode.DONE
+              : repair(result, text.line(""));
+      output.print(text);
+      return exit;
     }
-    return ExitCode.DONE;
+  }
+
+  /** Repairs the indexes of the restored tables, and reports what else torn transactions left. */
+  private ExitCode repair(Restore.Result result, CommandOutput text)
+      throws InputException, RefusedException {
+    var checks =
+        new TableChecks(connect().refreshDirectory(), connection.clientConfig(), sqlPort, err());
+    Set<TableName> restored =
+        result.tables().stream().map(Restore.Restored::table).collect(Collectors.toSet());
+    var checked =
+        checks.select("", "").stream()
+            .filter(table -> restored.contains(table.spec().name()))
+            .toList();
+    checks.checkIndexes(checked, /* repairs= */ true);
+    checks.checkForeignKeys(checked);
+    return checks.report(text).stream()
+        .filter(code -> code != ExitCode.DONE)
+        .sorted()
+        .findFirst()
+        .orElse(ExitCode.DONE);
   }
 
   private RestoreOrder order() throws InputException {
@@ -152,8 +196,12 @@ public final class RestoreCommand extends ClientCommand {
                       new InputException(
                           "--waive takes access-control, erasures, changed-keys, foreign-keys, domain or transit")));
     }
+    Set<Region> away = new TreeSet<>();
+    for (String name : awayRegions) {
+      away.add(Inputs.region("--without-latest ", name));
+    }
     return new RestoreOrder(
-        moment, names(), new RegionMap(successors), Set.copyOf(erasedSubjects), waived);
+        moment, names(), new RegionMap(successors), Set.copyOf(erasedSubjects), waived, away);
   }
 
   private Map<TableName, TableName> names() throws InputException {
@@ -174,13 +222,13 @@ public final class RestoreCommand extends ClientCommand {
     return names;
   }
 
-  private void print(Restore.Result result) {
+  private static CommandOutput describe(Restore.Result result) {
     CommandOutput all = new CommandOutput().table("tables", TABLES, result.tables()).line("");
     result.notes().forEach(note -> all.text("note", note));
-    output.print(
-        all.text("restored to", MomentText.time(result.moment()) + ", moment " + result.moment())
-            .json("time", MomentText.time(result.moment()))
-            .json("as_of", result.moment().toString())
-            .json("notes", result.notes()));
+    return all.text("restored to", MomentText.time(result.moment()) + ", moment " + result.moment())
+        .json("time", MomentText.time(result.moment()))
+        .json("as_of", result.moment().toString())
+        .json("whole_up_to", MomentText.time(result.wholeMoment()))
+        .json("notes", result.notes());
   }
 }

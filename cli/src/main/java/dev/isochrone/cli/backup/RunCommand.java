@@ -31,6 +31,7 @@ import dev.isochrone.server.encryption.WrappingKey;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -236,17 +237,26 @@ final class RunCommand extends ClientCommand {
     progress.problems().forEach(problem -> err().println("waiting: " + problem));
     err().flush();
     Optional<String> newest = progress.restorable().map(MomentText::time);
+    Optional<String> partly = progress.restorableWithout().map(MomentText::time);
     output.printLine(
-        "saved %s rows; %s%s"
+        "saved %s rows; %s%s%s"
             .formatted(
                 progress.rows(),
                 newest.map(time -> "restorable up to " + time).orElse("nothing is restorable yet"),
+                partly
+                    .map(
+                        time ->
+                            ", and with %s up to %s"
+                                .formatted(Backup.optionFor(progress.away()), time))
+                    .orElse(""),
                 progress.copying().isEmpty()
                     ? ""
                     : "; copying " + OutputValue.text(progress.copying())),
         new CommandOutput()
             .json("rows", progress.rows())
             .json("restorable_up_to", newest)
+            .json("away", List.copyOf(progress.away()))
+            .json("restorable_without_latest_up_to", partly)
             .json("copying", progress.copying())
             .json("problems", progress.problems())
             .toJson());

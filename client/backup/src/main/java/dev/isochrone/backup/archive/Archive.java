@@ -112,7 +112,8 @@ public final class Archive {
     ByteReader in = new ByteReader(decode(name, file, ByteReader::rest));
     try {
       Manifest head = ManifestCodec.decodeHead(in);
-      return head.with(in.remaining() > 0 ? ManifestCodec.decodeHistory(in) : inferHistory(head));
+      return head.with(in.remaining() > 0 ? ManifestCodec.decodeHistory(in) : inferHistory(head))
+          .withBranches(ManifestCodec.decodeBranches(in), head.lastId());
     } catch (FormatException e) {
       throw damaged(store, name, e);
     }

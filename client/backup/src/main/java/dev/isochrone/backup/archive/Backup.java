@@ -4,26 +4,78 @@ import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.table.Cut;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.wire.backup.Catalog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A backup as it was at one reading of its manifest.
  *
  * @param newest its last catalog
+ * @param away the regions whose latest rows its moments may lack; see {@link #without}
  */
-public record Backup(Archive archive, Manifest manifest, Catalog newest, Timeline timeline) {
+public record Backup(
+    Archive archive, Manifest manifest, Catalog newest, Timeline timeline, Set<Region> away) {
   public Backup(Archive archive, Manifest manifest, Catalog newest) {
-    this(archive, manifest, newest, new Timeline(manifest.history(), newest));
+    this(archive, manifest, newest, new Timeline(manifest.history(), newest), Set.of());
   }
 
   public static Backup read(Archive archive) throws IOException {
     Manifest manifest = archive.manifest();
     return new Backup(archive, manifest, archive.readCatalog(manifest, HlcTimestamp.MAX));
+  }
+
+  /** The backup that also has the moments at which only the rows of these homes are missing. */
+  public Backup without(Set<Region> regions) {
+    Map<Integer, SavedTable> tables = new TreeMap<>(manifest.tables());
+    for (Branch branch : manifest.branches()) {
+      if (regions.containsAll(branch.without())) {
+        tables.computeIfPresent(branch.tableId(), (id, table) -> branch.addTo(table));
+      }
+    }
+    return new Backup(
+        archive,
+        manifest.with(tables, manifest.readAt(), manifest.lastId()),
+        newest,
+        timeline,
+        regions);
+  }
+
+  /** The sets of regions that have been away together. */
+  public List<Set<Region>> outages() {
+    return Stream.concat(
+            manifest.branches().stream().map(Branch::without),
+            newest.directory().overrides().versions().cuts().stream()
+                .map(cut -> Set.of(cut.region())))
+        .distinct()
+        .toList();
+  }
+
+  /** The moments to which all its tables can be restored only {@link #without} some regions. */
+  public RangeSet<HlcTimestamp> momentsOnlyWithout(Set<Region> regions) {
+    RangeSet<HlcTimestamp> moments = without(regions).moments();
+    moments.removeAll(moments());
+    return moments;
+  }
+
+  /** The option of a restore {@link #without} these regions. */
+  public static String optionFor(Set<Region> regions) {
+    return regions.stream()
+        .map(region -> "--without-latest " + region)
+        .collect(Collectors.joining(" "));
   }
 
   /** The moments to which all its tables can be restored. */
@@ -43,8 +95,9 @@ public record Backup(Archive archive, Manifest manifest, Catalog newest, Timelin
     RangeSet<HlcTimestamp> moments = TreeRangeSet.create();
     moments.add(Range.closedOpen(manifest.floor(), manifest.readAt().max(manifest.floor()).next()));
     tables.forEach(table -> moments.removeAll(timeline.holesOf(table)));
-    if (tables.stream().anyMatch(table -> table.spec().attributes().isTransactional())) {
-      for (Cut cut : newest.directory().overrides().versions().cuts()) {
+    for (Cut cut : newest.directory().overrides().versions().cuts()) {
+      if (!away.contains(cut.region())
+          && tables.stream().anyMatch(table -> mayHaveReverted(cut, table))) {
         HlcTimestamp end = cut.endedAt().orElse(HlcTimestamp.MAX);
         cut.at()
             .filter(end::isAfter)
@@ -52,6 +105,18 @@ public record Backup(Archive archive, Manifest manifest, Catalog newest, Timelin
       }
     }
     return moments;
+  }
+
+  /** False only if the newest directory shows that the region was no home of the table. */
+  private boolean mayHaveReverted(Cut cut, SavedTable saved) {
+    Directory directory = newest.directory();
+    Optional<TableSpec> table = directory.table(saved.spec().id()).filter(it -> !it.isRelocated());
+    return saved.spec().attributes().isTransactional()
+        && (table.isEmpty()
+            || directory.region(cut.region()).isEmpty()
+            || TableHomes.of(directory, table.get()).stream()
+                .anyMatch(
+                    home -> home.region().equals(cut.region()) || cut.hasTaken(home.former())));
   }
 
   /**

@@ -6,8 +6,11 @@ import java.util.List;
 /**
  * The files of a chain. They are numbered, so a manifest stays small however many there are. Their
  * names also have their writer, so a process that was replaced can't put a file into the chain.
+ *
+ * @param earlier files of another chain that come first. Only a {@link Branch} that is being
+ *     restored has any
  */
-public record ChainFiles(List<Run> runs, long bytes) {
+public record ChainFiles(List<Run> runs, long bytes, List<String> earlier) {
   static final ChainFiles NONE = new ChainFiles(List.of(), 0);
 
   /** Consecutive files of one writer. */
@@ -15,6 +18,15 @@ public record ChainFiles(List<Run> runs, long bytes) {
 
   public ChainFiles {
     runs = List.copyOf(runs);
+    earlier = List.copyOf(earlier);
+  }
+
+  ChainFiles(List<Run> runs, long bytes) {
+    this(runs, bytes, List.of());
+  }
+
+  ChainFiles after(List<String> others) {
+    return new ChainFiles(runs, bytes, others);
   }
 
   public int count() {
@@ -35,6 +47,7 @@ public record ChainFiles(List<Run> runs, long bytes) {
         names.add(new FileName(FileName.ROWS, chain, names.size(), run.writer).toString());
       }
     }
+    names.addAll(0, earlier);
     return names;
   }
 }

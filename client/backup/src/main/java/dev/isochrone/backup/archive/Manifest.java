@@ -35,7 +35,8 @@ public record Manifest(
     int lastId,
     List<SavedCatalog> catalogs,
     SortedMap<Integer, SavedTable> tables,
-    SavedHistory history) {
+    SavedHistory history,
+    List<Branch> branches) {
   /**
    * Which rows a backup has.
    *
@@ -60,35 +61,74 @@ public record Manifest(
 
   public Manifest {
     catalogs = List.copyOf(catalogs);
+    branches = List.copyOf(branches);
     tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
   }
 
   /** A backup before its first round. */
   public static Manifest empty(Source source, HlcTimestamp now) {
     return new Manifest(
-        0, 0, source, HlcTimestamp.MIN, now, 0, List.of(), new TreeMap<>(), SavedHistory.NONE);
+        0,
+        0,
+        source,
+        HlcTimestamp.MIN,
+        now,
+        0,
+        List.of(),
+        new TreeMap<>(),
+        SavedHistory.NONE,
+        List.of());
   }
 
   /** The same state as the successor of a manifest. */
   public Manifest after(Manifest previous, long nextWriter) {
     return new Manifest(
-        previous.number + 1, nextWriter, source, readAt, floor, lastId, catalogs, tables, history);
+        previous.number + 1,
+        nextWriter,
+        source,
+        readAt,
+        floor,
+        lastId,
+        catalogs,
+        tables,
+        history,
+        branches);
   }
 
   public Manifest with(Map<Integer, SavedTable> others, HlcTimestamp time, int nextLastId) {
     return new Manifest(
-        number, writer, source, time, floor, nextLastId, catalogs, new TreeMap<>(others), history);
+        number,
+        writer,
+        source,
+        time,
+        floor,
+        nextLastId,
+        catalogs,
+        new TreeMap<>(others),
+        history,
+        branches);
   }
 
   Manifest with(SavedHistory other) {
-    return new Manifest(number, writer, source, readAt, floor, lastId, catalogs, tables, other);
+    return new Manifest(
+        number, writer, source, readAt, floor, lastId, catalogs, tables, other, branches);
   }
 
-  /** Replaces a chain of a table. */
+  public Manifest withBranches(List<Branch> others, int nextLastId) {
+    return new Manifest(
+        number, writer, source, readAt, floor, nextLastId, catalogs, tables, history, others);
+  }
+
+  /** Replaces a chain of a table, or that of its branch. */
   public Manifest with(int tableId, Chain chain) {
     SortedMap<Integer, SavedTable> changed = new TreeMap<>(tables);
     changed.computeIfPresent(tableId, (id, table) -> table.with(chain));
-    return with(changed, readAt, lastId);
+    return with(changed, readAt, lastId)
+        .withBranches(
+            branches.stream()
+                .map(branch -> branch.chain().id() == chain.id() ? branch.with(chain) : branch)
+                .toList(),
+            lastId);
   }
 
   /** Adds the changes of tables between the last catalog and a newer one. */
@@ -105,7 +145,8 @@ public record Manifest(
 
   Manifest plus(SavedCatalog catalog) {
     List<SavedCatalog> all = Stream.concat(catalogs.stream(), Stream.of(catalog)).toList();
-    return new Manifest(number, writer, source, readAt, floor, lastId + 1, all, tables, history);
+    return new Manifest(
+        number, writer, source, readAt, floor, lastId + 1, all, tables, history, branches);
   }
 
   /** The last catalog that was read by then, or else the first. */
@@ -139,7 +180,8 @@ public record Manifest(
         lastId,
         later,
         kept,
-        history.prunedTo(time));
+        history.prunedTo(time),
+        branches.stream().filter(branch -> !time.isAfter(branch.chain().from())).toList());
   }
 
   /** A restore to any moment needs the newest erasures. */
@@ -166,18 +208,21 @@ public record Manifest(
   public List<String> fileNames() {
     return Stream.concat(
             catalogs.stream().map(SavedCatalog::file),
-            tables.values().stream()
-                .flatMap(table -> table.chains().stream())
-                .flatMap(chain -> chain.fileNames().stream()))
+            chains().flatMap(chain -> chain.fileNames().stream()))
         .toList();
+  }
+
+  private Stream<Chain> chains() {
+    return Stream.concat(
+        tables.values().stream().flatMap(table -> table.chains().stream()),
+        branches.stream().map(Branch::chain));
   }
 
   /** Whether the writer may yet add this file to a later manifest. */
   boolean mayAdd(FileName file) {
     return file.writer() == writer
         && (file.id() > lastId
-            || tables.values().stream()
-                .flatMap(table -> table.chains().stream())
+            || chains()
                 .anyMatch(chain -> chain.id() == file.id() && chain.stage() != Chain.Stage.ENDED));
   }
 }

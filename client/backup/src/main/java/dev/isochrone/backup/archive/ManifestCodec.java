@@ -2,14 +2,17 @@ package dev.isochrone.backup.archive;
 
 import com.google.common.collect.Maps;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.backup.TableHistory;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.wire.backup.CatalogWire;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Encodes manifests: docs/formats.md, section 27. */
@@ -43,6 +46,11 @@ final class ManifestCodec {
         .history()
         .doubts()
         .forEach(doubt -> out.u32(doubt.tableId()).hlc(doubt.from()).hlc(doubt.until()));
+    for (Branch branch : manifest.branches()) {
+      out.u32(branch.tableId()).varint(branch.without().size());
+      branch.without().forEach(region -> out.string(region.name()));
+      encode(out, branch.chain());
+    }
     return out;
   }
 
@@ -71,13 +79,25 @@ final class ManifestCodec {
         in.list(1, each -> new Manifest.SavedCatalog(each.hlc(), each.hlc(), each.string())),
         new TreeMap<>(
             Maps.uniqueIndex(in.list(1, ManifestCodec::table), table -> table.spec().id())),
-        SavedHistory.NONE);
+        SavedHistory.NONE,
+        List.of());
   }
 
   static SavedHistory decodeHistory(ByteReader in) throws FormatException {
     return new SavedHistory(
         CatalogWire.decodeHistory(in.bytes()).changes(),
         in.list(1, each -> new SavedHistory.Doubt(each.u32(), each.hlc(), each.hlc())));
+  }
+
+  /** Reads what follows the history. Release 0.4.0 ignores it. */
+  static List<Branch> decodeBranches(ByteReader in) throws FormatException {
+    List<Branch> branches = new ArrayList<>();
+    while (in.remaining() > 0) {
+      branches.add(
+          new Branch(
+              in.u32(), Set.copyOf(in.list(1, each -> new Region(each.string()))), chain(in)));
+    }
+    return branches;
   }
 
   private static SavedTable table(ByteReader in) throws FormatException {

@@ -47,6 +47,10 @@ final class ErasurePlan {
   private final Erasures erasures;
   private final Schema schema;
   private final HlcTimestamp moment;
+
+  /** The earliest moment of any restored row. The rows may predate any later erasure. */
+  private final HlcTimestamp oldest;
+
   private final ListMultimap<Integer, Selection.Part> parts;
   private final List<Backup> backups;
   private final PartReader reader;
@@ -68,12 +72,14 @@ final class ErasurePlan {
       Erasures erasures,
       List<Backup> backups,
       Selection selection,
+      OlderRows older,
       PartReader reader,
       RestoreOrder order) {
     this.erasures = erasures;
     this.backups = backups;
     this.schema = selection.schema();
     this.moment = selection.moment();
+    this.oldest = older.moment();
     this.parts = Multimaps.index(selection.parts(), part -> part.table().spec().id());
     this.reader = reader;
     this.order = order;
@@ -95,7 +101,7 @@ final class ErasurePlan {
       if (restored.contains(table) && table.materialization().isEmpty()) {
         findByLaterKeys(table.spec());
       }
-      if (erasures.of(table.spec(), moment, note -> {}).stream()
+      if (erasures.of(table.spec(), oldest, note -> {}).stream()
           .anyMatch(ErasedPrefixes::cascades)) {
         cascading.add(table);
       }
@@ -132,7 +138,7 @@ final class ErasurePlan {
         any ->
             new ErasedRows(
                 moment,
-                erasures.of(table, moment, notes::add).stream()
+                erasures.of(table, oldest, notes::add).stream()
                     .flatMap(each -> each.byKeyOf(table).stream())
                     .toList()));
   }
@@ -151,8 +157,8 @@ final class ErasurePlan {
   }
 
   private List<ErasedPrefixes> erasedLater(TableSpec table) {
-    return erasures.of(table, moment, notes::add).stream()
-        .filter(each -> each.hasAnyAfter(moment))
+    return erasures.of(table, oldest, notes::add).stream()
+        .filter(each -> each.hasAnyAfter(oldest))
         .toList();
   }
 

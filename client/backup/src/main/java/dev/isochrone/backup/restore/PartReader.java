@@ -45,11 +45,13 @@ final class PartReader {
       Key key, HlcTimestamp time, Optional<Document> document, boolean isOfErasedSubject) {}
 
   private final HlcTimestamp moment;
+  private final OlderRows older;
   private final SavedSubjects subjects;
   private final SubjectCipher cipher;
 
-  PartReader(HlcTimestamp moment, SavedSubjects subjects, SubjectCipher cipher) {
+  PartReader(HlcTimestamp moment, OlderRows older, SavedSubjects subjects, SubjectCipher cipher) {
     this.moment = moment;
+    this.older = older;
     this.subjects = subjects;
     this.cipher = cipher;
   }
@@ -66,6 +68,9 @@ final class PartReader {
         continue;
       }
       Key key = KeyTuple.decode(row.key());
+      if (older.hides(table, key, row.time())) {
+        continue;
+      }
       Optional<Subject> subject = subjects.find(table, key, row);
       if (subject.filter(subjects::isErased).isPresent()
           || erasedRows.contains(key, row.time())
@@ -95,7 +100,15 @@ final class PartReader {
 
   /** Shows all versions up to the moment, also erased ones. */
   void forEach(Selection.Part part, Consumer<Version> action) throws IOException, FormatException {
-    forEach(part, part.chain(), Range.closed(HlcTimestamp.MIN, moment), action);
+    forEach(
+        part,
+        part.chain(),
+        Range.closed(HlcTimestamp.MIN, moment),
+        version -> {
+          if (!older.hides(part.table().spec(), version.key(), version.time())) {
+            action.accept(version);
+          }
+        });
   }
 
   private void forEach(

@@ -1,6 +1,7 @@
 package dev.isochrone.backup.restore;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Range;
 import dev.isochrone.backup.archive.Backup;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Manifest;
@@ -78,9 +79,12 @@ public final class Restore {
   /**
    * The outcome of a restore.
    *
+   * @param wholeMoment earlier than {@code moment} if some homes are as of then. Indexes need a
+   *     repair in that case, and foreign keys a check
    * @param notes what differs from the cluster of the backup
    */
-  public record Result(HlcTimestamp moment, List<Restored> tables, List<String> notes) {}
+  public record Result(
+      HlcTimestamp moment, HlcTimestamp wholeMoment, List<Restored> tables, List<String> notes) {}
 
   /** A checked part, with the files that it needs. */
   private record Job(
@@ -93,6 +97,7 @@ public final class Restore {
   private final Catalog cluster;
   private final Marks marks;
   private final Selection selection;
+  private final OlderRows older;
   private final SavedSubjects subjects;
   private final Erasures erasures;
   private final ErasurePlan erasurePlan;
@@ -110,12 +115,13 @@ public final class Restore {
       Listener listener)
       throws RefusedException, IOException {
     this.client = client;
-    this.backups = backups;
+    this.backups = backups.stream().map(backup -> backup.without(order.withoutLatest())).toList();
     this.order = order;
     this.listener = listener;
     this.cluster = client.backups().catalog();
     this.marks = new Marks(client, cluster.directory());
-    this.selection = Selection.of(backups, order, cluster.directory(), marks.all());
+    this.selection = Selection.of(this.backups, order, cluster.directory(), marks.all());
+    this.older = OlderRows.of(backups, selection, order.withoutLatest());
     Catalog newest =
         backups.stream()
             .map(Backup::newest)
@@ -123,9 +129,9 @@ public final class Restore {
             .orElseThrow();
     this.subjects =
         new SavedSubjects(newest.subjects(), cluster.subjects(), order.erasedSubjects());
-    PartReader reader = new PartReader(selection.moment(), subjects, cipher);
+    PartReader reader = new PartReader(selection.moment(), older, subjects, cipher);
     this.erasures = new Erasures(backups, cluster.directory());
-    this.erasurePlan = new ErasurePlan(erasures, backups, selection, reader, order);
+    this.erasurePlan = new ErasurePlan(erasures, this.backups, selection, older, reader, order);
   }
 
   public HlcTimestamp moment() {
@@ -148,10 +154,26 @@ public final class Restore {
         write(jobs);
       } while (rewindFailedOver(jobs));
       notes.addAll(selection.missing());
-      return new Result(moment(), finish(jobs), notes);
+      noteMissingRows();
+      return new Result(moment(), older.moment(), finish(jobs), notes);
     } catch (FormatException e) {
       throw new BackupException(
           "the backup has a row that this release can't read: " + e.getMessage());
+    }
+  }
+
+  private void noteMissingRows() throws BackupException {
+    if (!older.isEmpty()) {
+      notes.add(
+          "the rows of %s and global tables are as of %s, so transactions over regions since then may be torn"
+              .formatted(older.away(), Instant.ofEpochMilli(older.moment().millis())));
+    } else if (order.moment().isEmpty()) {
+      Selection.findOption(backups, order, Range.greaterThan(moment()))
+          .ifPresent(
+              option ->
+                  notes.add(
+                      "the backup has later rows of some homes; to get them, restore with "
+                          + option));
     }
   }
 
@@ -291,7 +313,8 @@ public final class Restore {
   private Job checkFiles(Selection.Part part, Destination destination)
       throws IOException, FormatException {
     Optional<DomainName> domain = part.domain().filter(any -> !order.waives(Waiver.DOMAIN));
-    int allFiles = selection.parts().stream().mapToInt(each -> each.chain().files().count()).sum();
+    int allFiles =
+        selection.parts().stream().mapToInt(each -> each.chain().fileNames().size()).sum();
     List<String> files = new ArrayList<>();
     long erased = 0;
     for (String file : part.chain().fileNames()) {
@@ -378,17 +401,17 @@ public final class Restore {
           new TableWriter(
               client.backups().target(job.part.name(), (int) markOf(job).tableId()),
               job.destination.table());
-      for (RestoreMark mark = markOf(job);
-          !mark.isDone() && mark.files() < job.files.size();
-          mark = markOf(job)) {
-        Map<Key, List<Document>> batch =
-            erasurePlan.read(job.part, job.files.get((int) mark.files())).rows();
+      RestoreMark mark = markOf(job);
+      for (int file = (int) mark.files(); !mark.isDone() && file < job.files.size(); file++) {
+        Map<Key, List<Document>> batch = erasurePlan.read(job.part, job.files.get(file)).rows();
         requireCreated(job, client.directory());
         table.write(batch);
         writes.merge(mark.key(), (long) batch.size(), Long::sum);
         rows += batch.size();
-        listener.onFile("writing", earlierFiles + (int) mark.files() + 1, allFiles, rows);
-        marks.save(mark.afterFile());
+        listener.onFile("writing", earlierFiles + file + 1, allFiles, rows);
+        if (older.isEmpty()) { // Otherwise the next run may find other files for this moment.
+          marks.save(markOf(job).afterFile());
+        }
       }
       earlierFiles += job.files.size();
     }

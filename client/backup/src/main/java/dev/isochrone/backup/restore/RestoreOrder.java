@@ -1,6 +1,7 @@
 package dev.isochrone.backup.restore;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.table.TableName;
 import java.util.Map;
 import java.util.Optional;
@@ -12,13 +13,25 @@ import java.util.Set;
  * @param moment empty for the newest one, or for that of an unfinished restore
  * @param tables their new names by their old ones; empty for all tables
  * @param erasedSubjects subjects whose keys were destroyed after the backup had ended
+ * @param withoutLatest regions whose rows may come from an earlier moment, because they were away
  */
 public record RestoreOrder(
     Optional<HlcTimestamp> moment,
     Map<TableName, TableName> tables,
     RegionMap regions,
     Set<String> erasedSubjects,
-    Set<Waiver> waivers) {
+    Set<Waiver> waivers,
+    Set<Region> withoutLatest) {
+  /** An order for a moment with whole transactions. */
+  public RestoreOrder(
+      Optional<HlcTimestamp> moment,
+      Map<TableName, TableName> tables,
+      RegionMap regions,
+      Set<String> erasedSubjects,
+      Set<Waiver> waivers) {
+    this(moment, tables, regions, erasedSubjects, waivers, Set.of());
+  }
+
   /** Protections that an operator can give up. */
   public enum Waiver {
     /** Restores rows that access control has protected into a cluster without it. */

@@ -9,6 +9,7 @@ import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.Manifest;
 import dev.isochrone.backup.archive.SavedTable;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.RestoreMark;
 import dev.isochrone.model.table.DomainName;
@@ -93,11 +94,14 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
     HlcTimestamp moment = given.or(() -> Manifest.newestOf(moments)).orElse(HlcTimestamp.MAX);
     if (!moments.contains(moment)) {
       throw new BackupException(
-          "%s can't be restored%s; the restorable moments are: %s. 'isochrone backup list' shows them for each table"
+          "%s can't be restored%s; the restorable moments are: %s. 'isochrone backup list' shows them for each table%s"
               .formatted(
                   order.isWhole() ? "the backup" : order.tables().keySet(),
                   given.map(at -> " to " + Instant.ofEpochMilli(at.millis())).orElse(""),
-                  Backup.describe(moments)));
+                  Backup.describe(moments),
+                  findOption(backups, order, Range.singleton(moment))
+                      .map(option -> ". To get the other homes as of that moment, add " + option)
+                      .orElse("")));
     }
     while (true) {
       try {
@@ -110,6 +114,19 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
                 .orElseThrow(() -> new BackupException(String.valueOf(e.getMessage())));
       }
     }
+  }
+
+  /** The option with which the order's tables can be restored to any of these further moments. */
+  static Optional<String> findOption(
+      List<Backup> backups, RestoreOrder order, Range<HlcTimestamp> wanted) throws BackupException {
+    for (Set<Region> away :
+        backups.stream().flatMap(backup -> backup.outages().stream()).toList()) {
+      if (moments(backups.stream().map(backup -> backup.without(away)).toList(), order)
+          .intersects(wanted)) {
+        return Optional.of(Backup.optionFor(away));
+      }
+    }
+    return Optional.empty();
   }
 
   HlcTimestamp moment() {

@@ -12,14 +12,22 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.backup.Catalog;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The cluster as a backup uses it. */
 public interface BackupSource {
   /** Reads a catalog of at least this version, with the recorded changes after that version. */
   Catalog catalog(long versionMin) throws RefusedException, BackupException;
 
-  /** Returns the rows of a table of a catalog, which may be a dropped one that is kept. */
-  Rows rowsOf(Catalog catalog, TableSpec table);
+  /** Finds the regions that are down or cut off. Later calls ask the other regions first. */
+  Set<Region> findAway();
+
+  /**
+   * Returns the rows of a table of a catalog, which may be a dropped one that is kept.
+   *
+   * @param without the homes that a branch leaves out; empty for a chain
+   */
+  Rows rowsOf(Catalog catalog, TableSpec table, Set<Region> without);
 
   void report(Coverage coverage) throws RefusedException, InterruptedException;
 

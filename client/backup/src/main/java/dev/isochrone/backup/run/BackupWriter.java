@@ -4,6 +4,7 @@ import com.google.common.collect.Streams;
 import dev.isochrone.backup.archive.Archive;
 import dev.isochrone.backup.archive.Backup;
 import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.Branch;
 import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.Manifest;
 import dev.isochrone.backup.archive.SavedRows;
@@ -11,6 +12,7 @@ import dev.isochrone.backup.archive.SavedTable;
 import dev.isochrone.backup.archive.SubjectCipher;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.Coverage;
 import dev.isochrone.model.backup.TableHistory;
@@ -69,13 +71,17 @@ public final class BackupWriter {
    * @param upTo earlier than that if scans or erasures are overdue
    * @param copying the tables whose base is being scanned
    * @param rows saved in this round
+   * @param away the regions that are down or cut off
+   * @param restorableWithout a later moment than {@code restorable}, which lacks their latest rows
    */
   public record Progress(
       Optional<HlcTimestamp> restorable,
       HlcTimestamp upTo,
       List<TableName> copying,
       long rows,
-      List<String> problems) {}
+      List<String> problems,
+      Set<Region> away,
+      Optional<HlcTimestamp> restorableWithout) {}
 
   /** Another process has taken the backup over. */
   public static final class ReplacedException extends Exception {
@@ -91,6 +97,7 @@ public final class BackupWriter {
   private final SubjectCipher cipher;
   private Manifest manifest;
   private Catalog catalog;
+  private Set<Region> away = Set.of();
 
   /** The last catalog that was planned. It has the definitions of the newest file. */
   private Optional<Catalog> savedCatalog;
@@ -154,15 +161,23 @@ public final class BackupWriter {
    */
   public Progress runRound(Duration length, CountDownLatch stop)
       throws IOException, RefusedException, InterruptedException, ReplacedException {
+    Set<Region> wereAway = away;
+    away = context.source.findAway();
+    if (!away.equals(wereAway)) {
+      // A restore of the branches tells the rows apart by the homes that they have now.
+      readCatalog();
+      plan(Set.of());
+      manifest = archive.add(manifest, catalog);
+    }
     List<ChainReader> readers = openReaders();
-    Round round = new Round(readers, context.ticker);
+    Round round = new Round(readers, outage(), context.ticker);
     long rows = 0;
     try {
       round.run(length, catalog.at(), stop);
       // Read after the rows, so that it has all their subjects and columns.
       readCatalog();
       for (ChainReader reader : readers) {
-        if (hasLostItsName(reader.table())) {
+        if (hasLostItsName(reader.table()) || isFinishedBranch(reader)) {
           round.excuse(reader);
         }
         rows += save(reader, round);
@@ -184,6 +199,13 @@ public final class BackupWriter {
             .anyMatch(old -> !old.name().equals(table.name()));
   }
 
+  /** A failover ends the feed of a branch, and the table's chain takes over again. */
+  private boolean isFinishedBranch(ChainReader reader) {
+    return manifest.branches().stream()
+            .anyMatch(branch -> branch.chain().id() == reader.chain().id())
+        && !outage().hasAwayHome(reader.table());
+  }
+
   /** The chains that lag most come first, because a round may end before all had their turn. */
   private List<ChainReader> openReaders() {
     List<ChainReader> readers = new ArrayList<>();
@@ -192,12 +214,30 @@ public final class BackupWriter {
       for (Chain chain : table.chains()) {
         if (present.isPresent() && chain.stage() != Chain.Stage.ENDED) {
           readers.add(
-              new ChainReader(context.source.rowsOf(catalog, present.get()), present.get(), chain));
+              new ChainReader(
+                  context.source.rowsOf(catalog, present.get(), Set.of()), present.get(), chain));
         }
       }
     }
+    for (Branch branch : manifest.branches()) {
+      catalog
+          .directory()
+          .table(branch.tableId())
+          .filter(table -> branch.isOpen() && outage().hasHealthyHome(table))
+          .ifPresent(
+              table ->
+                  readers.add(
+                      new ChainReader(
+                          context.source.rowsOf(catalog, table, branch.without()),
+                          table,
+                          branch.chain())));
+    }
     readers.sort(Comparator.comparing(reader -> reader.chain().upTo().max(reader.chain().from())));
     return readers;
+  }
+
+  private Outage outage() {
+    return new Outage(catalog, context.domain, away);
   }
 
   /** Returns the number of saved rows. */
@@ -243,6 +283,7 @@ public final class BackupWriter {
     }
     savedCatalog = Optional.of(catalog);
     manifest = new ChainPlan(manifest, catalog, context.schedule, brokenChains).next(changes);
+    manifest = outage().planBranches(manifest);
   }
 
   private void commit() throws IOException, ReplacedException {
@@ -259,10 +300,8 @@ public final class BackupWriter {
   /** Tells the cluster how far the backup has come. */
   private Progress report(long rows, List<String> problems) throws InterruptedException {
     List<SavedTable> tables = manifest.tablesOfUsers();
-    // A whole millisecond, so that a restore takes it as it is printed.
-    Optional<HlcTimestamp> restorable =
-        Streams.findLast(Backup.spans(new Backup(archive, manifest, catalog).moments()).stream())
-            .map(span -> HlcTimestamp.endOf(span.upperEndpoint().toEpochMilli()));
+    Backup backup = new Backup(archive, manifest, catalog);
+    Optional<HlcTimestamp> restorable = newestOf(backup);
     HlcTimestamp upTo =
         manifest.tables().values().stream()
             .map(this::overdueSince)
@@ -285,7 +324,17 @@ public final class BackupWriter {
     }
     List<TableName> copying =
         tables.stream().filter(SavedTable::isCopying).map(table -> table.spec().name()).toList();
-    return new Progress(restorable, upTo, copying, rows, problems);
+    Optional<HlcTimestamp> without =
+        restorable
+            .filter(any -> !away.isEmpty())
+            .flatMap(whole -> newestOf(backup.without(away)).filter(it -> it.isAfter(whole)));
+    return new Progress(restorable, upTo, copying, rows, problems, away, without);
+  }
+
+  /** A whole millisecond, so that a restore takes it as it is printed. */
+  private static Optional<HlcTimestamp> newestOf(Backup backup) {
+    return Streams.findLast(Backup.spans(backup.moments()).stream())
+        .map(span -> HlcTimestamp.endOf(span.upperEndpoint().toEpochMilli()));
   }
 
   /**

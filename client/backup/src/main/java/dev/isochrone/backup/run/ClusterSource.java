@@ -35,15 +35,17 @@ import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.backup.Catalog;
+import dev.isochrone.wire.cluster.NodeStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a cluster through its client.
+ * Reads a cluster through its client, which it makes avoid the regions that are away.
  *
  * @param domain empty for the rows that no residency domain binds
  */
@@ -67,8 +69,20 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
   }
 
   @Override
-  public Rows rowsOf(Catalog catalog, TableSpec table) {
-    return new TableRows(catalog, table);
+  public Set<Region> findAway() {
+    List<NodeStatus> nodes =
+        client.monitoring().briefStatus(List.of()).values().stream()
+            .flatMap(status -> status.toOptional().stream())
+            .toList();
+    Set<Region> away =
+        AwayRegions.find(client.directory().regions().keySet(), AwayRegions.brokenLinks(nodes));
+    client.backups().avoid(away);
+    return away;
+  }
+
+  @Override
+  public Rows rowsOf(Catalog catalog, TableSpec table, Set<Region> without) {
+    return new TableRows(catalog, table, without);
   }
 
   @Override
@@ -85,13 +99,17 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
     private final TableSpec table;
     private final boolean isHomed;
     private final Optional<DomainName> homeDomain;
+    private final FeedScope scope;
     private @Nullable Feed feed;
 
-    TableRows(Catalog catalog, TableSpec table) {
+    TableRows(Catalog catalog, TableSpec table, Set<Region> without) {
       this.catalog = catalog;
       this.table = table;
       this.isHomed = table.placement().locality().isHomed();
       this.homeDomain = domain.filter(any -> table.placement().isResidentByHome());
+      this.scope =
+          new FeedScope(
+              Optional.empty(), homeDomain, FeedScope.Shard.WHOLE, FeedOrder.TRANSACTION, without);
     }
 
     @Override
@@ -187,12 +205,11 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
     }
 
     private Feed openFeed(Chain chain) {
-      FeedScope all = FeedScope.ALL.with(FeedOrder.TRANSACTION);
       return client
           .backups()
           .feed(
               table.name(),
-              homeDomain.map(all::inDomain).orElse(all),
+              scope,
               chain.token().isEmpty()
                   ? FeedStart.after(chain.from())
                   : FeedStart.after(chain.token()));
@@ -203,6 +220,11 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
       FeedToken token = FeedToken.decode(page.token());
       if (token.tableId() != table.id()) {
         throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "another table has taken its name")
+            .asException();
+      } else if (token.scope() != scope.fingerprint(catalog.directory().cluster().id())) {
+        throw Refusal.of(
+                RefusalCode.NOT_SUPPORTED,
+                "its other homes can be followed alone once all nodes are upgraded")
             .asException();
       }
       return token;

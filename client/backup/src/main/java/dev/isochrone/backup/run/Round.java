@@ -33,12 +33,16 @@ final class Round {
   private final Set<Integer> brokenChains = new HashSet<>();
   private final Map<ChainReader, String> problems = new LinkedHashMap<>();
 
-  /** The readers begin in this order. */
-  Round(List<ChainReader> readers, Ticker ticker) {
+  /** The readers begin in this order, as far as the outage lets them. */
+  Round(List<ChainReader> readers, Outage outage, Ticker ticker) {
     this.ticker = ticker;
     long first = ticker.nanos() - readers.size();
     for (ChainReader reader : readers) {
-      turns.add(new Turn(first + turns.size(), reader));
+      outage
+          .findObstacle(reader.table(), reader.chain())
+          .ifPresentOrElse(
+              obstacle -> onProblem(reader, obstacle),
+              () -> turns.add(new Turn(first + turns.size(), reader)));
     }
   }
 

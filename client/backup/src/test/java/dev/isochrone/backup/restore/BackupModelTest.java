@@ -220,6 +220,7 @@ class BackupModelTest {
       var reader =
           new PartReader(
               moment,
+              new OlderRows(moment, Set.of(), EMPTY_CLUSTER, Set.of()),
               new SavedSubjects(Subjects.NONE, Subjects.NONE, Set.of()),
               new SubjectCipher(uri -> key));
       Map<Key, List<Document>> rows = new HashMap<>();

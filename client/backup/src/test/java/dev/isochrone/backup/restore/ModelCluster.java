@@ -52,6 +52,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -219,19 +220,26 @@ public final class ModelCluster implements BackupSource {
   }
 
   public static Directory directory(SortedMap<TableName, TableSpec> tables, int lastId) {
-    NodeId id = new NodeId("eu-west-a");
-    var endpoint = new Endpoint(id, "127.0.0.1", 1);
+    return directory(new TreeMap<>(Map.of(REGION, region(REGION, 1))), tables, lastId);
+  }
+
+  static RegionEntry region(Region region, int origin) {
+    NodeId id = new NodeId(region + "-a");
+    var endpoint = new Endpoint(id, "127.0.0.1", origin);
     var node = new NodeEntry(id, new Zone("a"), endpoint, endpoint, Optional.empty(), 1);
-    var region =
-        new RegionEntry(
-            REGION,
-            new Origin(1),
-            new Layout(1, List.of(new PartitionEntry(0, List.of(SlotRange.ALL), List.of(id)))),
-            new TreeMap<>(Map.of(id, node)));
+    return new RegionEntry(
+        region,
+        new Origin(origin),
+        new Layout(1, List.of(new PartitionEntry(0, List.of(SlotRange.ALL), List.of(id)))),
+        new TreeMap<>(Map.of(id, node)));
+  }
+
+  static Directory directory(
+      SortedMap<Region, RegionEntry> regions, SortedMap<TableName, TableSpec> tables, int lastId) {
     return new Directory(
         1,
         new Directory.Cluster(new ClusterId("ab".repeat(16)), "model"),
-        new TreeMap<>(Map.of(REGION, region)),
+        regions,
         tables,
         new TreeMap<>(),
         HomeOverrides.NONE,
@@ -254,7 +262,12 @@ public final class ModelCluster implements BackupSource {
   public void report(Coverage coverage) {}
 
   @Override
-  public Rows rowsOf(Catalog catalog, TableSpec table) {
+  public Set<Region> findAway() {
+    return Set.of();
+  }
+
+  @Override
+  public Rows rowsOf(Catalog catalog, TableSpec table, Set<Region> without) {
     return new Rows() {
       @Override
       public Page copy(Chain chain) throws RefusedException, FormatException {

@@ -1,0 +1,51 @@
+package dev.isochrone.backup.archive;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The changes of a table's other homes while its chain waits for regions that are away:
+ * docs/adr/0203.
+ *
+ * @param chain has no base, but continues the table's chain from the moment {@link Chain#from}
+ */
+public record Branch(int tableId, Set<Region> without, Chain chain) {
+  public Branch {
+    without = Collections.unmodifiableSortedSet(new TreeSet<>(without));
+  }
+
+  public Branch with(Chain other) {
+    return new Branch(tableId, without, other);
+  }
+
+  public boolean isOpen() {
+    return chain.stage() != Chain.Stage.ENDED;
+  }
+
+  /**
+   * The table with a further chain, which has the files of the continued chain and then those of
+   * this branch. It comes first, so that it serves only the moments that no whole chain has.
+   */
+  SavedTable addTo(SavedTable table) {
+    Optional<Chain> joined =
+        table
+            .chainAt(chain.from())
+            .map(
+                trunk ->
+                    new Chain(
+                        chain.id(),
+                        chain.stage(),
+                        trunk.from(),
+                        chain.upTo(),
+                        chain.lastChange(),
+                        Bytes.EMPTY,
+                        Bytes.EMPTY,
+                        chain.files().after(trunk.fileNames())));
+    return table.with(Stream.concat(joined.stream(), table.chains().stream()).toList());
+  }
+}

@@ -1,0 +1,137 @@
+package dev.isochrone.backup.restore;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import dev.isochrone.backup.archive.Backup;
+import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.Manifest;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.TableHomes;
+import dev.isochrone.sql.schema.Table;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The rows that a restore takes from an earlier moment than the others, because their home was
+ * away: docs/adr/0203. Immutable.
+ *
+ * @param moment the last one with whole transactions; that of the restore if no rows are older
+ * @param directory the first saved one after that moment
+ * @param globalTables by their ids. All their replicas are older, so that they agree
+ */
+record OlderRows(
+    HlcTimestamp moment, Set<Region> away, Directory directory, Set<Integer> globalTables) {
+  /**
+   * Refuses tables whose older rows would not fit the others.
+   *
+   * @param backups as they were read
+   * @param selection from these backups {@linkplain Backup#without without} the regions
+   */
+  static OlderRows of(List<Backup> backups, Selection selection, Set<Region> away)
+      throws IOException {
+    Backup first = backups.get(0);
+    HlcTimestamp moment = away.isEmpty() ? selection.moment() : lastWholeMoment(backups, selection);
+    if (moment.equals(selection.moment())) {
+      return new OlderRows(moment, Set.of(), first.newest().directory(), Set.of());
+    }
+    Backup waiting =
+        backups.stream()
+            .filter(backup -> !backup.moments().contains(selection.moment()))
+            .findFirst()
+            .orElse(first);
+    HlcTimestamp next =
+        waiting.manifest().catalogs().stream()
+            .map(Manifest.SavedCatalog::since)
+            .filter(since -> since.isAfter(moment))
+            .findFirst()
+            .orElse(HlcTimestamp.MAX);
+    var older =
+        new OlderRows(
+            moment,
+            away,
+            waiting.archive().readCatalog(waiting.manifest(), next).directory(),
+            selection.schema().tables().stream()
+                .filter(Table::isGlobal)
+                .flatMap(table -> table.specs().stream().map(TableSpec::id))
+                .collect(Collectors.toSet()));
+    for (Selection.Part part : selection.parts()) {
+      older.check(part, selection.moment());
+    }
+    return older;
+  }
+
+  private static HlcTimestamp lastWholeMoment(List<Backup> backups, Selection selection)
+      throws BackupException {
+    Set<Integer> ids =
+        selection.parts().stream()
+            .map(part -> part.table().spec().id())
+            .collect(Collectors.toSet());
+    RangeSet<HlcTimestamp> whole =
+        TreeRangeSet.create(List.of(Range.lessThan(selection.moment().next())));
+    for (Backup backup : backups) {
+      whole.removeAll(
+          backup
+              .moments(
+                  List.copyOf(
+                      Maps.filterKeys(backup.manifest().tables(), id -> ids.contains(id)).values()))
+              .complement());
+    }
+    return Manifest.newestOf(whole)
+        .orElseThrow(
+            () ->
+                new BackupException("the backup has no earlier moment with the rows of all homes"));
+  }
+
+  private void check(Selection.Part part, HlcTimestamp later) throws BackupException {
+    TableSpec table = part.table().spec();
+    if (part.table().hasRows()
+        && !table.isMultiMaster()
+        && TableHomes.of(directory, table).stream().anyMatch(this::wasAway)
+        && (part.chain().from().isAfter(moment)
+            || part.backup()
+                .timeline()
+                .periodsOf(table.id())
+                .noneMatch(period -> period.moments().encloses(Range.closed(moment, later))))) {
+      throw new BackupException(
+          "%s was created, altered or copied anew after %s, the last moment with its rows of %s; choose an earlier moment, or name the other tables with --table"
+              .formatted(table.label(), Instant.ofEpochMilli(moment.millis()), away));
+    }
+  }
+
+  boolean isEmpty() {
+    return away.isEmpty();
+  }
+
+  /** Whether the restore leaves out a version of a row with this time. */
+  boolean hides(TableSpec table, Key key, HlcTimestamp time) {
+    return !isEmpty()
+        && time.isAfter(moment)
+        && (globalTables.contains(table.id())
+            || Placement.place(directory, table, key)
+                .toOptional()
+                .filter(place -> wasAway(place.home()))
+                .isPresent());
+  }
+
+  /** The directory may be from after the failover. */
+  private boolean wasAway(Home home) {
+    return away.contains(home.region())
+        || directory.overrides().versions().cuts().stream()
+            .filter(
+                cut ->
+                    away.contains(cut.region())
+                        && cut.endedAt().orElse(HlcTimestamp.MAX).isAfter(moment))
+            .anyMatch(cut -> cut.hasTaken(home.former()));
+  }
+}

@@ -1,0 +1,113 @@
+package dev.isochrone.backup.run;
+
+import dev.isochrone.backup.archive.Branch;
+import dev.isochrone.backup.archive.Chain;
+import dev.isochrone.backup.archive.Manifest;
+import dev.isochrone.backup.archive.SavedTable;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.placement.TableHomes;
+import dev.isochrone.wire.backup.Catalog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * What a backup can read while some regions are away, and the {@link Branch branches} that it needs
+ * meanwhile. Pure.
+ *
+ * @param domain that of the backup
+ * @param away usually empty
+ */
+record Outage(Catalog catalog, Optional<DomainName> domain, Set<Region> away) {
+  /** Says why a chain is not read. Each attempt would take a whole timeout from the others. */
+  Optional<String> findObstacle(TableSpec table, Chain chain) {
+    if (!chain.hasBase() && hasAwayHome(table)) {
+      return Optional.of("its next base waits for " + away);
+    }
+    Directory directory = catalog.directory();
+    return !away.isEmpty()
+            && inDomain(table, directory.regions().keySet().stream())
+                .filter(region -> directory.holdsDomain(table, region))
+                .allMatch(away::contains)
+        ? Optional.of("it is stored whole only in " + away)
+        : Optional.empty();
+  }
+
+  /** Whether a branch of the table can have any changes. */
+  boolean hasHealthyHome(TableSpec table) {
+    return !homesOf(table).allMatch(away::contains);
+  }
+
+  boolean hasAwayHome(TableSpec table) {
+    return !away.isEmpty() && !table.isMultiMaster() && homesOf(table).anyMatch(away::contains);
+  }
+
+  private Stream<Region> homesOf(TableSpec table) {
+    return inDomain(table, TableHomes.of(catalog.directory(), table).stream().map(Home::region));
+  }
+
+  private Stream<Region> inDomain(TableSpec table, Stream<Region> regions) {
+    return regions.filter(
+        region ->
+            !table.placement().isResidentByHome()
+                || catalog
+                    .directory()
+                    .domain(table, region)
+                    .map(ResidencyDomain::name)
+                    .equals(domain));
+  }
+
+  /**
+   * Gives an open branch to each table with a home that is away, and ends all others. An ended
+   * branch stays only if it has moments that the table's chain lacks.
+   */
+  Manifest planBranches(Manifest manifest) {
+    SortedMap<Integer, TableSpec> waiting = new TreeMap<>();
+    manifest.tablesOfUsers().stream()
+        .filter(SavedTable::hasRows)
+        .flatMap(table -> catalog.directory().table(table.spec().id()).stream())
+        .filter(this::hasAwayHome)
+        .forEach(table -> waiting.put(table.id(), table));
+    List<Branch> branches = new ArrayList<>();
+    for (Branch branch : manifest.branches()) {
+      Chain chain = branch.chain();
+      if (branch.isOpen()
+          && branch.without().equals(away)
+          && waiting.containsKey(branch.tableId())) {
+        branches.add(
+            hasHealthyHome(Objects.requireNonNull(waiting.remove(branch.tableId())))
+                ? branch
+                : branch.with(chain.following(chain.token(), catalog.at(), HlcTimestamp.MIN)));
+      } else if (chainOf(manifest, branch.tableId(), table -> table.chainAt(chain.from()))
+          .filter(trunk -> chain.upTo().isAfter(trunk.upTo()))
+          .isPresent()) {
+        branches.add(branch.with(chain.endedBy(chain.upTo())));
+      }
+    }
+    int lastId = manifest.lastId();
+    for (int id : waiting.keySet()) {
+      Optional<Chain> trunk = chainOf(manifest, id, SavedTable::lastWithBase);
+      if (trunk.isPresent() && trunk.get().stage() == Chain.Stage.FOLLOWING) {
+        branches.add(new Branch(id, away, Chain.emptyAt(++lastId, trunk.get().upTo())));
+      }
+    }
+    return manifest.withBranches(branches, lastId);
+  }
+
+  private static Optional<Chain> chainOf(
+      Manifest manifest, int tableId, Function<SavedTable, Optional<Chain>> choice) {
+    return Optional.ofNullable(manifest.tables().get(tableId)).flatMap(choice);
+  }
+}
