@@ -1,5 +1,6 @@
 package dev.isochrone.backup.run;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.SavedRows;
@@ -20,6 +21,7 @@ public interface BackupSource {
   Catalog catalog(long versionMin) throws RefusedException, BackupException;
 
   /** Finds the regions that are down or cut off. Later calls ask the other regions first. */
+  @CanIgnoreReturnValue
   Set<Region> findAway();
 
   /**

@@ -125,6 +125,7 @@ public final class BackupWriter {
   /** Begins a backup, or takes it over from any other writer. */
   public static BackupWriter open(Context context, Archive archive)
       throws IOException, RefusedException {
+    context.source.findAway(); // Otherwise a frozen region could use up the time for the catalog.
     while (true) {
       var writer = new BackupWriter(context, archive, archive.findManifest());
       writer.readCatalog();
@@ -170,7 +171,7 @@ public final class BackupWriter {
       manifest = archive.add(manifest, catalog);
     }
     List<ChainReader> readers = openReaders();
-    Round round = new Round(readers, outage(), context.ticker);
+    Round round = new Round(readers, outage(), context.source::findAway, context.ticker);
     long rows = 0;
     try {
       round.run(length, catalog.at(), stop);

@@ -28,13 +28,19 @@ final class Round {
   /** When a reader has its next turn. */
   private record Turn(long dueNanos, ChainReader reader) {}
 
+  private final Runnable onUnreachable;
   private final Ticker ticker;
   private final Queue<Turn> turns = new PriorityQueue<>(Comparator.comparingLong(Turn::dueNanos));
   private final Set<Integer> brokenChains = new HashSet<>();
   private final Map<ChainReader, String> problems = new LinkedHashMap<>();
 
-  /** The readers begin in this order, as far as the outage lets them. */
-  Round(List<ChainReader> readers, Outage outage, Ticker ticker) {
+  /**
+   * The readers begin in this order, as far as the outage lets them.
+   *
+   * @param onUnreachable spares the later readers the timeouts of a region that has just failed
+   */
+  Round(List<ChainReader> readers, Outage outage, Runnable onUnreachable, Ticker ticker) {
+    this.onUnreachable = onUnreachable;
     this.ticker = ticker;
     long first = ticker.nanos() - readers.size();
     for (ChainReader reader : readers) {
@@ -63,6 +69,9 @@ final class Round {
         Duration pause = reader.step(known).orElse(length.dividedBy(IDLE_POLLS));
         turns.add(new Turn(ticker.nanos() + pause.toNanos(), reader));
       } catch (RefusedException e) { // The reader waits for the next round.
+        if (e.refusal().code() == RefusalCode.HOME_UNREACHABLE) {
+          onUnreachable.run();
+        }
         end += ticker.nanos() - start; // Its timeout must not use up the time of the others.
         if (e.refusal().code() != RefusalCode.HISTORY_GONE) {
           onProblem(reader, e.refusal().message());
