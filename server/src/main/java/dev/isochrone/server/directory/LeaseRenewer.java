@@ -1,6 +1,8 @@
 package dev.isochrone.server.directory;
 
+import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.FencingGrpc;
+import dev.isochrone.api.internal.v1.FindFailoverRequest;
 import dev.isochrone.api.internal.v1.RenewLeaseAnswer;
 import dev.isochrone.api.internal.v1.RenewLeaseRequest;
 import dev.isochrone.hlc.TimeLimit;
@@ -9,6 +11,8 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.EndpointWire;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.grpc.Address;
@@ -27,8 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Drives a node's {@link RegionLease}: asks the leader of the global directory for grants. It asks
- * the controller that granted last, and all that it knows if that one does not. Thread-safe; never
- * blocks.
+ * the controller that granted last, and all that it knows if that one does not. While the node
+ * starts, it also asks the nodes of other regions, which know of a failover without any controller.
+ * Thread-safe; never blocks.
  */
 public final class LeaseRenewer {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseRenewer.class);
@@ -50,6 +55,8 @@ public final class LeaseRenewer {
   private @Nullable Address leader;
   private TimeLimit leaderLimit;
   private long knownGlobal;
+  private List<RegionEntry> otherRegions = List.of();
+  private int startTicks;
   private boolean isTicking;
   private boolean wasGranted;
   private boolean hadLease = true;
@@ -96,6 +103,10 @@ public final class LeaseRenewer {
 
   private void onDirectory(FetchedDirectory newest) {
     knownGlobal = newest.globalVersion();
+    otherRegions =
+        newest.directory().regions().values().stream()
+            .filter(other -> !other.region().equals(newest.region()) && !other.nodes().isEmpty())
+            .toList();
     lease.onPolicy(newest.directory().overrides().versions().leases());
     if (!isTicking) {
       tick();
@@ -112,6 +123,10 @@ public final class LeaseRenewer {
         leaderLimit = TimeLimit.in(ASK_ALL_AFTER, channels.ticker());
         ask(last);
       }
+    }
+    if (lease.isStarting()) {
+      otherRegions.forEach(this::askForFailover);
+      startTicks++;
     }
     logChange();
     isTicking = lease.isActive();
@@ -133,6 +148,25 @@ public final class LeaseRenewer {
                       .build())
               .thenAccept(outcome -> schedule(0, () -> onAnswer(controller, asked, outcome)));
     }
+  }
+
+  /** Each tick asks the region's next node. */
+  private void askForFailover(RegionEntry other) {
+    List<NodeEntry> nodes = List.copyOf(other.nodes().values());
+    Address node = Address.of(nodes.get(startTicks % nodes.size()).internal());
+    var unused =
+        new ControllerClient(channels, List.of(node))
+            .callAny(
+                DirectoriesGrpc.getFindFailoverMethod(),
+                FindFailoverRequest.newBuilder()
+                    .setClusterId(request.getClusterId())
+                    .setRegion(request.getRegion())
+                    .build())
+            .thenAccept(
+                outcome ->
+                    outcome
+                        .toOptional()
+                        .ifPresent(answer -> lease.onFailover(answer.getHomeVersion())));
   }
 
   private void onAnswer(Address controller, long asked, Outcome<RenewLeaseAnswer> outcome) {

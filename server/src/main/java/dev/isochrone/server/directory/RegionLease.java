@@ -36,7 +36,7 @@ public final class RegionLease {
    * @param obeyed a newer policy takes over with the next grant, so that turning leases on stops no
    *     request
    * @param askedNanos when the node asked for its newest grant
-   * @param lastFailover the home version of the region's last failover that a grant has named
+   * @param lastFailover the home version of the region's last failover that the node has heard of
    */
   private record State(
       boolean isStarting, LeasePolicy obeyed, OptionalLong askedNanos, int lastFailover) {}
@@ -129,6 +129,26 @@ public final class RegionLease {
             newest,
             OptionalLong.of(askedNanos - before > 0 ? askedNanos : before),
             Math.max(lastFailover, state.lastFailover()));
+  }
+
+  /**
+   * Takes the word of another region's node that this region is failed over. Unlike a grant, it
+   * does not end the start, because that node's directory may be outdated too.
+   *
+   * @param homeVersion that of the failover; 0 for none
+   */
+  public synchronized void onFailover(int homeVersion) {
+    state =
+        new State(
+            state.isStarting(),
+            state.obeyed(),
+            state.askedNanos(),
+            Math.max(homeVersion, state.lastFailover()));
+  }
+
+  /** Whether the node still waits for the chance to learn of a failover. */
+  public boolean isStarting() {
+    return state.isStarting();
   }
 
   /** Lets a node without leases serve although its directory was not confirmed. */

@@ -36,6 +36,20 @@ class RegionLeaseTest {
   }
 
   @Test
+  void check_anotherRegionNamesAFailover_refusesOlderDirectories_butItsSilenceEndsNoWait() {
+    RegionLease lease = start(LeasePolicy.NONE);
+    lease.onFailover(0);
+    assertThat(lease.check(0)).isPresent();
+
+    lease.onFailover(4);
+    lease.onFailover(0);
+    lease.endStartWait();
+
+    assertThat(lease.check(3)).isPresent();
+    assertThat(lease.check(4)).isEmpty();
+  }
+
+  @Test
   void check_leasesTurnedOn_servesUntilTheFirstGrantRunsOut() {
     RegionLease lease = start(LeasePolicy.NONE);
     lease.endStartWait();

@@ -5,8 +5,11 @@ import dev.isochrone.api.internal.v1.AuditRestoreRequest;
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.FetchAnswer;
 import dev.isochrone.api.internal.v1.FetchRequest;
+import dev.isochrone.api.internal.v1.FindFailoverAnswer;
+import dev.isochrone.api.internal.v1.FindFailoverRequest;
 import dev.isochrone.api.internal.v1.ReadableFormatsAnswer;
 import dev.isochrone.model.FormatLevel;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -17,6 +20,7 @@ import dev.isochrone.server.audit.AuditTrail;
 import dev.isochrone.server.directory.FetchedDirectory;
 import dev.isochrone.server.directory.FetchedDirectoryWire;
 import dev.isochrone.server.disk.DiskReserve;
+import dev.isochrone.wire.FieldPath;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
@@ -37,6 +41,10 @@ public record MembershipFeature(NodeParts node, AuditTrail audit) implements Nod
     if (node.controllers().hasControllers()) {
       servers.add(DirectoriesGrpc.getFetchMethod(), this::fetch, answer -> answer);
       servers.add(DirectoriesGrpc.getAuditRestoreMethod(), this::auditRestore, answer -> answer);
+      servers.add(
+          DirectoriesGrpc.getFindFailoverMethod(),
+          this::findFailover,
+          version -> FindFailoverAnswer.newBuilder().setHomeVersion(version).build());
       servers.add(
           DirectoriesGrpc.getReadableFormatsMethod(),
           request -> CompletableFuture.completedFuture(Outcome.done(FormatLevel.NEWEST)),
@@ -82,6 +90,16 @@ public record MembershipFeature(NodeParts node, AuditTrail audit) implements Nod
     return CompletableFuture.completedFuture(
         Outcome.done(
             isNewer ? FetchedDirectoryWire.toProto(copy.get()) : FetchAnswer.getDefaultInstance()));
+  }
+
+  private CompletableFuture<Outcome<Integer>> findFailover(FindFailoverRequest request)
+      throws RefusedException {
+    FieldPath.of("cluster_id")
+        .require(request.getClusterId().equals(node.cluster().hex()), "another cluster");
+    Region region = FieldPath.of("region").construct(() -> new Region(request.getRegion()));
+    return CompletableFuture.completedFuture(
+        Outcome.done(
+            node.directory().get().overrides().versions().failovers().getOrDefault(region, 0)));
   }
 
   /** Records a restore of the directory, because controllers have no audit log. */
