@@ -8,12 +8,15 @@ import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.Stripes;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Names;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Proposes localities from foreign keys and observed statements, by the rules in docs/locality.md.
@@ -29,6 +32,16 @@ final class LocalityAdvisor {
   private static final String BY_ROW = "locality = 'by-row'";
 
   record Advice(Relation relation, String option, String reason) {
+    Advice noting(List<String> arbitrated) {
+      return arbitrated.isEmpty()
+          ? this
+          : new Advice(
+              relation,
+              option,
+              "%s; new values of %s still need one region, which a uuid with DEFAULT gen_random_uuid() does not"
+                  .formatted(reason, String.join(", ", arbitrated)));
+    }
+
     String statement() {
       return "ALTER %s %s.%s SET (%s);"
           .formatted(
@@ -78,11 +91,27 @@ final class LocalityAdvisor {
         table.locality().isPresent()
             ? Optional.empty()
             : home.map(LocalityAdvisor::follow).or(() -> place(table));
-    advice.ifPresent(all::add);
     boolean isByRow = advice.map(each -> !each.option().equals(GLOBAL)).orElse(table.isByRow());
+    advice.map(each -> isByRow ? each.noting(arbitrated(table, home)) : each).ifPresent(all::add);
     for (Reference key : trees.ownedBy(table)) {
       addTree(key.child(), isByRow ? Optional.of(key) : Optional.empty(), all);
     }
+  }
+
+  /** The first keys of the unique indexes whose values would all have the same arbiter. */
+  private static List<String> arbitrated(Table table, Optional<Reference> home) {
+    int parentColumn = home.map(key -> TableTrees.columnOf(key).number()).orElse(0);
+    return table.allIndexes().stream()
+        .filter(index -> index.isUnique() && !index.keys().isEmpty())
+        .filter(index -> !index.shape().plainKeys().contains(parentColumn))
+        .filter(index -> !isId(index.keys().get(0).type()))
+        .map(index -> index.keyTexts(/* isPretty= */ true).get(0))
+        .distinct()
+        .toList();
+  }
+
+  private static boolean isId(Type type) {
+    return Stream.of(Types.INT2, Types.INT4, Types.INT8, Types.UUID).anyMatch(type::is);
   }
 
   private static Advice follow(Reference key) {

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.sql.store.MemoryStore;
 import java.util.List;
@@ -55,6 +56,35 @@ class LocalityAdviceTest {
             "SELECT count(*) FROM counters|2|needs eu-west for rows of counters",
             "INSERT INTO users (tenant_id, email) VALUES ($1, $2)|2|needs eu-west for uniqueness of users_email_key");
     assertThat(america.run("SELECT pg_stat_statements_reset();" + REMOTE)).isEmpty();
+  }
+
+  @Test
+  void advice_forUniqueTexts_namesThoseWithOneArbiter_andItsRemediesWork() {
+    europe.run(
+        """
+        CREATE TABLE tenants (id serial PRIMARY KEY);
+        CREATE TABLE sessions (key text PRIMARY KEY, token uuid UNIQUE DEFAULT gen_random_uuid(),
+          device text, tenant int NOT NULL REFERENCES tenants, UNIQUE (device, tenant))""");
+    assertThat(america.run("SELECT reason FROM isochrone_locality_advice WHERE reason ~ 'values'"))
+        .singleElement()
+        .asString()
+        .contains("new values of key still need one region");
+    var unused = followAdvice();
+    String insert = "INSERT INTO sessions (key, device, tenant) SELECT '%s', '%<s', %s";
+    String tenant = america.run("INSERT INTO tenants DEFAULT VALUES RETURNING id").get(0);
+    america.run(insert.formatted("a", tenant));
+    assertThat(america.run(REMOTE))
+        .singleElement()
+        .asString()
+        .endsWith("uniqueness of sessions_pkey");
+
+    europe.run("ALTER TABLE sessions SET (home_of = 'tenant', arbiter = 'us-east')");
+
+    america.run("SET isochrone.regions = 'local'");
+    america.run(insert.formatted("b", tenant));
+    assertThatThrownBy(() -> america.run("UPDATE sessions SET key = 'a' WHERE key = 'b'"))
+        .hasMessageContaining("sessions_pkey")
+        .hasMessageContaining("duplicate");
   }
 
   private void serve() {
