@@ -4,6 +4,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.SharedMap;
 import dev.isochrone.model.Summary;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
@@ -34,17 +35,20 @@ public record Preambles(
 
   public LogPreamble of(int partition, Directory directory) {
     RegionEntry current = regionOf(partition);
+    HomeVersions versions = directory.overrides().versions();
+    List<Peer> peers = peers(directory);
     return new LogPreamble(
         SplitPlan.identity(region.origin(), current.layout(), partition),
-        peers(directory).stream().map(Peer::origin).toList(),
+        peers.stream().map(Peer::origin).toList(),
         RULES.of(directory.tables().values()).values(),
         formatLevel.isPresent() ? directory.lastTableId() : 0,
         directory.departures(),
-        directory.overrides().versions(),
-        directory.overrides().versions().failovers().getOrDefault(region.region(), 0),
+        versions,
+        versions.failovers().getOrDefault(region.region(), 0),
         SplitPlan.of(current, partition),
         failed(directory),
-        isOn(FormatFeature.VERIFIED_STARTS));
+        isOn(FormatFeature.VERIFIED_STARTS),
+        peers.stream().filter(peer -> versions.counts(peer.region())).map(Peer::origin).toList());
   }
 
   /**

@@ -71,6 +71,7 @@ class StartCheckTest {
   private PartitionReplica home;
   private SplitPlan plan = SplitPlan.NONE;
   private boolean isLevelThree = true;
+  private List<Origin> witnesses = List.of(REMOTE, REMOTE_2);
 
   /** The last time that the first disk has closed. */
   private HlcTimestamp onDisk;
@@ -99,6 +100,53 @@ class StartCheckTest {
     link(REMOTE_2, onDisk);
     assertThat(refusals()).isEmpty();
 
+    home.tick();
+    assertThat(home.metadata().lineage()).isEqualTo(Lineage.INTACT);
+  }
+
+  @Test
+  void start_peerIsFailedOver_waitsOnlyForTheOther() throws IOException {
+    witnesses = List.of(REMOTE);
+    plan = SPLIT;
+    restartAfter(Duration.ofHours(1));
+    pass(Duration.ofMillis(200));
+    assertThat(home.mayLackOwnWrites()).isTrue();
+
+    link(REMOTE, onDisk);
+    home.tick();
+
+    assertThat(refusals()).isEmpty();
+    assertThat(home.mayLackOwnWrites()).isFalse();
+    assertThat(home.metadata().parts().split().transfer()).isPresent();
+  }
+
+  @Test
+  void link_failedPeerReturnsWithTheOnlyEvidence_findsTheLoss() throws IOException {
+    startWithoutFailedPeer();
+
+    link(REMOTE_2, Entries.at(onDisk.millis() + 60_000));
+
+    assertThat(home.metadata().lineage().loss().orElseThrow().skipped().after()).isEqualTo(onDisk);
+  }
+
+  @Test
+  void link_failedPeerReturnsAfterASecondStart_stillShowsItsChanges() throws IOException {
+    startWithoutFailedPeer();
+    restartAfter(Duration.ofMinutes(1));
+    pass(Duration.ofMillis(200));
+
+    var applied = new Inbox.Applied(1, Entries.at(onDisk.millis() + 60_000));
+
+    assertThat(HistoryCheck.check(new SenderEvent.Welcomed(1, applied, 1), outbox(REMOTE_2), 1))
+        .isEqualTo(new SenderEvent.Diverged(1, 1, HistoryCheck.SENDER_LOST_CHANGES));
+  }
+
+  private void startWithoutFailedPeer() throws IOException {
+    restartAfter(Duration.ofHours(1));
+    link(REMOTE, onDisk);
+    pass(Duration.ofMinutes(1));
+    witnesses = List.of(REMOTE);
+    home.follow(preamble(plan));
     home.tick();
     assertThat(home.metadata().lineage()).isEqualTo(Lineage.INTACT);
   }
@@ -407,7 +455,8 @@ class StartCheckTest {
         0,
         split,
         List.of(),
-        isLevelThree);
+        isLevelThree,
+        witnesses);
   }
 
   private static PartitionIdentity identity(int partition, SlotRange slots) {

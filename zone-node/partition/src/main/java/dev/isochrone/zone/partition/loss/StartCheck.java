@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  *   until then, but at most for WAIT_MAX       no writes, strong reads, replication, idle notices
  * </pre>
  *
+ * <p>A peer that is failed over is not awaited. If it alone has lost writes, its link shows that
+ * when it returns, and the log restores them then: docs/adr/0204.
+ *
  * @param unheard the peers whose frontiers this replica has not verified since it was opened
  */
 public record StartCheck(TimeGaps gaps, List<Origin> unheard) {
@@ -29,7 +32,7 @@ public record StartCheck(TimeGaps gaps, List<Origin> unheard) {
   public static final Refusal UNVERIFIED =
       Refusal.later(
           RefusalCode.NOT_READY,
-          "since the partition's nodes started, not every other region has confirmed that its disks are its newest. Start these regions and resume their links, or forget a lost one; 'isochrone status' names them",
+          "since the partition's nodes started, not every other region has confirmed that its disks are its newest. Start these regions and resume their links, or fail them over; 'isochrone status' names them",
           Duration.ofSeconds(1));
 
   private static final Refusal STARTING =

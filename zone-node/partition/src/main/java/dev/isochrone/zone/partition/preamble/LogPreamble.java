@@ -31,6 +31,8 @@ import java.util.TreeSet;
  * @param failed the regions that are failed over; empty while servers of 0.2.0 may read the log
  * @param checksStart whether peers verify a start of the log; false while servers of 0.2.0 may read
  *     it
+ * @param witnesses the peers for which a start waits: those that {@linkplain HomeVersions#counts
+ *     count}
  */
 public record LogPreamble(
     PartitionIdentity identity,
@@ -42,11 +44,39 @@ public record LogPreamble(
     int failedOverAt,
     SplitPlan split,
     List<Origin> failed,
-    boolean checksStart) {
+    boolean checksStart,
+    List<Origin> witnesses) {
   public LogPreamble {
     failed = List.copyOf(failed);
     peers = List.copyOf(peers);
     departures = List.copyOf(departures);
+    witnesses = List.copyOf(witnesses);
+  }
+
+  /** A preamble in which all peers count. */
+  public LogPreamble(
+      PartitionIdentity identity,
+      List<Origin> peers,
+      List<ActiveRule> rules,
+      int lastTableId,
+      List<Departure> departures,
+      HomeVersions homeVersions,
+      int failedOverAt,
+      SplitPlan split,
+      List<Origin> failed,
+      boolean checksStart) {
+    this(
+        identity,
+        peers,
+        rules,
+        lastTableId,
+        departures,
+        homeVersions,
+        failedOverAt,
+        split,
+        failed,
+        checksStart,
+        peers);
   }
 
   /** The commands that the log does not contain yet. */

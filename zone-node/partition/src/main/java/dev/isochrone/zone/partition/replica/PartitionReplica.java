@@ -853,7 +853,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
       return Optional.empty();
     }
     List<Origin> unheard =
-        preamble.peers().stream()
+        preamble.witnesses().stream()
             .filter(peer -> !verified.contains(peer) && !metadata.isDeparting())
             .filter(peer -> !metadata.parts().departures().isSealed(peer))
             .toList();

@@ -70,7 +70,7 @@ final class DirectorySpread {
         AwaitDirectoryRequest.newBuilder().setGlobalVersion(version).build();
     Directory directory = node.directory().get();
     return directory.regions().values().stream()
-        .filter(region -> !directory.overrides().versions().isFailedOver(region.region()))
+        .filter(region -> directory.overrides().versions().counts(region.region()))
         .flatMap(region -> region.nodes().values().stream())
         .filter(other -> !other.id().equals(node.self().id()))
         .map(
