@@ -182,7 +182,10 @@ public enum FormatFeature {
   /** With automatic failover, a majority of the regions grants advisory locks. */
   MAJORITY_LOCKS(5),
   /** Commits of a table can wait until they would survive the loss of their region. */
-  SURVIVAL(5);
+  SURVIVAL(5),
+
+  /** DDL goes on without a region that is away, which then inherits no rows until it catches up. */
+  BARRED_HEIRS(5);
 
   private final int level;
 

@@ -46,6 +46,7 @@ import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.region.store.ReplicatedDirectory.MemberEndpoint;
 import dev.isochrone.region.tables.CommitDriver;
 import dev.isochrone.region.tables.DropWindows;
+import dev.isochrone.region.tables.FreezeSurvey;
 import dev.isochrone.region.tables.LoadDriver;
 import dev.isochrone.region.tables.grpc.CommitsService;
 import dev.isochrone.region.tables.grpc.DefinitionsService;
@@ -155,8 +156,9 @@ public final class RegionController implements AutoCloseable {
     scale =
         new ScaleDriver(
             nodes, regionDirectory, loadCalls, config.scale(), config.balance(), ticker);
-    commits = new CommitDriver(controlPlane, GrpcFreezeSurvey.ofLoads(host.channels), ticker);
-    loads = new LoadDriver(controlPlane, GrpcFreezeSurvey.ofLoads(host.channels), ticker);
+    FreezeSurvey fences = GrpcFreezeSurvey.ofLoads(host.channels).announcing(standbys::onFence);
+    commits = new CommitDriver(controlPlane, fences, ticker);
+    loads = new LoadDriver(controlPlane, fences, ticker);
     relocations =
         new RelocationDriver(
             controlPlane, GrpcFreezeSurvey.ofRelocations(host.channels), PhysicalClock.system());

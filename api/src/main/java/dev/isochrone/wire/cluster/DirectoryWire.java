@@ -123,7 +123,8 @@ public final class DirectoryWire {
                     .setRegion(region.name())
                     .addAllAvoided(choice.avoided().stream().map(Region::name).toList())
                     .addAllNext(choice.next().stream().map(Region::name).toList())
-                    .setSince(choice.since()));
+                    .setSince(choice.since())
+                    .addAllBarred(choice.barred().stream().map(Region::name).toList()));
     if (overrides.versions().leases().version() > 0) {
       proto.setLeases(LeaseWire.toProto(overrides.versions().leases()));
     }
@@ -271,7 +272,10 @@ public final class DirectoryWire {
       choices.put(
           new Region(each.getRegion()),
           new StandbyChoice(
-              regions(each.getAvoidedList()), regions(each.getNextList()), each.getSince()));
+              regions(each.getAvoidedList()),
+              regions(each.getNextList()),
+              each.getSince(),
+              regions(each.getBarredList())));
     }
     return choices;
   }

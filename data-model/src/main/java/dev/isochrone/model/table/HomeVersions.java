@@ -128,6 +128,13 @@ public record HomeVersions(
     return !isFailedOver(region) || returning.contains(region);
   }
 
+  /** Whether tables may have been filled and published without waiting for this region. */
+  public boolean mayHaveMissedFences(Region region) {
+    return isFailedOver(region)
+        || (!standbys.isEmpty()
+            && standbys.values().stream().anyMatch(choice -> choice.barred().contains(region)));
+  }
+
   public HomeVersions withStandbys(SortedMap<Region, StandbyChoice> choices) {
     return new HomeVersions(current, failovers, leases, cuts, choices, returning);
   }

@@ -12,13 +12,24 @@ import java.util.TreeSet;
  * @param avoided those that a failover avoids now
  * @param next those that it will avoid. If they differ, commits need the standbys of both sets
  * @param since the home version from which on they do
+ * @param barred the avoided ones that must not inherit at all, because they may lack what DDL has
+ *     written without them: docs/adr/0204
  */
-public record StandbyChoice(Set<Region> avoided, Set<Region> next, int since) {
+public record StandbyChoice(Set<Region> avoided, Set<Region> next, int since, Set<Region> barred) {
   public static final StandbyChoice NONE = avoiding(Set.of());
 
   public StandbyChoice {
     avoided = Collections.unmodifiableSet(new TreeSet<>(avoided));
     next = Collections.unmodifiableSet(new TreeSet<>(next));
+    barred = Collections.unmodifiableSet(new TreeSet<>(barred));
+    if (!avoided.containsAll(barred)) {
+      throw new IllegalArgumentException(barred + " can't be barred without being avoided");
+    }
+  }
+
+  /** A choice that bars no region. */
+  public StandbyChoice(Set<Region> avoided, Set<Region> next, int since) {
+    this(avoided, next, since, Set.of());
   }
 
   /** A choice that is not changing. */
@@ -30,9 +41,40 @@ public record StandbyChoice(Set<Region> avoided, Set<Region> next, int since) {
     return !avoided.equals(next);
   }
 
+  /** Whether DDL goes on without a region. It waits for that region again before the bar ends. */
+  public boolean skips(Region region) {
+    return barred.contains(region) && next.contains(region);
+  }
+
+  /** Begins a change, which takes effect at this home version. */
+  public StandbyChoice changingTo(Set<Region> regions, int version) {
+    return new StandbyChoice(avoided, regions, version, barred);
+  }
+
+  /** The choice after its change. */
+  public StandbyChoice ended() {
+    Set<Region> stillBarred = new TreeSet<>(barred);
+    stillBarred.retainAll(next);
+    return new StandbyChoice(next, next, 0, stillBarred);
+  }
+
+  /** The choice before its change. */
+  public StandbyChoice givenUp() {
+    return changingTo(avoided, 0);
+  }
+
   /** The same choice with one more region in both sets. */
   public StandbyChoice alsoAvoiding(Region region) {
-    return new StandbyChoice(plus(avoided, region), plus(next, region), since);
+    return new StandbyChoice(plus(avoided, region), plus(next, region), since, barred);
+  }
+
+  /** The same choice with one more region in all sets. */
+  public StandbyChoice alsoBarring(Region region) {
+    return alsoAvoiding(region).withBarred(plus(barred, region));
+  }
+
+  public StandbyChoice withBarred(Set<Region> regions) {
+    return new StandbyChoice(avoided, next, since, regions);
   }
 
   private static Set<Region> plus(Set<Region> regions, Region added) {

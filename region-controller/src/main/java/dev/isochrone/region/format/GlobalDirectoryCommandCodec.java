@@ -210,6 +210,7 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case HomeCodecs.FAIL_OVER_KEEPING_ALL -> HomeCodecs.failOver(in, /* keepsAll= */ true);
       case HomeCodecs.ADVANCE_CUT -> HomeCodecs.advanceCut(in);
       case HomeCodecs.CHOOSE_STANDBYS -> HomeCodecs.chooseStandbys(in);
+      case HomeCodecs.CHOOSE_STANDBYS_WITH_BARS -> HomeCodecs.chooseStandbysWithBars(in);
       case HomeCodecs.END_FAILOVER -> HomeCodecs.endFailover(in);
       case HomeCodecs.FAIL_BACK -> HomeCodecs.failBack(in);
       case LeaseCodecs.SET_LEASES -> new LeaseCommand.SetLeases(LeaseCodecs.settings(in));
@@ -219,10 +220,13 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
       case CHANGE_ACCESS -> new ChangeAccess(AccessCodec.decodeChange(in.bytes()));
       case CREATE_SUBJECT -> new SubjectCommand.CreateSubject(SubjectCodec.decode(in.bytes()));
       case ERASE_SUBJECT -> new SubjectCommand.EraseSubject(in.string());
-      default ->
-          throw new FormatException(
-              FormatException.Problem.NEWER_FORMAT, "global command of kind " + kind);
+      default -> throw unknown(kind);
     };
+  }
+
+  private static FormatException unknown(int kind) {
+    return new FormatException(
+        FormatException.Problem.NEWER_FORMAT, "global command of kind " + kind);
   }
 
   /** A level above the first one that this release can read. */

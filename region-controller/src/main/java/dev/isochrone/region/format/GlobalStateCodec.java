@@ -97,6 +97,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   /** Format with any rulings, and one returning region or more. */
   private static final int WITH_RETURNS = 18;
 
+  /** Format with any returning regions, and one barred heir or more. */
+  private static final int WITH_BARS = 19;
+
   @Override
   public Bytes encode(GlobalDirectoryState state) {
     int format = format(state);
@@ -159,6 +162,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_RETURNS) {
       CodecSupport.list(out, state.homes().versions().returning(), TopologyCodecs::region);
     }
+    if (format >= WITH_BARS) {
+      HomeCodecs.bars(out, state.homes().versions().standbys());
+    }
     if (format >= WITH_LATER_REGIONS) {
       CodecSupport.<RegionRecord>list(
           out, laterRegions(state), (to, region) -> to.origin(region.origin()));
@@ -171,6 +177,9 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   }
 
   private static int format(GlobalDirectoryState state) {
+    if (HomeCodecs.hasBars(state.homes().versions().standbys())) {
+      return WITH_BARS;
+    }
     if (!state.homes().versions().returning().isEmpty()) {
       return WITH_RETURNS;
     }
@@ -225,7 +234,7 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
   @Override
   public GlobalDirectoryState decode(Bytes bytes) throws FormatException {
     int first = bytes.isEmpty() ? PLAIN : bytes.at(0);
-    int format = first > PLAIN && first <= WITH_RETURNS ? first : PLAIN;
+    int format = first > PLAIN && first <= WITH_BARS ? first : PLAIN;
     return CodecSupport.decode(bytes, FORM, format, in -> state(in, format));
   }
 
@@ -275,6 +284,11 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
     if (format >= WITH_RETURNS) {
       SortedSet<Region> returning = new TreeSet<>(CodecSupport.list(in, TopologyCodecs::region));
       HomeVersions versions = state.homes().versions().withReturning(returning);
+      state = state.copy(next -> next.homes = next.homes.with(versions));
+    }
+    if (format >= WITH_BARS) {
+      HomeVersions read = state.homes().versions();
+      HomeVersions versions = read.withStandbys(HomeCodecs.withBars(read.standbys(), in));
       state = state.copy(next -> next.homes = next.homes.with(versions));
     }
     return format >= WITH_LATER_REGIONS ? withLaterRegions(state, in, format) : state;

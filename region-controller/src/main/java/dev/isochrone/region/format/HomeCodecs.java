@@ -27,8 +27,10 @@ import dev.isochrone.region.homes.HomeRequest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Encodes moved homes and the commands that change them. */
 final class HomeCodecs {
@@ -39,6 +41,7 @@ final class HomeCodecs {
   static final int FAIL_OVER_KEEPING_ALL = 21;
   static final int ADVANCE_CUT = 22;
   static final int CHOOSE_STANDBYS = 23;
+  static final int CHOOSE_STANDBYS_WITH_BARS = 110;
   static final int RECORD_LOSS = 29;
   static final int COUNT_REGION = 102;
 
@@ -73,7 +76,12 @@ final class HomeCodecs {
       cut(out.u8(ADVANCE_CUT), advance.cut());
       out.u32(advance.homeVersion()).hlc(advance.time());
     } else if (command instanceof ChooseStandbys choose) {
-      standbys(out.u8(CHOOSE_STANDBYS).u64(choose.version()), choose.choices());
+      boolean hasBars = hasBars(choose.choices());
+      out.u8(hasBars ? CHOOSE_STANDBYS_WITH_BARS : CHOOSE_STANDBYS).u64(choose.version());
+      standbys(out, choose.choices());
+      if (hasBars) {
+        bars(out, choose.choices());
+      }
     }
   }
 
@@ -128,6 +136,33 @@ final class HomeCodecs {
 
   static ChooseStandbys chooseStandbys(ByteReader in) throws FormatException {
     return new ChooseStandbys(in.nonNegativeLong("version"), standbys(in));
+  }
+
+  static ChooseStandbys chooseStandbysWithBars(ByteReader in) throws FormatException {
+    return new ChooseStandbys(in.nonNegativeLong("version"), withBars(standbys(in), in));
+  }
+
+  static boolean hasBars(SortedMap<Region, StandbyChoice> choices) {
+    return choices.values().stream().anyMatch(choice -> !choice.barred().isEmpty());
+  }
+
+  /** The barred regions of each choice, in their order. */
+  static void bars(ByteWriter out, SortedMap<Region, StandbyChoice> choices) {
+    choices
+        .values()
+        .forEach(choice -> CodecSupport.list(out, choice.barred(), TopologyCodecs::region));
+  }
+
+  static SortedMap<Region, StandbyChoice> withBars(
+      SortedMap<Region, StandbyChoice> choices, ByteReader in) throws FormatException {
+    SortedMap<Region, StandbyChoice> read = new TreeMap<>();
+    for (Map.Entry<Region, StandbyChoice> each : choices.entrySet()) {
+      read.put(each.getKey(), each.getValue().withBarred(regions(in)));
+    }
+    if (!hasBars(read)) {
+      throw FormatException.malformed("the choices of standbys lack the bars of their format");
+    }
+    return read;
   }
 
   static void standbys(ByteWriter out, SortedMap<Region, StandbyChoice> choices) {

@@ -188,7 +188,8 @@ final class HomeChanges {
     }
 
     return unless(
-        HomeChecks.checkUnmoved(request, before),
+        HomeChecks.checkUnmoved(request, before)
+            .or(() -> command.keepsAll() ? Optional.empty() : checks.checkNotBarred(region, after)),
         () ->
             commit(
                 mark(command, after),

@@ -136,6 +136,24 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
                     others));
   }
 
+  /** Refuses heirs that may lack what DDL wrote without them, in any former home of the rows. */
+  Optional<Refusal> checkNotBarred(Region failed, List<MovedScope> inherited) {
+    for (MovedScope rows : inherited) {
+      for (Region former : rows.former().keySet()) {
+        if (state.homes().versions().standbysOf(former).barred().contains(rows.home())) {
+          return refuse(
+              RefusalCode.INVALID_REQUEST,
+              "%s can't take the rows of %s from %s: tables were changed while it was away, and it may lack their rows or index entries. Let it catch up with %s, or choose another heir. To accept that loss, add --keep-all",
+              rows.home(),
+              rows.table(),
+              failed,
+              former);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
   Optional<Region> findHeir(TableSpec table, Region region, Optional<Region> preferred) {
     return new Standbys(directory).heir(table, region, preferred);
   }

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,7 @@ public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
   private final Duration patience;
   private final Ticker ticker;
   private volatile TimeLimit pause;
+  private final AtomicBoolean hasSeenFence = new AtomicBoolean();
 
   // Accessed by the running attempt only.
   private final Map<Region, StandbyPolicy> policies = new HashMap<>();
@@ -53,6 +55,11 @@ public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
     this.patience = patience;
     this.ticker = ticker;
     this.pause = TimeLimit.in(patience, ticker);
+  }
+
+  /** Notes that DDL waits for regions. Without that, no region is barred from inheriting. */
+  public void onFence() {
+    hasSeenFence.set(true);
   }
 
   @Override
@@ -88,11 +95,12 @@ public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
         .forEach(node -> speakers.put(node.region(), node.node()));
     GlobalDirectoryState state = controlPlane.global();
     Directory directory = state.directory();
+    boolean mayBar = hasSeenFence.getAndSet(false) && StandbyPolicy.canBar(state);
     SortedMap<Region, StandbyChoice> choices = new TreeMap<>();
     for (Region region : directory.regions().keySet()) {
       StandbyPolicy policy =
           policies.computeIfAbsent(region, any -> new StandbyPolicy(region, patience, ticker));
-      choices.put(region, policy.choose(directory, nodes));
+      choices.put(region, policy.choose(directory, nodes, mayBar));
     }
     choices.values().removeIf(StandbyChoice.NONE::equals);
     return choices.equals(state.homes().versions().standbys())

@@ -8,14 +8,18 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.StandbyChoice;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.region.directory.GlobalDirectoryState;
+import dev.isochrone.region.directory.OpenCommit;
 import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.failover.Standbys;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -26,7 +30,10 @@ import java.util.Set;
  *   stable    a standby is away, or an avoided region is back   changing, if all next standbys keep up
  *   changing  a next standby is away                            stable, as before
  *   changing  the next standbys have all earlier commits        stable, with them
+ *   stable    DDL needs a region that is away, and no heir      stable, and bars it
  * </pre>
+ *
+ * <p>A barred region returns like a next standby, even if it will be none: docs/adr/0204.
  */
 final class StandbyPolicy {
 
@@ -52,7 +59,16 @@ final class StandbyPolicy {
         && state.tables().values().stream().anyMatch(table -> table.attributes().isTransactional());
   }
 
-  StandbyChoice choose(Directory directory, List<NodeStatus> nodes) {
+  /**
+   * A decided commit keeps the regions that it waits for. A restore of the directory relies on that
+   * to find out whether the commit has ended.
+   */
+  static boolean canBar(GlobalDirectoryState state) {
+    return FormatFeature.BARRED_HEIRS.isOn(state.formatLevel())
+        && state.commits().byId().values().stream().noneMatch(OpenCommit::isDecided);
+  }
+
+  StandbyChoice choose(Directory directory, List<NodeStatus> nodes, boolean mayBar) {
     HomeVersions versions = directory.overrides().versions();
     StandbyChoice choice = versions.standbysOf(region);
     // A new home version would restart the reverts of a cut.
@@ -65,10 +81,14 @@ final class StandbyPolicy {
     Set<Region> away = findAway(directory, nodes);
     Standbys standbys = new Standbys(directory);
     if (choice.isChanging()) {
-      StandbyChoice ended = StandbyChoice.avoiding(choice.next());
-      List<RegionEntry> next = standbys.of(region, ended);
+      StandbyChoice ended = choice.ended();
+      List<RegionEntry> next = new ArrayList<>(standbys.of(region, ended));
+      choice.barred().stream()
+          .filter(barred -> !choice.skips(barred))
+          .flatMap(back -> directory.region(back).stream())
+          .forEach(next::add);
       if (isAnyIn(next, away)) {
-        return StandbyChoice.avoiding(choice.avoided());
+        return choice.givenUp();
       }
       return next.stream()
               .allMatch(each -> earlierCommits.areIn(each, region, choice.since(), nodes))
@@ -80,7 +100,33 @@ final class StandbyPolicy {
         !away.equals(choice.avoided())
             && (!away.containsAll(choice.avoided()) || isAnyIn(standbys.of(region), away))
             && !isAnyIn(standbys.of(region, StandbyChoice.avoiding(away)), lagging.keySet());
-    return begins ? new StandbyChoice(choice.avoided(), away, versions.next().current()) : choice;
+    if (begins) {
+      return choice.changingTo(away, versions.next().current());
+    }
+    return mayBar ? barring(away, choice, directory) : choice;
+  }
+
+  /** The heirs stay the same, so this needs only one step. */
+  private StandbyChoice barring(Set<Region> away, StandbyChoice choice, Directory directory) {
+    StandbyChoice next = choice;
+    for (Region other : away) {
+      if (!directory.overrides().versions().isFailedOver(other) && !isHeir(other, directory)) {
+        next = next.alsoBarring(other);
+      }
+    }
+    return next;
+  }
+
+  private boolean isHeir(Region other, Directory directory) {
+    Standbys standbys = new Standbys(directory);
+    return directory.tables().values().stream()
+        .filter(table -> table.placement().locality().isHomed())
+        .filter(
+            table ->
+                TableHomes.of(directory, table).stream()
+                    .anyMatch(home -> home.region().equals(region)))
+        .anyMatch(
+            table -> standbys.heir(table, region, Optional.empty()).equals(Optional.of(other)));
   }
 
   /**

@@ -5,9 +5,13 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.StandbyChoice;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.tables.FreezeSurvey.Frozen;
 import java.time.Duration;
@@ -17,18 +21,23 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Finds out whether the fence of a home version has ended: regions refuse what older directories
  * have routed, and have each other's earlier writes. The result is a time after all those writes.
+ *
+ * <p>A fence goes on without a region that is no home of its tables, and that all their homes
+ * {@linkplain StandbyChoice#skips skip}. That region takes no writes of these tables, and inherits
+ * none of their rows until it has caught up: docs/adr/0204.
  */
 record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
 
   /** Asks the regions that may hold the tables. */
   CompletableFuture<Outcome<HlcTimestamp>> checkObeyed(List<TableSpec> tables, int homeVersion) {
     Directory directory = state.directory();
-    return check(directory, holders(directory, tables), homeVersion);
+    return check(directory, tables, holders(directory, tables), homeVersion);
   }
 
   /**
@@ -37,10 +46,27 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
    */
   CompletableFuture<Outcome<HlcTimestamp>> checkDurable(List<TableSpec> tables, int homeVersion) {
     Directory directory = state.directory();
-    return check(directory, neededForDurability(directory, tables), homeVersion);
+    return check(directory, tables, neededForDurability(directory, tables), homeVersion);
   }
 
-  Set<Region> neededForDurability(Directory directory, List<TableSpec> tables) {
+  /**
+   * The regions that a decided commit must wait for, also by later directories. A region that is
+   * returning can fall behind again.
+   */
+  Set<Region> alwaysAwaited(Directory directory, List<TableSpec> tables) {
+    List<Home> homes = homesOf(directory, tables);
+    Set<Region> regions = neededForDurability(directory, tables);
+    regions.removeIf(
+        region ->
+            isDispensable(
+                region,
+                homes,
+                choice ->
+                    choice.barred().contains(region) || versions().returning().contains(region)));
+    return regions;
+  }
+
+  private Set<Region> neededForDurability(Directory directory, List<TableSpec> tables) {
     Set<Region> regions = holders(directory, tables);
     if (regions.size() > 1 && regions.size() < directory.regions().size()) {
       Set<Region> homes = new HashSet<>();
@@ -65,18 +91,60 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
   }
 
   private CompletableFuture<Outcome<HlcTimestamp>> check(
-      Directory directory, Set<Region> names, int homeVersion) {
-    List<RegionEntry> regions =
-        names.stream().map(name -> directory.region(name).orElseThrow()).toList();
-    return survey
-        .ask(directory.cluster().id(), regions, homeVersion)
-        .thenApply(answers -> checkAllSlots(regions, answers));
+      Directory directory, List<TableSpec> tables, Set<Region> needed, int homeVersion) {
+    List<Home> homes = homesOf(directory, tables);
+    Set<Region> awaited = new TreeSet<>(needed);
+    awaited.removeIf(region -> isDispensable(region, homes, choice -> choice.skips(region)));
+    CompletableFuture<Outcome<HlcTimestamp>> time = ask(directory, awaited, awaited, homeVersion);
+    for (Region region : needed) {
+      // Until its freeze has arrived, a former home may take writes by its old directory.
+      int movedAt =
+          homes.stream()
+              .mapToInt(home -> home.former().getOrDefault(region, 0))
+              .reduce(0, Math::max);
+      if (movedAt > 0 && !awaited.contains(region)) {
+        Set<Region> senders = new TreeSet<>(awaited);
+        senders.add(region);
+        time =
+            time.thenCombine(
+                ask(directory, senders, awaited, movedAt),
+                (fenced, moved) -> moved.flatMap(any -> fenced));
+      }
+    }
+    return time;
   }
 
-  /** A region that is failed over counts only for a table that had no heir. */
+  private static List<Home> homesOf(Directory directory, List<TableSpec> tables) {
+    return tables.stream().flatMap(table -> TableHomes.of(directory, table).stream()).toList();
+  }
+
+  private boolean isDispensable(
+      Region region, List<Home> homes, Predicate<StandbyChoice> isLeftOut) {
+    return homes.stream()
+        .map(Home::region)
+        .allMatch(home -> !home.equals(region) && isLeftOut.test(versions().standbysOf(home)));
+  }
+
+  /** Asks whether the receivers, which are among the senders, have the freezes of all senders. */
+  private CompletableFuture<Outcome<HlcTimestamp>> ask(
+      Directory directory, Set<Region> senders, Set<Region> receivers, int homeVersion) {
+    return survey
+        .ask(directory.cluster().id(), entries(directory, senders), homeVersion)
+        .thenApply(answers -> checkAllSlots(entries(directory, receivers), answers));
+  }
+
+  private static List<RegionEntry> entries(Directory directory, Set<Region> names) {
+    return names.stream().map(name -> directory.region(name).orElseThrow()).toList();
+  }
+
+  private HomeVersions versions() {
+    return state.homes().versions();
+  }
+
+  /** A region that does not count is awaited only for a table that had no heir. */
   private boolean mustAnswer(Directory directory, TableSpec table, Region region) {
     return directory.mayHold(table, region)
-        && (!state.homes().isFailedOver(region) || directory.homes(table).equals(Set.of(region)));
+        && (versions().counts(region) || directory.homes(table).equals(Set.of(region)));
   }
 
   private static Outcome<HlcTimestamp> checkAllSlots(

@@ -25,6 +25,14 @@ public interface FreezeSurvey {
   CompletableFuture<List<Frozen>> ask(
       ClusterId cluster, List<RegionEntry> regions, int homeVersion);
 
+  /** The same survey, which runs a task before each question. */
+  default FreezeSurvey announcing(Runnable task) {
+    return (cluster, regions, homeVersion) -> {
+      task.run();
+      return ask(cluster, regions, homeVersion);
+    };
+  }
+
   /**
    * The regions whose answers lack slots. Counts slots, not partitions, because these may split and
    * merge meanwhile.

@@ -60,7 +60,7 @@ public record LostPublications(
     Directory directory = state.directory();
     List<RegionEntry> regions =
         new Fences(survey, state)
-            .neededForDurability(directory, CommitDriver.fencedTables(state, id, Set.of())).stream()
+            .alwaysAwaited(directory, CommitDriver.fencedTables(state, id, Set.of())).stream()
                 .map(name -> directory.region(name).orElseThrow())
                 .toList();
     List<Frozen> answers = survey.ask(directory.cluster().id(), regions, fence).join();

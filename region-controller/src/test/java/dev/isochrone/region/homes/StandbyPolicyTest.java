@@ -37,6 +37,7 @@ class StandbyPolicyTest {
 
   private GlobalDirectoryState state = Places.allPlaced();
   private Duration now = Duration.ZERO;
+  private boolean hasDdl;
   private final StandbyPolicy policy =
       new StandbyPolicy(HOME, StandbyDriver.PATIENCE, () -> now.toNanos());
 
@@ -86,6 +87,71 @@ class StandbyPolicyTest {
     survey(node(SECOND, 220, 220));
 
     assertStandbys(SECOND);
+  }
+
+  @Test
+  void choose_ddlWaitsForTheStandby_barsItOnlyAfterItsReplacement() {
+    hasDdl = true;
+    replaceFirst();
+    assertThat(choice().barred()).isEmpty();
+
+    survey(node(SECOND, 100, 100));
+
+    assertThat(choice().skips(FIRST)).isTrue();
+    assertStandbys(SECOND);
+  }
+
+  @Test
+  void choose_otherRegionIsAway_barsItOnlyForDdl() {
+    survey(node(FIRST, 100, 100));
+    survey(node(FIRST, 100, 100));
+    assertThat(choice()).isEqualTo(StandbyChoice.NONE);
+
+    barSecond();
+
+    assertStandbys(FIRST);
+  }
+
+  @Test
+  void choose_barredRegionIsBack_waitsForItAgain_andLiftsTheBarOnceItHasEverything() {
+    barSecond();
+
+    survey(node(FIRST, 200, 200), node(SECOND, 200, 200));
+    assertThat(choice().skips(SECOND)).isFalse();
+    survey(node(FIRST, 210, 210), node(SECOND, 210, 209));
+    assertThat(choice().barred()).containsExactly(SECOND);
+    survey(node(FIRST, 220, 220), node(SECOND, 220, 220));
+
+    assertThat(choice()).isEqualTo(StandbyChoice.NONE);
+  }
+
+  @Test
+  void choose_barredRegionFailsWhileItReturns_staysBarred() {
+    barSecond();
+    survey(node(FIRST, 200, 200), node(SECOND, 200, 200));
+
+    survey(node(FIRST, 210, 210));
+    survey(node(FIRST, 220, 220));
+
+    assertThat(choice().skips(SECOND)).isTrue();
+  }
+
+  @Test
+  void canBar_belowItsFormatLevel_isFalse() {
+    assertThat(StandbyPolicy.canBar(state)).isTrue();
+    assertThat(StandbyPolicy.canBar(state.copy(next -> next.formatLevel = 4))).isFalse();
+  }
+
+  private void barSecond() {
+    hasDdl = true;
+    survey(node(FIRST, 100, 100));
+    survey(node(FIRST, 100, 100));
+    hasDdl = false;
+    assertThat(choice().skips(SECOND)).isTrue();
+  }
+
+  private StandbyChoice choice() {
+    return versions().standbysOf(HOME);
   }
 
   @Test
@@ -149,7 +215,7 @@ class StandbyPolicyTest {
     now = now.plusSeconds(11);
     List<NodeStatus> nodes =
         Stream.concat(Stream.of(RemovalSurveyTest.node(HOME)), Stream.of(others)).toList();
-    StandbyChoice choice = policy.choose(state.directory(), nodes);
+    StandbyChoice choice = policy.choose(state.directory(), nodes, hasDdl);
     apply(new HomeCommand.ChooseStandbys(state.version(), new TreeMap<>(Map.of(HOME, choice))));
   }
 

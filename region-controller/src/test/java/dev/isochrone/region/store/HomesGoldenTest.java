@@ -146,6 +146,24 @@ class HomesGoldenTest {
   }
 
   @Test
+  void bars_matchGoldenFiles() throws Exception {
+    var choices = new TreeMap<>(Map.of(EU, StandbyChoice.NONE.alsoBarring(US)));
+
+    require("choose-standbys-bars", new HomeCommand.ChooseStandbys(12, choices));
+    DirectoryGoldenTest.require(
+        "global-state-bars",
+        new GlobalStateCodec(),
+        GlobalDirectoryState.EMPTY.copy(
+            next -> {
+              next.version = 12;
+              next.cluster = Optional.of(Places.CLUSTER);
+              next.formatLevel = 5;
+              next.homes =
+                  MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).withStandbys(choices));
+            }));
+  }
+
+  @Test
   void rulings_matchGoldenFiles() throws Exception {
     TransactionId id = new TransactionId(new HlcTimestamp(7), new Origin(2), new NodeId("a"));
 

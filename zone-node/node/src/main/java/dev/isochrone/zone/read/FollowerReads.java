@@ -51,6 +51,7 @@ final class FollowerReads {
         || row.isNotCopiedTo(region)
         || !replicaStaleness.hasCopy(
             replicaStaleness.writersOf(row.table(), row.home()), replica.get())
+        || replicaStaleness.lacksLoad(row.table(), row.home(), replica.get())
         || !hasSeen(row, request, level, replica.get())) {
       return Optional.empty();
     }

@@ -11,7 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Keeps a region that joined later from serving rows before it has their first copy. A read would
  * miss rows that have existed for years, and a write would replace them unseen. The same holds for
- * copies that a region gets when another one is removed. Thread-safe.
+ * copies that a region gets when another one is removed, and for tables that were loaded while it
+ * was away. Thread-safe.
  */
 public final class FirstCopy {
 
@@ -26,6 +27,12 @@ public final class FirstCopy {
           RefusalCode.NOT_READY,
           "this replica has not caught up with the removal of a region or a relocation, and may lack rows; ask another one",
           Duration.ofMillis(50));
+
+  private static final Refusal BEFORE_LOAD =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "the table was loaded or rewritten while this region was away, and its rows are still arriving; ask another region, or see 'isochrone replication status'",
+          Duration.ofMillis(200));
 
   private final RowRouter router;
   private final ReplicaStaleness staleness;
@@ -43,6 +50,8 @@ public final class FirstCopy {
     if (DepartingHomes.mayLackRows(row.table(), router.directory(), replica)
         || DepartingHomes.isAtAnotherStage(row.table(), row.directory(), replica.metadata())) {
       return Optional.of(BEFORE_REMOVAL);
+    } else if (staleness.lacksLoad(row.table(), row.home(), replica)) {
+      return Optional.of(BEFORE_LOAD);
     }
     return !hasJoinedLater()
             || staleness.hasCopy(staleness.writersOf(row.table(), row.home()), replica)

@@ -161,6 +161,21 @@ public final class ReplicaStaleness {
         .noneMatch(origin -> replica.frontier(origin).frontier().equals(HlcTimestamp.MIN));
   }
 
+  /**
+   * Whether the replica may lack rows with which a table was published. It would show a part of
+   * them, or none, instead of an earlier state. A load has reached all regions that it waited for.
+   */
+  public boolean lacksLoad(TableSpec table, Home home, PartitionReplica replica) {
+    boolean isOwn = table.placement().locality().isHomed() && home.region().equals(localRegion);
+    if (isOwn || !directory.get().overrides().versions().mayHaveMissedFences(localRegion)) {
+      return false;
+    }
+    PartitionMetadata metadata = replica.metadata();
+    return writersOf(table, home).stream()
+        .filter(writer -> directory.get().region(writer).isPresent())
+        .anyMatch(writer -> table.load().loadedAt().isAfter(completeUpTo(writer, metadata)));
+  }
+
   /** Refuses a session read without a session token, and a token of another cluster. */
   public Optional<Refusal> validateSession(RequestHeader header, ReadLevel level) {
     if (level.consistency() == Consistency.SESSION && header.sessionToken().isEmpty()) {

@@ -68,7 +68,8 @@ record ScanStaleness(ScanManager.Context context) {
             .allMatch(
                 home ->
                     replicaStaleness()
-                        .hasCopy(replicaStaleness().writersOf(scan.table(), home), replica))
+                            .hasCopy(replicaStaleness().writersOf(scan.table(), home), replica)
+                        && !replicaStaleness().lacksLoad(scan.table(), home, replica))
         && !DepartingHomes.mayLackRows(scan.table(), context.gateway().directory(), replica);
   }
 

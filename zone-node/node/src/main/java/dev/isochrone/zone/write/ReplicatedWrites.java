@@ -141,15 +141,18 @@ public final class ReplicatedWrites {
 
   /**
    * The concern {@code all} means the regions that count. An index is filled without the others at
-   * any format level, because its publication raises the home version, which they must have.
+   * any format level, because its publication raises the home version, which they must have. It is
+   * also filled without the regions that DDL skips.
    */
   private boolean isAwaited(
       Region peer, PartitionReplica replica, LocatedRow row, WriteConcern concern) {
     HomeVersions versions = directory.get().overrides().versions();
-    if (!concern.equals(WriteConcern.ALL) || versions.counts(peer)) {
+    if (!concern.equals(WriteConcern.ALL)) {
       return true;
     } else if (row.table().attributes().links().kind() == Links.Kind.INDEX) {
-      return false;
+      return versions.counts(peer) && !versions.standbysOf(region).skips(peer);
+    } else if (versions.counts(peer)) {
+      return true;
     }
     // By a later directory than this node's, the region may count again.
     return !FormatFeature.RETURNING_REGIONS.isOn(formatLevel.getAsInt())

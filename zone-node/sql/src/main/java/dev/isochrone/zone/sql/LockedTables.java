@@ -46,8 +46,10 @@ final class LockedTables {
    * Names the keepers of a strong request. Any node may read a table that is not transactional
    * without a visit.
    */
-  void address(OwnClaim own) {
-    own.setTableHomes(homesOf(own.get().name()));
+  void address(OwnClaim own, Waiter waiter) {
+    Set<Region> homes = homesOf(own.get().name());
+    find(own.get().name()).ifPresent(table -> context.requirePresent(table, homes, waiter));
+    own.setTableHomes(homes);
     if (!isTransactional(own.get().name())) {
       own.addGuests(context.locks().cluster().nodes());
     }

@@ -14,11 +14,14 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.ResidencyDomain;
+import dev.isochrone.placement.TableHomes;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.sql.store.DomainWork;
@@ -110,7 +113,36 @@ final class NodeCommit implements StagedCommit {
   @Override
   public void close(List<TableSpec> tables) {
     tables.forEach(table -> grants.close(stored(table)));
+    tables.forEach(this::requireHomesPresent);
     closed.repeat(() -> obstaclesAmong(tables), waiter, () -> steps().close(tables));
+  }
+
+  /** The homes are those that the table will have after the commit. */
+  private void requireHomesPresent(TableSpec edited) {
+    List<Region> homes =
+        TableHomes.of(context.directory(), edited).stream().map(Home::region).toList();
+    context.requirePresent(edited, homes, waiter);
+    boolean unused =
+        SqlErrors.valueOf(
+            waiter.repeat(
+                deadline -> CompletableFuture.completedFuture(checkKeepingUp(edited, homes))));
+  }
+
+  /** The fences of the table's present homes may skip a future one, so they don't show its lag. */
+  private Outcome<Boolean> checkKeepingUp(TableSpec table, List<Region> homes) {
+    HomeVersions versions = context.directory().overrides().versions();
+    List<Region> counted = homes.stream().filter(versions::counts).toList();
+    return counted.stream()
+        .filter(home -> counted.stream().anyMatch(other -> versions.standbysOf(other).skips(home)))
+        .findFirst()
+        .map(
+            behind ->
+                Outcome.<Boolean>refused(
+                    Refusal.of(
+                        RefusalCode.REGION_BUSY,
+                        "the change of %s needs %s, which is away or behind; see 'isochrone status'"
+                            .formatted(table.label(), behind))))
+        .orElse(Outcome.done(true));
   }
 
   @Override
@@ -121,6 +153,7 @@ final class NodeCommit implements StagedCommit {
   @Override
   public List<TableSpec> upload(List<Upload> uploads) {
     List<DirectoryChanges.Hidden> wanted = uploads.stream().map(this::admit).toList();
+    uploads.forEach(upload -> requireHomesPresent(upload.table()));
     PatchRecovery.checkPossible(
         context,
         uploads.stream()
@@ -325,7 +358,7 @@ final class NodeCommit implements StagedCommit {
                           patch.getKey(), context.gateway().localRegion(), region.region()))
               .mapToLong(Map.Entry::getValue)
               .sum();
-      if (bytes > UNCHECKED_BYTES_MAX) {
+      if (bytes > UNCHECKED_BYTES_MAX && directory.overrides().versions().counts(region.region())) {
         SqlErrors.throwIfRefused(waiter.await(room.check(region, COPIES_ON_DISK * bytes)));
       }
     }

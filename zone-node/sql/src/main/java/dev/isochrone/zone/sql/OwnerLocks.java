@@ -230,7 +230,7 @@ final class OwnerLocks implements StoreLocks {
 
   private boolean request(OwnClaim own, NamedLock lock, Patience patience, Waiter cancellable) {
     if (lock.name().isTable() && lock.mode().isStrong()) {
-      tables.address(own);
+      tables.address(own, cancellable);
     }
     var next = new LockAttempt(claims, own, lock.mode(), cancellable, patience.timeout());
 

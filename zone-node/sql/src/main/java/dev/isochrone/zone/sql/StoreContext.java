@@ -31,6 +31,7 @@ import dev.isochrone.sql.store.ConflictLog;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.RowRouter;
 import dev.isochrone.zone.routing.ScannedHomes;
@@ -38,6 +39,7 @@ import dev.isochrone.zone.transaction.coordinator.Coordinator;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
@@ -119,6 +121,20 @@ public record StoreContext(
         : ScannedHomes.ofRange(directory, table, range, gateway.localRegion())
             .toOptional()
             .orElseGet(TreeSet::new);
+  }
+
+  /** Refuses DDL that would block the writers of a table, only to fail for a home that is away. */
+  void requirePresent(TableSpec table, Collection<Region> homes, Waiter waiter) {
+    Waiter.Attempt<Boolean> look =
+        deadline ->
+            CompletableFuture.completedFuture(
+                homes.stream()
+                    .filter(directory().overrides().versions()::counts)
+                    .filter(node.clockProber().regions()::isAway)
+                    .findFirst()
+                    .map(away -> Outcome.<Boolean>refused(AwayRefusals.of(away)))
+                    .orElse(Outcome.done(true)));
+    boolean unused = SqlErrors.valueOf(AwayRefusals.naming(table, waiter.repeat(look)));
   }
 
   /** The regions that are the home of any transactional rows. */
