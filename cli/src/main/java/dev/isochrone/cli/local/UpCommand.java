@@ -4,7 +4,7 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.command.PrintingCommand;
-import dev.isochrone.cli.region.FailoverOption;
+import dev.isochrone.cli.server.FailoverOption;
 import dev.isochrone.cli.server.HttpPages;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;

@@ -6,6 +6,7 @@ import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Inputs;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.OutputValue;
+import dev.isochrone.cli.server.FailoverOption;
 import dev.isochrone.client.Failovers;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.diagnosis.StatusResponses;

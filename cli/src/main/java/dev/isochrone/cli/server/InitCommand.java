@@ -7,7 +7,6 @@ import dev.isochrone.cli.command.PrintingCommand;
 import dev.isochrone.cli.command.TlsOptions;
 import dev.isochrone.cli.output.CommandOutput;
 import dev.isochrone.cli.output.TableColumns;
-import dev.isochrone.cli.region.FailoverOption;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.ClusterId;

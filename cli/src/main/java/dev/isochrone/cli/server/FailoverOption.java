@@ -1,4 +1,4 @@
-package dev.isochrone.cli.region;
+package dev.isochrone.cli.server;
 
 import dev.isochrone.model.table.FailoverMode;
 import java.util.Optional;
