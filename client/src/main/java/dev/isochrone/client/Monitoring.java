@@ -43,8 +43,8 @@ public final class Monitoring {
   }
 
   /**
-   * Like {@link IsochroneClient#status}, but it lists only the origins that withhold a freeze, and
-   * counts only the rows of these tables.
+   * Like {@link IsochroneClient#status}, but it lists only the slowest origin of each region and
+   * those that withhold a freeze, and counts only the rows of these tables.
    */
   public SortedMap<NodeId, Outcome<NodeStatus>> briefStatus(Collection<TableSpec> counted) {
     return client.status(

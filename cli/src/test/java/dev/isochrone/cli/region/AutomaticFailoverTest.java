@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.cli.Command;
+import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.diagnosis.RegionLoss;
+import dev.isochrone.diagnosis.StatusResponses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -39,9 +43,23 @@ class AutomaticFailoverTest {
               assertThat(done(Command.at(cluster.endpoint(US), "status")))
                   .contains("the loss of eu-west needs no operator"));
 
+      assertBriefStatusHasLag(cluster);
       loseLease(cluster);
 
       assertThat(cluster.failures).isEmpty();
+    }
+  }
+
+  /** The console asks for no more than the brief status. */
+  private static void assertBriefStatusHasLag(SmallRegions cluster) throws Exception {
+    done(Command.at(cluster.endpoint(US), "table", "create", "users", "--key", "region,id"));
+    try (var client = IsochroneClient.connect(ClientConfig.forEndpoints(cluster.endpoint(US)))) {
+      eventually(
+          () -> {
+            var brief = client.monitoring().briefStatus(List.of());
+            assertThat(RegionLoss.ofAll(new StatusResponses(client.directory(), brief)))
+                .allMatch(loss -> loss.lagging() == 1 && loss.lag().isPresent());
+          });
     }
   }
 

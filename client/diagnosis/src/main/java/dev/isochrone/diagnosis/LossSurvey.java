@@ -4,7 +4,6 @@ import dev.isochrone.diagnosis.RegionLoss.Recovery;
 import dev.isochrone.diagnosis.StatusResponses.ReplicaReport;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableSpec;
@@ -14,13 +13,11 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.wire.cluster.DirectoryVotes.Voter;
 import dev.isochrone.wire.cluster.NodeStatus;
-import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.failover.Standbys;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -169,19 +166,15 @@ final class LossSurvey {
    * @param isCut whether the heirs also revert what they have of later transactions
    */
   private Optional<Duration> lag(ReplicaReport heir, boolean isCut) {
-    Map<OriginPartition, Duration> lags = new HashMap<>();
-    for (ReplicaStatus.Arrived from : heir.replica().arrived()) {
-      if (!isCut) {
-        lags.put(from.origin(), from.lag());
-      } else if (!from.resolved().equals(HlcTimestamp.MIN)) {
-        long millis = heir.node().clock().millis() - from.resolved().millis();
-        lags.put(from.origin(), Duration.ofMillis(Math.max(millis, from.lag().toMillis())));
-      }
-    }
-    return greatest(
-        lost.layout().partitions().stream()
-            .map(partition -> new OriginPartition(lost.origin(), partition.id()))
-            .map(origin -> Optional.ofNullable(lags.get(origin))));
+    return heir.replica().arrived().stream()
+        .filter(from -> from.origin().origin().equals(lost.origin()))
+        .filter(from -> !isCut || !from.resolved().equals(HlcTimestamp.MIN))
+        .map(
+            from -> {
+              long unresolved = isCut ? heir.node().clock().millis() - from.resolved().millis() : 0;
+              return Duration.ofMillis(Math.max(unresolved, from.lag().toMillis()));
+            })
+        .max(Comparator.naturalOrder());
   }
 
   /** Empty if any of them is. */

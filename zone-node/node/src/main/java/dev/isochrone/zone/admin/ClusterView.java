@@ -12,6 +12,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.KeyForm;
+import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
@@ -42,15 +43,19 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Describes the cluster, the location of rows and the state of this node's replicas. Thread-safe;
@@ -118,24 +123,25 @@ public record ClusterView(
 
   /** The current status of this node and its replicas. */
   public NodeStatus status() {
-    return status(replica -> true, cursor -> true, table -> true);
+    return status(replica -> true, /* isBrief= */ false, table -> true);
   }
 
   /**
-   * The same with only the origins that withhold a freeze, and only the row counts of some tables.
+   * The same with only the slowest origin of each region and those that withhold a freeze, and only
+   * the row counts of some tables.
    */
   public NodeStatus briefStatus(Set<Integer> countedTables) {
-    return status(replica -> true, Cursor::isFreezeWithheld, countedTables::contains);
+    return status(replica -> true, /* isBrief= */ true, countedTables::contains);
   }
 
   /** The status with only the first partition of each log, and without row counts. */
   public NodeStatus sampleStatus() {
     Set<GroupId> logs = new HashSet<>();
-    return status(replica -> logs.add(replica.groupId()), cursor -> true, table -> false);
+    return status(replica -> logs.add(replica.groupId()), /* isBrief= */ false, table -> false);
   }
 
   private NodeStatus status(
-      Predicate<PartitionReplica> isShown, Predicate<Cursor> isListed, IntPredicate isCounted) {
+      Predicate<PartitionReplica> isShown, boolean isBrief, IntPredicate isCounted) {
     List<ReplicaStatus> statuses =
         monitoring.stats().get().entrySet().stream()
             .flatMap(
@@ -144,11 +150,7 @@ public record ClusterView(
                         .map(
                             replica ->
                                 status(
-                                    stats.getKey(),
-                                    replica,
-                                    stats.getValue(),
-                                    isListed,
-                                    isCounted)))
+                                    stats.getKey(), replica, stats.getValue(), isBrief, isCounted)))
             .toList();
     return new NodeStatus(
         localNode.region().region(),
@@ -218,7 +220,7 @@ public record ClusterView(
       int partition,
       PartitionReplica replica,
       ReplicaStats stats,
-      Predicate<Cursor> isListed,
+      boolean isBrief,
       IntPredicate isCounted) {
     PartitionMetadata metadata = replica.metadata();
     return new ReplicaStatus(
@@ -234,7 +236,7 @@ public record ClusterView(
             metadata.outbox().last(),
             metadata.outbox().trimmed(),
             monitoring.links().apply(partition)),
-        arrivals(metadata, isListed),
+        arrivals(metadata, isBrief),
         rowCounts(metadata, isCounted),
         storage(stats),
         stats.cache(),
@@ -290,10 +292,15 @@ public record ClusterView(
             .array());
   }
 
-  private List<ReplicaStatus.Arrived> arrivals(
-      PartitionMetadata metadata, Predicate<Cursor> isListed) {
+  private List<ReplicaStatus.Arrived> arrivals(PartitionMetadata metadata, boolean isBrief) {
+    Set<OriginPartition> slowest = isBrief ? slowestOrigins(metadata) : Set.of();
     return metadata.parts().cursors().entrySet().stream()
-        .filter(cursor -> !cursor.getValue().isMerged() && isListed.test(cursor.getValue()))
+        .filter(cursor -> !cursor.getValue().isMerged())
+        .filter(
+            cursor ->
+                !isBrief
+                    || cursor.getValue().isFreezeWithheld()
+                    || slowest.contains(cursor.getKey()))
         .flatMap(
             cursor ->
                 regionOf(cursor.getKey().origin()).stream()
@@ -310,6 +317,20 @@ public record ClusterView(
                                 cursor.getValue().isFreezeWithheld(),
                                 OriginFrontier.resolved(metadata, cursor.getKey().origin()))))
         .toList();
+  }
+
+  /** The partition of each other region that is furthest behind here. */
+  private static Set<OriginPartition> slowestOrigins(PartitionMetadata metadata) {
+    Map<Origin, Map.Entry<OriginPartition, Cursor>> slowest = new TreeMap<>();
+    for (Map.Entry<OriginPartition, Cursor> cursor : metadata.parts().cursors().entrySet()) {
+      if (!cursor.getValue().isMerged()) {
+        slowest.merge(
+            cursor.getKey().origin(),
+            cursor,
+            BinaryOperator.minBy(Comparator.comparing(each -> each.getValue().frontier())));
+      }
+    }
+    return slowest.values().stream().map(Map.Entry::getKey).collect(Collectors.toSet());
   }
 
   private List<ReplicaStatus.RowCount> rowCounts(
