@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -70,9 +71,14 @@ final class LeaderRounds {
   private final Ticker ticker;
   private final Function<Round, CompletableFuture<?>> upkeep;
 
-  @GuardedBy("this") private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
 
-  @GuardedBy("this") private boolean isRunning;
+  @GuardedBy("this")
+  private boolean isRunning;
+
+  /** When another controller was last known to lead; empty once this one has led. */
+  private volatile OptionalLong followedNanos = OptionalLong.empty();
 
   // Accessed by the running round only.
   private Optional<Term> ledgerTerm = Optional.empty();
@@ -88,6 +94,16 @@ final class LeaderRounds {
     this.controlPlane = controlPlane;
     this.ticker = ticker;
     this.upkeep = upkeep;
+  }
+
+  /** Call it regularly, so that a new leader knows how long its election took. */
+  void tick() {
+    if (controlPlane
+        .votedDirectory()
+        .filter(own -> own.isLeaderKnown() && !own.isLeader())
+        .isPresent()) {
+      followedNanos = OptionalLong.of(ticker.nanos());
+    }
   }
 
   /** Runs a step that proposes nothing; refused unless this controller leads. */
@@ -161,7 +177,9 @@ final class LeaderRounds {
           steps, Refusal.later(RefusalCode.NO_LEADER, "the leader has changed", RETRY_AFTER));
     } else if (ledger == null || !ledgerTerm.equals(term)) {
       LOG.info("this controller leads the global directory, and counts leases from now");
-      ledger = new LeaseLedger(ticker.nanos());
+      long now = ticker.nanos();
+      ledger = new LeaseLedger(now, now - followedNanos.orElse(now));
+      followedNanos = OptionalLong.empty();
       ledgerTerm = term;
     }
     Round round = new Round(state, ledger, ticker.nanos());

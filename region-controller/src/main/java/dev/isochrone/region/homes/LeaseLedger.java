@@ -30,6 +30,7 @@ final class LeaseLedger {
   private record Renewals(long last, long steadySince) {}
 
   private final long beganNanos;
+  private final long electionNanos;
   private final Map<Region, Renewals> renewals = new HashMap<>();
   private final Map<NodeId, Integer> obeyed = new HashMap<>();
   private final SortedMap<Region, FailoverOrder> revoked = new TreeMap<>();
@@ -38,9 +39,11 @@ final class LeaseLedger {
    * Begins a term.
    *
    * @param nowNanos after the election; earlier leaders granted only what was asked before that
+   * @param electionNanos how long this controller has known no other leader
    */
-  LeaseLedger(long nowNanos) {
+  LeaseLedger(long nowNanos, long electionNanos) {
     this.beganNanos = nowNanos;
+    this.electionNanos = electionNanos;
   }
 
   /**
@@ -52,10 +55,9 @@ final class LeaseLedger {
       return false;
     }
     Renewals before = renewals.get(region);
-    boolean isSteady = before != null && nowNanos - before.last() < length(policy);
-    renewals.put(
-        region,
-        new Renewals(nowNanos, before != null && isSteady ? before.steadySince() : nowNanos));
+    long since = before == null ? electionStart(policy) : before.steadySince();
+    boolean isSteady = silence(region, nowNanos) < length(policy);
+    renewals.put(region, new Renewals(nowNanos, isSteady ? since : nowNanos));
     return true;
   }
 
@@ -119,9 +121,18 @@ final class LeaseLedger {
     }
     List<Region> unsteady =
         regions.stream().filter(region -> !isSteady(region, policy, after, nowNanos)).toList();
-    return unsteady.size() == 1 && silence(unsteady.get(0), nowNanos) >= after
-        ? Optional.of(unsteady.get(0))
-        : Optional.empty();
+    return Optional.of(unsteady)
+        .filter(all -> all.size() == 1)
+        .map(all -> all.get(0))
+        .filter(region -> nowNanos - lastRenewal(region, electionStart(policy)) >= after);
+  }
+
+  /**
+   * The loss of the leader's region must not take longer than that of any other. So the election
+   * counts as silence, up to one lease, unless a region renews soon after it. Fences ignore this.
+   */
+  private long electionStart(LeasePolicy policy) {
+    return beganNanos - Math.min(electionNanos, length(policy));
   }
 
   private boolean isSteady(Region region, LeasePolicy policy, long duration, long nowNanos) {
@@ -132,8 +143,12 @@ final class LeaseLedger {
   }
 
   private long silence(Region region, long nowNanos) {
+    return nowNanos - lastRenewal(region, beganNanos);
+  }
+
+  private long lastRenewal(Region region, long ifNone) {
     Renewals known = renewals.get(region);
-    return nowNanos - (known == null ? beganNanos : known.last());
+    return known == null ? ifNone : known.last();
   }
 
   private static long length(LeasePolicy policy) {

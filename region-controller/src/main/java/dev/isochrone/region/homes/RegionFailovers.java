@@ -90,6 +90,7 @@ public final class RegionFailovers {
 
   /** Continues open cuts, and ends the failovers of regions that are back. */
   public void advance() {
+    rounds.tick();
     cuts.advance(controlPlane.isGlobalLeader());
     ender.advance(controlPlane.isGlobalLeader());
   }

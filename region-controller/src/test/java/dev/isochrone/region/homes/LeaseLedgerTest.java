@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a leader fails a region over by itself. Times are in seconds. */
 class LeaseLedgerTest {
@@ -29,7 +31,7 @@ class LeaseLedgerTest {
           new LeasePolicy.Settings(Duration.ofSeconds(LEASE), Duration.ofSeconds(AUTOMATIC_AFTER)),
           /* isInForce= */ true);
 
-  private final LeaseLedger ledger = new LeaseLedger(0);
+  private LeaseLedger ledger = new LeaseLedger(0, /* electionNanos= */ 0);
 
   @Test
   void findSilent_oneRegionStopsRenewing_namesItAfterTheConfiguredTime() {
@@ -40,6 +42,19 @@ class LeaseLedgerTest {
     assertThat(ledger.findSilent(POLICY, ALL, nanos(50))).contains(US);
     assertThat(ledger.findSilent(new LeasePolicy(1, POLICY.settings(), false), ALL, nanos(50)))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 600})
+  void findSilent_regionOfTheFormerLeader_countsTheElectionUpToOneLease(int election) {
+    ledger = new LeaseLedger(0, nanos(election));
+    int due = AUTOMATIC_AFTER - Math.min(election, LEASE);
+    renew(2, due - 1, AP, EU);
+    assertThat(ledger.findSilent(POLICY, ALL, nanos(due - 1))).isEmpty();
+
+    renew(due, due, AP, EU);
+    assertThat(ledger.findSilent(POLICY, ALL, nanos(due))).contains(US);
+    assertThat(ledger.mayHoldLease(US, POLICY, nanos(LEASE))).isTrue();
   }
 
   @Test
