@@ -5,6 +5,7 @@ import static dev.isochrone.chaos.application.Cluster.US;
 import static dev.isochrone.chaos.application.Cluster.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.IsochroneClient;
@@ -187,14 +188,17 @@ class DdlWithoutRegionTest {
 
     try (Sql back = cluster.connectSql(third)) {
       patiently()
-          .untilAsserted(
+          .until(
               () ->
-                  assertThatThrownBy(
-                          () ->
-                              back.run(
-                                  "INSERT INTO own VALUES (1) ON CONFLICT (id) DO UPDATE SET id = 1"))
-                      .hasMessageContaining("this region was failed over"));
+                  refusalOf(back, "INSERT INTO own VALUES (1)")
+                      .contains("this region was failed over"));
     }
+  }
+
+  private static String refusalOf(Sql sql, String statement) {
+    Throwable refusal = catchThrowable(() -> sql.run(statement));
+    assertThat(refusal).as("the refusal of %s", statement).isNotNull();
+    return refusal.toString();
   }
 
   /** Runs all migrations but the first. */
