@@ -12,6 +12,7 @@ import dev.isochrone.backup.run.ClusterSource;
 import dev.isochrone.backup.run.Schedule;
 import dev.isochrone.backup.store.ObjectStore;
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.cli.Main;
 import dev.isochrone.client.Feed;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.RowScan;
@@ -30,6 +31,8 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.encryption.KeyServiceConfig;
 import dev.isochrone.server.encryption.WrappingKey;
 import dev.isochrone.server.encryption.WrappingKeys;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -70,6 +73,8 @@ class BackupOutageTest {
         "CREATE TABLE orders (id serial PRIMARY KEY, tenant int NOT NULL REFERENCES tenants, item text); CREATE INDEX ON orders (item)",
         "ALTER TABLE tenants SET (locality = 'by-row')",
         "ALTER TABLE orders SET (home_of = 'tenant')",
+        "CREATE TABLE prices (id int PRIMARY KEY); INSERT INTO prices VALUES (1)",
+        "ALTER TABLE prices SET (locality = 'global')",
         "CREATE TABLE american (id int PRIMARY KEY); INSERT INTO american VALUES (1)");
     eu.run(
         "CREATE TABLE european (id int PRIMARY KEY)", "INSERT INTO tenants (email) VALUES ('eu')");
@@ -117,7 +122,11 @@ class BackupOutageTest {
     try (Cluster other = new Cluster(dir.resolve("other"), Set.of(EU), 1);
         Sql restored = other.connectSql(EU)) {
       String maps = " --map us-east=eu-west --map ap-south=eu-west --without-latest us-east";
-      other.run(EU, restore(during) + maps, any -> {}).requireDone();
+      Cluster.Result result = other.run(EU, restore(during) + maps, any -> {});
+      result.requireDone();
+      assertThat(result.output())
+          .containsPattern("prices +indexes .* match")
+          .containsPattern("orders +foreign keys .* match");
       assertThat(restored.rows(ORDERS)).containsExactly("american", "during");
       assertThat(restored.rows("TABLE american UNION ALL TABLE european")).hasSize(2);
       restored.run(order("us", "new"));
@@ -127,6 +136,7 @@ class BackupOutageTest {
     eu.run(order("us", "inherited"));
     var unused = backUpNow(BackupWriter.Progress::restorable);
 
+    assertThat(list()).contains("with --without-latest us-east");
     run(restore(during) + " --table european --as european_then");
     run(restore(during) + " --table orders --as orders_then --without-latest us-east");
     assertThat(eu.rows("SELECT item FROM orders_then"))
@@ -212,6 +222,23 @@ class BackupOutageTest {
   private String restore(HlcTimestamp moment) {
     return "restore --from %s --key file:%s --at %s"
         .formatted(dir.resolve("backup"), dir.resolve("key"), moment);
+  }
+
+  private String list() {
+    StringWriter output = new StringWriter();
+    PrintWriter out = new PrintWriter(output, /* autoFlush= */ true);
+    assertThat(
+            Main.run(
+                out,
+                out,
+                "backup",
+                "list",
+                "--from",
+                dir.resolve("backup").toString(),
+                "--key",
+                "file:" + dir.resolve("key")))
+        .isZero();
+    return output.toString();
   }
 
   private void links(String verb) {
