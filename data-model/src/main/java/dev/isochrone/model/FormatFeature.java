@@ -181,6 +181,9 @@ public enum FormatFeature {
 
   /** With automatic failover, a majority of the regions grants advisory locks. */
   MAJORITY_LOCKS(5),
+
+  /** A node without a lease sends SQL clients away. All nodes know the option that prevents it. */
+  CLIENTS_SENT_AWAY(5),
   /** Commits of a table can wait until they would survive the loss of their region. */
   SURVIVAL(5),
 

@@ -48,7 +48,6 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
           balance leastconn
           retries 3
           option redispatch 1
-          option httpchk GET /balancer
           option clitcpka
           clitcpka-idle 5s
           clitcpka-intvl 3s
@@ -65,8 +64,8 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
             region.region(),
             RETRIES_NOTE,
             hasTls ? " check-ssl verify none" : "",
-            haproxyPort("grpc", 0),
-            haproxyPort("sql", NodeFile.Sql.PORT_OFFSET));
+            haproxyPort("grpc", 0, "/balancer/grpc"),
+            haproxyPort("sql", NodeFile.Sql.PORT_OFFSET, "/balancer"));
   }
 
   /**
@@ -91,8 +90,9 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
             nginxPort("sql", NodeFile.Sql.PORT_OFFSET).indent(2));
   }
 
-  private String haproxyPort(String name, int offset) {
-    return "listen isochrone_%s\n  bind %s\n".formatted(name, above(listen, offset))
+  private String haproxyPort(String name, int offset, String check) {
+    return "listen isochrone_%s\n  bind %s\n  option httpchk GET %s\n"
+            .formatted(name, above(listen, offset), check)
         + eachNode(
             node ->
                 "  server %s %s weight %s port %s\n"

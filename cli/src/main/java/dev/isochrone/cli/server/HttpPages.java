@@ -22,7 +22,8 @@ public record HttpPages(HttpEndpoint endpoint, Optional<Console> console) implem
   /** By convention, the port is this far above the one for clients: 7403 for 7400. */
   public static final int PORT_OFFSET = 3;
 
-  private static final Set<String> OPEN = Set.of("/healthz", "/readyz", "/balancer");
+  private static final Set<String> OPEN =
+      Set.of("/healthz", "/readyz", "/balancer", "/balancer/grpc");
 
   /** Serves the pages of a node. Close them before the node. */
   public static HttpPages ofNode(
@@ -31,6 +32,8 @@ public record HttpPages(HttpEndpoint endpoint, Optional<Console> console) implem
     Map<String, HttpPage> pages =
         new HashMap<>(pages(node.metrics()::metrics, node.metrics()::ready));
     NodeId self = node.frontEnd().self().id();
+    // Clients of gRPC find the heirs by themselves, and commands must work without leases.
+    pages.put("/balancer/grpc", () -> node.metrics().balancer(self));
     pages.put(
         "/balancer",
         () ->

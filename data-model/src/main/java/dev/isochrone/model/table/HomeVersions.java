@@ -60,16 +60,20 @@ public record HomeVersions(
     }
   }
 
+  /** Versions in which no region returns. */
+  public HomeVersions(
+      int current,
+      SortedMap<Region, Integer> failovers,
+      LeasePolicy leases,
+      List<Cut> cuts,
+      SortedMap<Region, StandbyChoice> standbys) {
+    this(current, failovers, leases, cuts, standbys, Collections.emptySortedSet());
+  }
+
   /** Versions in which no region avoids an heir. */
   public HomeVersions(
       int current, SortedMap<Region, Integer> failovers, LeasePolicy leases, List<Cut> cuts) {
-    this(
-        current,
-        failovers,
-        leases,
-        cuts,
-        Collections.emptySortedMap(),
-        Collections.emptySortedSet());
+    this(current, failovers, leases, cuts, Collections.emptySortedMap());
   }
 
   /** Versions without cuts. */

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,7 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
   private final DepartureCalls calls;
 
   private final Map<Region, String> waitsFor = new ConcurrentHashMap<>();
+  private final AtomicBoolean hasFollowed = new AtomicBoolean();
 
   // Accessed by the running attempt only.
   private final EarlierCommits earlierCommits = new EarlierCommits();
@@ -60,6 +62,14 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
   FailoverEnder(ControlPlane controlPlane, DepartureCalls calls) {
     super(controlPlane);
     this.calls = calls;
+  }
+
+  @Override
+  public void advance(boolean isLeader) {
+    if (!isLeader) {
+      hasFollowed.set(true);
+    }
+    super.advance(isLeader);
   }
 
   /** Failovers end one at a time, because a region that is back needs the others' late writes. */
@@ -98,7 +108,8 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
     Directory directory = state.directory();
     HomeVersions versions = directory.overrides().versions();
     boolean hasTwoSteps = FormatFeature.RETURNING_REGIONS.isOn(state.formatLevel());
-    returnedAt.keySet().retainAll(versions.returning());
+    // Under another leader, a region may have fallen behind and returned again.
+    returnedAt.keySet().retainAll(hasFollowed.getAndSet(false) ? Set.of() : versions.returning());
     for (Map.Entry<Region, Integer> open : versions.failovers().entrySet()) {
       Region region = open.getKey();
       if (versions.openCut(region).isPresent()) {

@@ -32,6 +32,10 @@ final class LeaseLedger {
   private final long beganNanos;
   private final long electionNanos;
   private final Map<Region, Renewals> renewals = new HashMap<>();
+
+  /** From when the silence of a region counts until its first renewal. A region can join later. */
+  private final Map<Region, Long> expectedSince = new HashMap<>();
+
   private final Map<NodeId, Integer> obeyed = new HashMap<>();
   private final SortedMap<Region, FailoverOrder> revoked = new TreeMap<>();
 
@@ -115,6 +119,8 @@ final class LeaseLedger {
    * @param regions all that have rows
    */
   Optional<Region> findSilent(LeasePolicy policy, Collection<Region> regions, long nowNanos) {
+    long since = expectedSince.isEmpty() ? electionStart(policy) : nowNanos;
+    regions.forEach(region -> expectedSince.putIfAbsent(region, since));
     long after = policy.settings().automaticAfter().toNanos();
     if (!policy.isInForce() || after == 0 || isRevoking() || regions.size() < 2) {
       return Optional.empty();
@@ -124,15 +130,19 @@ final class LeaseLedger {
     return Optional.of(unsteady)
         .filter(all -> all.size() == 1)
         .map(all -> all.get(0))
-        .filter(region -> nowNanos - lastRenewal(region, electionStart(policy)) >= after);
+        .filter(
+            region ->
+                nowNanos - lastRenewal(region, expectedSince.getOrDefault(region, nowNanos))
+                    >= after);
   }
 
   /**
    * The loss of the leader's region must not take longer than that of any other. So the election
-   * counts as silence, up to one lease, unless a region renews soon after it. Fences ignore this.
+   * counts as silence, unless a region renews soon after it. A longer time than a lease without a
+   * leader was a wider outage, after which each region gets the whole time. Fences ignore this.
    */
   private long electionStart(LeasePolicy policy) {
-    return beganNanos - Math.min(electionNanos, length(policy));
+    return electionNanos <= length(policy) ? beganNanos - electionNanos : beganNanos;
   }
 
   private boolean isSteady(Region region, LeasePolicy policy, long duration, long nowNanos) {

@@ -96,14 +96,33 @@ final class StandbyPolicy {
           : choice;
     }
     earlierCommits.clear();
+    Set<Region> unfit = withBarredElsewhere(away, directory);
     boolean begins =
-        !away.equals(choice.avoided())
-            && (!away.containsAll(choice.avoided()) || isAnyIn(standbys.of(region), away))
-            && !isAnyIn(standbys.of(region, StandbyChoice.avoiding(away)), lagging.keySet());
+        !unfit.equals(choice.avoided())
+            && (!unfit.containsAll(choice.avoided()) || isAnyIn(standbys.of(region), unfit))
+            && !isAnyIn(standbys.of(region, StandbyChoice.avoiding(unfit)), lagging.keySet());
     if (begins) {
-      return choice.changingTo(away, versions.next().current());
+      return choice.changingTo(unfit, versions.next().current());
     }
     return mayBar ? barring(away, choice, directory) : choice;
+  }
+
+  /**
+   * The bar of a former home refuses a failover too, so this region avoids such an heir if it has
+   * another. It leaves out the regions that it bars itself, or two bars would keep each other up.
+   */
+  private Set<Region> withBarredElsewhere(Set<Region> away, Directory directory) {
+    HomeVersions versions = directory.overrides().versions();
+    Set<Region> unfit = new HashSet<>();
+    versions
+        .standbys()
+        .forEach(
+            (home, its) -> unfit.addAll(versions.isFailedOver(home) ? Set.of() : its.barred()));
+    unfit.removeAll(versions.standbysOf(region).barred());
+    unfit.remove(region);
+    unfit.addAll(away);
+    List<RegionEntry> instead = new Standbys(directory).of(region, StandbyChoice.avoiding(unfit));
+    return isAnyIn(instead, unfit) ? away : unfit;
   }
 
   /** The heirs stay the same, so this needs only one step. */

@@ -46,15 +46,25 @@ class LeaseLedgerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 600})
-  void findSilent_regionOfTheFormerLeader_countsTheElectionUpToOneLease(int election) {
+  void findSilent_regionOfTheFormerLeader_countsAShortElection(int election) {
     ledger = new LeaseLedger(0, nanos(election));
-    int due = AUTOMATIC_AFTER - Math.min(election, LEASE);
+    int due = AUTOMATIC_AFTER - (election <= LEASE ? election : 0);
     renew(2, due - 1, AP, EU);
     assertThat(ledger.findSilent(POLICY, ALL, nanos(due - 1))).isEmpty();
 
     renew(due, due, AP, EU);
     assertThat(ledger.findSilent(POLICY, ALL, nanos(due))).contains(US);
     assertThat(ledger.mayHoldLease(US, POLICY, nanos(LEASE))).isTrue();
+  }
+
+  @Test
+  void findSilent_regionHasJustJoined_givesItTheWholeTime() {
+    renew(0, 100, AP, EU);
+    assertThat(ledger.findSilent(POLICY, List.of(AP, EU), nanos(100))).isEmpty();
+    assertThat(ledger.findSilent(POLICY, ALL, nanos(100))).isEmpty();
+
+    renew(101, 100 + AUTOMATIC_AFTER, AP, EU);
+    assertThat(ledger.findSilent(POLICY, ALL, nanos(100 + AUTOMATIC_AFTER))).contains(US);
   }
 
   @Test

@@ -177,7 +177,7 @@ class LeaseProtocolTest {
 
     LeaseLedger ledger() {
       if (ledger == null) {
-        ledger = new LeaseLedger(now, /* electionNanos= */ Long.MAX_VALUE);
+        ledger = new LeaseLedger(now, /* electionNanos= */ Duration.ofSeconds(1).toNanos());
       }
       return ledger;
     }

@@ -137,6 +137,16 @@ class StandbyPolicyTest {
   }
 
   @Test
+  void choose_anotherRegionBarsTheStandby_replacesIt() {
+    var bar = new TreeMap<>(Map.of(SECOND, StandbyChoice.NONE.alsoBarring(FIRST)));
+    apply(new HomeCommand.ChooseStandbys(state.version(), bar));
+
+    survey(node(FIRST, 100, 100), node(SECOND, 100, 100));
+
+    assertStandbys(FIRST, SECOND);
+  }
+
+  @Test
   void canBar_belowItsFormatLevel_isFalse() {
     assertThat(StandbyPolicy.canBar(state)).isTrue();
     assertThat(StandbyPolicy.canBar(state.copy(next -> next.formatLevel = 4))).isFalse();

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.grpc;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -66,6 +67,7 @@ public record ConnectedControllers(
   public Optional<Refusal> checkInService() {
     return cache
         .newest()
+        .filter(any -> FormatFeature.CLIENTS_SENT_AWAY.isOn(formatLevel()))
         .flatMap(copy -> lease.checkInService(copy.directory().overrides().versions().current()));
   }
 

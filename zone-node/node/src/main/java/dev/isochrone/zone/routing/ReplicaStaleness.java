@@ -11,6 +11,7 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.row.CausalContext;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
@@ -166,8 +167,14 @@ public final class ReplicaStaleness {
    * them, or none, instead of an earlier state. A load has reached all regions that it waited for.
    */
   public boolean lacksLoad(TableSpec table, Home home, PartitionReplica replica) {
-    boolean isOwn = table.placement().locality().isHomed() && home.region().equals(localRegion);
-    if (isOwn || !directory.get().overrides().versions().mayHaveMissedFences(localRegion)) {
+    HomeVersions versions = directory.get().overrides().versions();
+    // A region is a home of its multi-master tables, so only its failover lets their fences skip
+    // it.
+    boolean mayBeSkipped =
+        table.placement().locality().isHomed()
+            ? !home.region().equals(localRegion) && versions.mayHaveMissedFences(localRegion)
+            : versions.isFailedOver(localRegion);
+    if (!mayBeSkipped) {
       return false;
     }
     PartitionMetadata metadata = replica.metadata();
