@@ -7,6 +7,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
@@ -18,6 +19,7 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.failover.Standbys;
@@ -44,6 +46,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Serves the calls of transactions on the leaders of this node. Thread-safe; never blocks. */
@@ -76,6 +79,9 @@ public final class Participant {
   private final BulkCalls bulkCalls;
   private final SequenceCalls sequenceCalls;
 
+  /** Finding them takes a pass over all tables. */
+  private final Function<Directory, List<RegionEntry>> standbysBy;
+
   public Participant(
       Homes homes,
       LocalReplicas replicas,
@@ -90,6 +96,9 @@ public final class Participant {
     this.locks = homes.gateway().writes().locks();
     this.lockCalls = new LockCalls(homes, locks, recovery, reads, environment);
     this.bulkCalls = new BulkCalls(homes, environment);
+    this.standbysBy =
+        new LastResult<>(
+            directory -> new Standbys(directory).awaitedBy(homes.gateway().localRegion()));
     this.sequenceCalls = new SequenceCalls(homes, environment, random);
   }
 
@@ -239,8 +248,7 @@ public final class Participant {
     if (routes.isFailedOver(homes.self().region().origin())) {
       return Step.refused(FAILED_OVER); // Without rows it has no standbys, but its cut may be open.
     }
-    List<RegionEntry> standbys =
-        new Standbys(routes.directory()).awaitedBy(homes.gateway().localRegion());
+    List<RegionEntry> standbys = standbysBy.apply(routes.directory());
     PeerQuorum all = PeerQuorum.resolvedBy(Lists.transform(standbys, RegionEntry::origin), upTo);
     return new Step<>(leader.awaitPeers(all, answerBy).thenApply(Outcome::done))
         .then(
