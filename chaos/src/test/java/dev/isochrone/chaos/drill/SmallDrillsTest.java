@@ -71,6 +71,7 @@ class SmallDrillsTest {
                 "for 7s, use automatic failover",
                 "for 7s, slow A from others by 40ms",
                 "for 7s, slow B from C by 40ms",
+                "for 4500ms, press 10 times",
                 "after 4s, for 1s, kill A",
                 "after 6s, for 500ms, fail back A")
             .map(TimedFault::parse)

@@ -74,7 +74,8 @@ final class BackupWorkload implements WorkloadDefinition {
     WorkerContext worker = context.newWorker(context.regions().get(0));
     return List.of(
         new WorkerPool.Worker(
-            ROUND, () -> worker.commit(KIND, new Action.Write(worker.newValue()), this::catchUp)));
+            ROUND.multipliedBy(3),
+            () -> worker.commit(KIND, new Action.Write(worker.newValue()), this::catchUp)));
   }
 
   private void catchUp() throws RefusedException {

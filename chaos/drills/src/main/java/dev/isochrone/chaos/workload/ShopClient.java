@@ -22,12 +22,12 @@ import java.util.Set;
 record ShopClient(SqlSession sql, int tenant, int tenants, ShopChecks checks) {
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /** The intervals leave two cores room for six servers. A gap includes up to one of them. */
   enum Kind {
-    ORDER(1, Duration.ofSeconds(1)),
-    SIGN_UP(1, Duration.ofSeconds(1)),
-    /** The more often regions commit together, the more likely a fault leaves a commit in doubt. */
-    TRANSFER(2, Duration.ofMillis(100)),
-    PRICE(1, Duration.ofSeconds(1)),
+    ORDER(1, Duration.ofSeconds(2)),
+    SIGN_UP(1, Duration.ofSeconds(3)),
+    TRANSFER(2, Duration.ofSeconds(2)),
+    PRICE(1, Duration.ofSeconds(3)),
     LOCK(1, Duration.ofSeconds(3)),
     LISTEN(0, Duration.ofSeconds(1));
 

@@ -43,6 +43,7 @@ final class SqlSession implements AutoCloseable {
   private final Hosts hosts;
   private final Duration timeout;
   private int failures;
+  private boolean hasOneHost;
   private boolean isAutocommit;
   private @Nullable Connection connection;
 
@@ -144,7 +145,9 @@ final class SqlSession implements AutoCloseable {
 
   void rollBack() {
     try {
-      if (connection != null && !isAutocommit) {
+      if (connection != null && connection.isClosed()) {
+        close();
+      } else if (connection != null && !isAutocommit) {
         connection.rollback();
       }
     } catch (SQLException e) {
@@ -167,8 +170,10 @@ final class SqlSession implements AutoCloseable {
   private Connection connect() throws SQLException, RefusedException {
     Connection open = connection;
     if (open == null) {
+      List<Endpoint> nodes = hosts.after(failures);
+      hasOneHost = nodes.size() == 1;
       String addresses =
-          hosts.after(failures).stream()
+          nodes.stream()
               .map(client -> NodeFile.Sql.beside(Address.of(client)).listen().toString())
               .collect(Collectors.joining(","));
       open = DriverManager.getConnection("jdbc:postgresql://" + addresses + "/isochrone", login());
@@ -185,7 +190,8 @@ final class SqlSession implements AutoCloseable {
     properties.setProperty("options", "-c statement_timeout=" + timeout.toMillis());
     properties.setProperty("socketTimeout", Long.toString(2 * timeout.toSeconds() + 1));
     properties.setProperty("gssEncMode", "disable");
-    properties.setProperty("sslmode", "disable");
+    properties.setProperty("sslmode", "prefer");
+    properties.setProperty("sslResponseTimeout", "3000"); // A frozen host must not use up the wait.
     context
         .clientConfig()
         .tls()
@@ -212,7 +218,7 @@ final class SqlSession implements AutoCloseable {
           case "40" -> RefusalCode.TRANSACTION_CONFLICT;
           default -> RefusalCode.NOT_READY;
         };
-    if (code == RefusalCode.NOT_READY) {
+    if (code == RefusalCode.NOT_READY && hasOneHost) {
       failures++;
       close();
     } else {
