@@ -37,6 +37,7 @@ import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.store.history.ChangeRun;
+import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.history.StoredChange;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -87,16 +88,44 @@ public record Feeds(
 
   /**
    * The same for a consumer within this node. During a failover only the heir serves the feed, so
-   * it then reads the heir's replicas, as a client would after the refusal.
+   * it then reads the heir's replicas, as a client would after the refusal. The same goes for a
+   * page with a late write.
    */
   public CompletableFuture<Outcome<FeedPage>> readHereOrAtHeir(FeedRequest request) {
     return read(request)
         .thenCompose(
-            here ->
-                here instanceof Outcome.Refused<FeedPage> refused
-                        && refused.refusal().code() == RefusalCode.NOT_CAUGHT_UP
-                    ? in(refused.refusal().region().orElseThrow()).read(request)
-                    : completedFuture(here));
+            here -> here.fold(page -> completedFuture(here), why -> readAtHeir(request, why)));
+  }
+
+  private CompletableFuture<Outcome<FeedPage>> readAtHeir(FeedRequest request, Refusal here) {
+    if (here.code() == RefusalCode.NOT_CAUGHT_UP) {
+      return in(here.region().orElseThrow()).read(request);
+    } else if (!here.message().equals(RowHistory.LATE.message())) {
+      return completedFuture(Outcome.refused(here));
+    }
+    Directory directory = gateway.directory(); // After the failback, it names no heir.
+    Iterator<Region> others =
+        directory.regions().keySet().stream()
+            .filter(other -> !other.equals(region))
+            .filter(other -> !directory.overrides().versions().isFailedOver(other))
+            .iterator();
+    return readInAny(others, request, here);
+  }
+
+  /** Without a page, a refusal that may pass has the last word. */
+  private CompletableFuture<Outcome<FeedPage>> readInAny(
+      Iterator<Region> regions, FeedRequest request, Refusal last) {
+    if (!regions.hasNext()) {
+      return completedFuture(Outcome.refused(last));
+    }
+    return in(regions.next())
+        .read(request)
+        .thenCompose(
+            there ->
+                there.fold(
+                    page -> completedFuture(there),
+                    why ->
+                        readInAny(regions, request, why.kind() == RefusalKind.LATER ? why : last)));
   }
 
   private Feeds in(Region other) {

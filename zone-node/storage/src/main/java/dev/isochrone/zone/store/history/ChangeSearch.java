@@ -228,10 +228,12 @@ public final class ChangeSearch {
           arrival.last.merge().orElseThrow().row());
     }
     StoredRow after = findRow(new RowAndVersion(key, entry.arrived()));
-    hasLateVersion |= history.isLate(entry, after);
     boolean isInOrder = entry.arrivedAt().isAfter(view.series().disorderedUpTo());
     readBytes += entry.isOvertaken() ? HistoryConfig.BLOCK_BYTES : 0;
     Optional<StoredRow> before = isInOrder ? entry.row() : history.findBefore(entry);
+    hasLateVersion |=
+        history.isLate(entry, after)
+            || before.filter(row -> history.isLate(key, row, after, after.time())).isPresent();
     return new StoredChange(
         arrival.position, key, before.filter(row -> !erasures.hides(key, row)), after);
   }

@@ -21,7 +21,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -64,8 +67,15 @@ public final class HistoryLog {
    */
   record View(Series series, HlcTimestamp floor, List<OldVersion> buffered) {}
 
+  /** A lost version, with the floor that hides it if no cut does. */
+  private record Late(ConflictRecord conflict, HlcTimestamp floor) {}
+
   private static final class Table {
     Series series = Series.EMPTY;
+
+    /** By the version of each open cut, its last lost version. The cut may yet keep all. */
+    final Map<Integer, Late> undecided = new TreeMap<>();
+
     final List<OldVersion> buffer = new ArrayList<>();
     int bufferBytes;
 
@@ -195,17 +205,43 @@ public final class HistoryLog {
    * Apply thread: this replica may have a version that a failover has lost. Readers recognise those
    * of a cut. For any other, the table's history begins anew at this time.
    */
-  public void onLateVersion(ConflictRecord late, HlcTimestamp at) {
+  public synchronized void onLateVersion(ConflictRecord late, HlcTimestamp at) {
     int tableId = late.key().tableId();
-    if (!config.windows().hidesLateVersions()
-        || findCut(tableId, late.loser().version(), late.loser().time(), late.winner()).isEmpty()) {
+    Optional<Cut> cut = findCut(late).filter(any -> config.windows().hidesLateVersions());
+    if (cut.isEmpty()) {
       raiseFloor(tableId, at);
+    } else if (cut.get().isOpen()) {
+      table(tableId)
+          .undecided
+          .merge(
+              cut.get().since(),
+              new Late(late, at),
+              BinaryOperator.maxBy(Comparator.comparing(Late::floor)));
+    }
+  }
+
+  /** Forgets the lost versions whose cut has ended, and raises the floor if it now keeps all. */
+  private synchronized void decideLateVersions(int tableId) {
+    for (Iterator<Late> all = table(tableId).undecided.values().iterator(); all.hasNext(); ) {
+      Late late = all.next();
+      Optional<Cut> cut = findCut(late.conflict);
+      if (cut.isEmpty()) {
+        raiseFloor(tableId, late.floor);
+      }
+      if (cut.filter(Cut::isOpen).isEmpty()) {
+        all.remove();
+      }
     }
   }
 
   /** Whether {@link #findCut} may find one. */
   boolean isOfCut(int tableId, StoredRow row) {
     return config.windows().findCut(tableId, row.version(), row.time()).isPresent();
+  }
+
+  private Optional<Cut> findCut(ConflictRecord late) {
+    return findCut(
+        late.key().tableId(), late.loser().version(), late.loser().time(), late.winner());
   }
 
   /**
@@ -588,6 +624,7 @@ public final class HistoryLog {
   }
 
   private synchronized HlcTimestamp floor(int tableId, HlcTimestamp heldAt) {
+    decideLateVersions(tableId);
     HlcTimestamp floor = table(tableId).series.floor();
     for (Gap gap : gaps) {
       if (gap.concernsRowsHeldAt(heldAt)) {
@@ -602,9 +639,18 @@ public final class HistoryLog {
     return !gaps.isEmpty() && keepsHistory(tableId) && !table(tableId).series.floor().isAfter(at);
   }
 
-  /** The floors for the rows that the partition had at this time of its log. */
+  /**
+   * The floors for the rows that the partition had at this time of its log. A restart or a copy
+   * lacks the undecided versions, so these floors hide them.
+   */
   synchronized SortedMap<Integer, HlcTimestamp> floors(HlcTimestamp heldAt) {
-    return new TreeMap<>(Maps.toMap(tableIds(), id -> floor(id, heldAt)));
+    return new TreeMap<>(Maps.toMap(tableIds(), id -> floor(id, heldAt).max(undecidedUpTo(id))));
+  }
+
+  private synchronized HlcTimestamp undecidedUpTo(int tableId) {
+    return table(tableId).undecided.values().stream()
+        .map(Late::floor)
+        .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
   }
 
   synchronized List<Segment> allSegments() {

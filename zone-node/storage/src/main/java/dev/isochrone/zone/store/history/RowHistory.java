@@ -51,7 +51,7 @@ public final class RowHistory {
           "the rows are new on this node, which is still copying their history",
           Duration.ofSeconds(1));
 
-  private static final Refusal LATE =
+  public static final Refusal LATE =
       Refusal.of(
           RefusalCode.HISTORY_GONE,
           "this region's history has a write that a failover has lost; read in the region that was the heir, or as of a time before the failover or after its end");
@@ -205,11 +205,12 @@ public final class RowHistory {
    * too, and the heir's correction only when the failed region returns.
    */
   private boolean isLate(OldVersion entry, StoredRow newest, HlcTimestamp at) {
-    return entry
-        .row()
-        .flatMap(row -> endOfCut(entry.key(), row, newest))
-        .filter(end -> !end.isAfter(at))
-        .isPresent();
+    return entry.row().filter(row -> isLate(entry.key(), row, newest, at)).isPresent();
+  }
+
+  /** Whether a version is lost, and its cut has ended by this time. */
+  boolean isLate(StoredKey key, StoredRow row, StoredRow greater, HlcTimestamp at) {
+    return endOfCut(key, row, greater).filter(end -> !end.isAfter(at)).isPresent();
   }
 
   /**

@@ -39,13 +39,16 @@ class LateVersionsTest {
   private static final Cut CUT =
       Cut.begin(new Region("failed"), HomeVersions.FIRST).withTime(at(100)).withEnd(at(200));
 
-  private final HistoryLog log =
-      new HistoryLog(
-          HistoryConfig.inMemory(new MemoryHistoryFiles(), new WithCut()), PartitionMetadata.EMPTY);
+  private static final Cut OPEN = Cut.begin(CUT.region(), CUT.since()).withTime(at(100));
+
+  private Cut cut = CUT;
+  private final HistoryConfig config =
+      HistoryConfig.inMemory(new MemoryHistoryFiles(), new WithCut());
+  private final HistoryLog log = new HistoryLog(config, PartitionMetadata.EMPTY);
   private Optional<StoredRow> newest = Optional.empty();
   private final RowHistory history = new RowHistory(log, key -> newest);
 
-  private static final class WithCut implements HistoryConfig.Windows {
+  private final class WithCut implements HistoryConfig.Windows {
     @Override
     public Duration apply(int tableId) {
       return Duration.ofDays(1);
@@ -53,8 +56,9 @@ class LateVersionsTest {
 
     @Override
     public Optional<Cut> findCut(int tableId, Version version, HlcTimestamp time) {
-      return Optional.of(CUT)
-          .filter(cut -> version.stamp().origin().equals(FAILED) && cut.hides(time));
+      return Optional.of(cut)
+          .filter(any -> version.stamp().origin().equals(FAILED))
+          .filter(any -> cut.isOpen() ? time.isAfter(cut.at().orElseThrow()) : cut.hides(time));
     }
 
     @Override
@@ -102,6 +106,43 @@ class LateVersionsTest {
     assertThat(history.floor(TABLE)).isEqualTo(at(600));
   }
 
+  @Test
+  void lateVersion_correctedAfterTheCut_isNoOldRowOfAChange() throws Exception {
+    lose(version(FAILED, 150), version(HEIR, 500));
+    arrive(version(HEIR, 700));
+
+    assertThatThrownBy(() -> changesAfter(HEIR, 300)).hasMessageContaining("a failover has lost");
+    assertThat(changesAfter(HEIR, 500)).hasSize(1);
+  }
+
+  @Test
+  void lateVersion_itsOpenCutThenKeepsAll_raisesTheFloor_alsoAfterARestart() {
+    cut = OPEN;
+    lose(version(FAILED, 150), version(HEIR, 190));
+    log.sync();
+    cut = OPEN.withTime(HlcTimestamp.MAX);
+
+    assertThat(history.floor(TABLE)).isEqualTo(at(600));
+    assertThat(floorAfterRestart()).isEqualTo(at(600));
+  }
+
+  @Test
+  void lostVersion_itsOpenCutEnds_keepsTheHistory() throws Exception {
+    cut = OPEN;
+    lose(version(FAILED, 150), version(HEIR, 190));
+    log.sync();
+    assertThat(timeAsOf(100)).isEqualTo(50);
+    cut = CUT;
+    log.sync();
+
+    assertThat(changesAfter(HEIR, 0)).hasSize(1);
+    assertThat(floorAfterRestart()).isEqualTo(HlcTimestamp.MIN);
+  }
+
+  private HlcTimestamp floorAfterRestart() {
+    return new HistoryLog(config, PartitionMetadata.EMPTY).floor(TABLE);
+  }
+
   private void lose(RowVersion lost, RowVersion winner) {
     arrive(lost);
     arrive(winner);
@@ -119,10 +160,14 @@ class LateVersionsTest {
   }
 
   private List<StoredChange> changesAfter(long millis) throws RefusedException {
+    return changesAfter(FAILED, millis);
+  }
+
+  private List<StoredChange> changesAfter(Origin writer, long millis) throws RefusedException {
     var query =
         new ChangeSearch.Query(
             TABLE,
-            FAILED,
+            writer,
             FeedOrder.TRANSACTION,
             FeedPosition.endOf(at(millis)),
             HlcTimestamp.MAX,
