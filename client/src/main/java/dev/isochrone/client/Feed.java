@@ -12,6 +12,7 @@ import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
@@ -107,8 +108,7 @@ public final class Feed {
   FeedToken open() throws RefusedException, InterruptedException {
     FeedStart given = start;
     FeedPage page = next(1, Duration.ZERO);
-    FeedToken first =
-        FieldPath.of("token").decode(ProtoBytes.toProto(page.token()), FeedToken::decode).rewound();
+    FeedToken first = tokenOf(page).rewound();
     start = given instanceof FeedStart.Token ? given : FeedStart.after(first.encode());
     follow(FollowedTable.of(client, table, first));
     return first;
@@ -157,6 +157,7 @@ public final class Feed {
       var request = new FeedRequest(client.newHeader(), table, scope, start, changesMax, waitMax);
       try {
         FeedPage page = ask(request, deadline);
+        requireOwnScope(page);
         start = FeedStart.after(page.token());
         preferred = Optional.of(page.served().node());
         return page;
@@ -173,10 +174,21 @@ public final class Feed {
     }
   }
 
-  /**
-   * Each region has its own history, so the others are asked if one lacks changes. A failed-over
-   * region is not: it may not know that yet, and would continue with its lost writes.
-   */
+  /** A node of release 0.4.0 ignores the homes that a scope leaves out. */
+  private void requireOwnScope(FeedPage page) throws RefusedException {
+    if (!scope.withoutHomes().isEmpty()
+        && tokenOf(page).scope() != scope.fingerprint(client.directory().cluster().id())) {
+      throw Refusal.of(
+              RefusalCode.NOT_SUPPORTED, "a feed can leave out homes once all nodes are upgraded")
+          .asException();
+    }
+  }
+
+  private static FeedToken tokenOf(FeedPage page) throws RefusedException {
+    return FieldPath.of("token").decode(ProtoBytes.toProto(page.token()), FeedToken::decode);
+  }
+
+  /** Each region has its own history, so the others are asked if one lacks changes. */
   private FeedPage ask(FeedRequest request, TimeLimit deadline) throws RefusedException {
     List<Endpoint> nodes = candidates();
     try {
@@ -219,13 +231,22 @@ public final class Feed {
             .send(nodes.stream().map(Address::of).toList()));
   }
 
-  /** Nodes in the regions that hold the rows, the nearest first. */
+  /**
+   * Nodes in the regions that hold the rows, the nearest first. A failed-over region may not know
+   * of its failover yet, and would continue with its lost writes. So it is asked only for rows that
+   * have no home, or that no other region holds.
+   */
   private List<Endpoint> candidates() throws RefusedException {
     if (preferredUntil.isExpired()) {
       preferred = Optional.empty();
       preferredUntil = dispatcher.deadlineAfter(PREFERRED_FOR);
     }
-    return holders().stream()
+    List<Endpoint> holders = holders();
+    boolean asksAll =
+        client.directory().table(table).filter(TableSpec::isMultiMaster).isPresent()
+            || holders.stream().allMatch(this::isFailedOver);
+    return holders.stream()
+        .filter(node -> asksAll || !isFailedOver(node))
         .sorted(Comparator.comparing(node -> !preferred.equals(Optional.of(node.node()))))
         .toList();
   }

@@ -52,6 +52,11 @@ public final class FeedGroups {
    */
   public void create(String name, String table, FeedScope scope, int shards, FeedStart start)
       throws RefusedException, InterruptedException {
+    if (!scope.withoutHomes().isEmpty()) {
+      throw Refusal.of(
+              RefusalCode.INVALID_REQUEST, "a group can't leave out homes; watch the table instead")
+          .asException();
+    }
     var feed =
         new Definition(client.table(table).name(), scope.with(new FeedScope.Shard(0, shards)));
     TableName group = GroupTable.nameOf(name);

@@ -28,6 +28,11 @@ final class FeedTokens {
   private FeedTokens() {}
 
   static FeedToken open(FeedRows rows, FeedStart start, HlcTimestamp now) throws RefusedException {
+    for (Region left : rows.scope().withoutHomes()) {
+      if (rows.directory().region(left).isEmpty()) { // Its rows have other homes now.
+        throw ReplicaFeed.gone("the feed leaves out " + left + ", which is not in the cluster");
+      }
+    }
     int scope = rows.scope().fingerprint(rows.directory().cluster().id());
     HlcTimestamp since = Feeds.momentOf(start).orElse(now);
     FeedToken token =
