@@ -13,7 +13,6 @@ import dev.isochrone.backup.run.Schedule;
 import dev.isochrone.backup.store.ObjectStore;
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.cli.Main;
-import dev.isochrone.client.Feed;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
@@ -31,6 +30,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.encryption.KeyServiceConfig;
 import dev.isochrone.server.encryption.WrappingKey;
 import dev.isochrone.server.encryption.WrappingKeys;
+import dev.isochrone.sql.syntax.QualifiedName;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -174,15 +174,26 @@ class BackupOutageTest {
         .hasMessageContaining("a failover has lost");
     assertThat(scanAmerican(heir, failedOver)).isEqualTo(1);
     try (IsochroneClient inUs = cluster.connect(US)) {
-      Feed feed =
-          inUs.backups()
-              .feed(
-                  TableName.parse("american"),
-                  FeedScope.ALL.with(FeedOrder.TRANSACTION),
-                  FeedStart.after(before));
-      FeedPage page = feed.poll();
-      assertThat(page.changes()).allMatch(change -> change.after().isEmpty());
+      FeedScope all = FeedScope.ALL.with(FeedOrder.TRANSACTION);
+      assertThat(pollAmerican(inUs, all, before).changes())
+          .allMatch(change -> change.after().isEmpty());
+      assertThat(pollAmerican(inUs, all, failedOver).changes())
+          .allMatch(change -> change.before().isEmpty());
+      FeedScope partial = all.without(Set.of(new Region("removed")));
+      assertThatThrownBy(() -> pollAmerican(inUs, partial, returned))
+          .hasMessageContaining("not in the cluster");
+      assertThatThrownBy(() -> inUs.feedGroups().create("g", "american", partial, 1, FeedStart.NOW))
+          .hasMessageContaining("can't leave out homes");
     }
+
+    eu.run("ALTER DATABASE %s SET isochrone.survive = 'region'".formatted(QualifiedName.DATABASE));
+    String weaker = restore(returned) + " --table european --as weaker";
+    assertThat(cluster.run(EU, weaker, any -> {}).output()).contains("unlike its database");
+  }
+
+  private static FeedPage pollAmerican(IsochroneClient reader, FeedScope scope, HlcTimestamp after)
+      throws RefusedException, InterruptedException {
+    return reader.backups().feed(TableName.parse("american"), scope, FeedStart.after(after)).poll();
   }
 
   private int scanAmerican(Region region, HlcTimestamp moment) throws RefusedException {

@@ -129,9 +129,11 @@ final class RunCommand extends ClientCommand {
         keep == null ? Optional.empty() : Optional.of(duration("--keep", keep));
     WrappingKey key = keys.key(0, 1);
     try (ObjectStore store = Inputs.parse("--to: ", () -> ObjectStore.at(place))) {
+      ClusterSource source = source();
+      source.findAway(); // Otherwise a frozen region could use up the time of the next calls.
       HlcTimestamp start = connect().backups().catalog().at();
       BackupWriter.Context context =
-          context(new Schedule(bases, scans, isOnce ? start : HlcTimestamp.MIN));
+          context(source, new Schedule(bases, scans, isOnce ? start : HlcTimestamp.MIN));
       requireOwnName(context, store);
       BackupWriter writer = BackupWriter.open(context, Archive.openOrCreate(store, key));
       InterruptHandler interrupt = InterruptHandler.open(stop::countDown, STOP_SECONDS_MAX);
@@ -144,16 +146,21 @@ final class RunCommand extends ClientCommand {
     }
   }
 
-  private BackupWriter.Context context(Schedule schedule) throws InputException, RefusedException {
+  private ClusterSource source() throws InputException, RefusedException {
     String text = domain;
     Optional<DomainName> own =
         text == null
             ? Optional.empty()
             : Optional.of(Inputs.parse("--domain: ", () -> new DomainName(text)));
+    return new ClusterSource(connect(), own);
+  }
+
+  private BackupWriter.Context context(ClusterSource source, Schedule schedule)
+      throws InputException {
     return new BackupWriter.Context(
-        new ClusterSource(connect(), own),
+        source,
         Objects.requireNonNullElse(name, Objects.requireNonNullElse(domain, "default")),
-        own,
+        source.domain(),
         schedule,
         keys.wrappingKeys(),
         Ticker.system(),
@@ -166,8 +173,11 @@ final class RunCommand extends ClientCommand {
    */
   private void requireOwnName(BackupWriter.Context context, ObjectStore store)
       throws IOException, RefusedException, InputException {
+    if (Archive.isIn(store)) {
+      return;
+    }
     for (Coverage known : connect().backups().readState(Coverage.ALL, Coverage::of)) {
-      if (known.name().equals(context.name()) && !Archive.isIn(store)) {
+      if (known.name().equals(context.name())) {
         throw new InputException(
             "%s is empty, but a backup named %s has run before. Mount its disk, choose another --name, or give it up: isochrone delete %s %s"
                 .formatted(store, known.name(), BackupTables.STATE, KeyText.format(known.key())));

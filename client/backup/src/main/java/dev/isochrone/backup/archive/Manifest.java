@@ -11,8 +11,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -181,7 +183,32 @@ public record Manifest(
         later,
         kept,
         history.prunedTo(time),
-        branches.stream().filter(branch -> !time.isAfter(branch.chain().from())).toList());
+        branches.stream().filter(branch -> isNeeded(kept, branch, time)).toList());
+  }
+
+  /** A branch can begin before the floor, because its table's chain has gone on for a moment. */
+  private static boolean isNeeded(
+      Map<Integer, SavedTable> kept, Branch branch, HlcTimestamp floor) {
+    SavedTable table = kept.get(branch.tableId());
+    return table != null
+        && table.chainAt(branch.chain().from()).isPresent()
+        && isNeeded(table, branch.chain(), floor);
+  }
+
+  /**
+   * Without what a prune has taken from an earlier manifest of the same writer. A prune by release
+   * 0.4.0 takes all branches.
+   */
+  public Manifest prunedLike(Manifest pruned) {
+    Set<Integer> kept = pruned.chains().map(Chain::id).collect(Collectors.toSet());
+    return withBranches(
+            branches.stream()
+                .filter(
+                    branch ->
+                        branch.chain().id() > pruned.lastId || kept.contains(branch.chain().id()))
+                .toList(),
+            lastId)
+        .prunedTo(pruned.floor);
   }
 
   /** A restore to any moment needs the newest erasures. */

@@ -28,7 +28,8 @@ import java.util.stream.Collectors;
  *
  * @param moment the last one with whole transactions; that of the restore if no rows are older
  * @param directory the first saved one after that moment
- * @param globalTables by their ids. All their replicas are older, so that they agree
+ * @param globalTables those with an away home, by their ids. All their replicas are older, so that
+ *     they agree
  */
 record OlderRows(
     HlcTimestamp moment, Set<Region> away, Directory directory, Set<Integer> globalTables) {
@@ -56,13 +57,16 @@ record OlderRows(
             .filter(since -> since.isAfter(moment))
             .findFirst()
             .orElse(HlcTimestamp.MAX);
+    Directory directory = waiting.archive().readCatalog(waiting.manifest(), next).directory();
+    var byHome = new OlderRows(moment, away, directory, Set.of());
     var older =
         new OlderRows(
             moment,
             away,
-            waiting.archive().readCatalog(waiting.manifest(), next).directory(),
+            directory,
             selection.schema().tables().stream()
                 .filter(Table::isGlobal)
+                .filter(table -> table.specs().stream().anyMatch(byHome::hadAwayHome))
                 .flatMap(table -> table.specs().stream().map(TableSpec::id))
                 .collect(Collectors.toSet()));
     for (Selection.Part part : selection.parts()) {
@@ -96,8 +100,7 @@ record OlderRows(
   private void check(Selection.Part part, HlcTimestamp later) throws BackupException {
     TableSpec table = part.table().spec();
     if (part.table().hasRows()
-        && !table.isMultiMaster()
-        && TableHomes.of(directory, table).stream().anyMatch(this::wasAway)
+        && (hadAwayHome(table) || globalTables.contains(table.id()))
         && (part.chain().from().isAfter(moment)
             || part.backup()
                 .timeline()
@@ -118,10 +121,20 @@ record OlderRows(
     return !isEmpty()
         && time.isAfter(moment)
         && (globalTables.contains(table.id())
-            || Placement.place(directory, table, key)
+            || Placement.place(directory, asPlacedThen(table), key)
                 .toOptional()
                 .filter(place -> wasAway(place.home()))
                 .isPresent());
+  }
+
+  private boolean hadAwayHome(TableSpec table) {
+    return !table.isMultiMaster()
+        && TableHomes.of(directory, asPlacedThen(table)).stream().anyMatch(this::wasAway);
+  }
+
+  /** The removal of a region takes it out of the home rules. */
+  private TableSpec asPlacedThen(TableSpec table) {
+    return directory.table(table.id()).orElse(table);
   }
 
   /** The directory may be from after the failover. */

@@ -444,7 +444,15 @@ public final class Restore {
   private List<Restored> finish(List<Job> jobs)
       throws RefusedException, InterruptedException, BackupException {
     define(jobs);
-    gatherRows(jobs);
+    Schema live =
+        Schema.of(new StoredTables(0, client.refreshDirectory().sqlTables().inUse().toList()));
+    jobs.stream()
+        .map(job -> job.part.name())
+        .distinct()
+        .forEach(
+            name ->
+                live.object(name).flatMap(live.databaseOf(name)::noteWeaker).ifPresent(notes::add));
+    gatherRows(jobs, live);
     List<Restored> restored = new ArrayList<>();
     for (Job job : Lists.reverse(jobs)) {
       Ttl ttl = job.part.attributes().ttl();
@@ -509,10 +517,8 @@ public final class Restore {
   }
 
   /** A parent that was not restored may have moved since the moment. */
-  private void gatherRows(List<Job> jobs) throws RefusedException {
+  private void gatherRows(List<Job> jobs, Schema live) {
     Schema saved = selection.schema();
-    Schema live =
-        Schema.of(new StoredTables(0, client.refreshDirectory().sqlTables().inUse().toList()));
     List<TableName> untied =
         jobs.stream()
             .map(Job::part)

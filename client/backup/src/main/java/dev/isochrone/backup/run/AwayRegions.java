@@ -23,7 +23,8 @@ final class AwayRegions {
 
   /**
    * A region is away if it has a broken link with each other region that has answered. If it has
-   * answered too, these must be at least two, because one broken link does not say who is away.
+   * answered too, these must be at least two, because one broken link does not say who is away. Nor
+   * do the links if all of them are broken.
    *
    * @param broken for each region that has answered, the peers that its changes don't reach
    */
@@ -40,6 +41,9 @@ final class AwayRegions {
                           || broken.getOrDefault(other, Set.of()).contains(region))) {
         away.add(region);
       }
+    }
+    if (away.containsAll(broken.keySet())) {
+      away.removeAll(broken.keySet());
     }
     return away;
   }

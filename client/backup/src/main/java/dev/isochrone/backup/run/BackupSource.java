@@ -22,7 +22,7 @@ public interface BackupSource {
 
   /** Finds the regions that are down or cut off. Later calls ask the other regions first. */
   @CanIgnoreReturnValue
-  Set<Region> findAway();
+  Away findAway();
 
   /**
    * Returns the rows of a table of a catalog, which may be a dropped one that is kept.
@@ -32,6 +32,15 @@ public interface BackupSource {
   Rows rowsOf(Catalog catalog, TableSpec table, Set<Region> without);
 
   void report(Coverage coverage) throws RefusedException, InterruptedException;
+
+  /**
+   * The regions that are down or cut off.
+   *
+   * @param answering those of them that the backup still reaches
+   */
+  record Away(Set<Region> regions, Set<Region> answering) {
+    public static final Away NONE = new Away(Set.of(), Set.of());
+  }
 
   /**
    * The rows of one table, for one chain and round. Calls never return those of another table. If

@@ -97,7 +97,8 @@ public final class BackupWriter {
   private final SubjectCipher cipher;
   private Manifest manifest;
   private Catalog catalog;
-  private Set<Region> away = Set.of();
+  private Set<Region> away;
+  private Set<Region> answering = Set.of();
 
   /** The last catalog that was planned. It has the definitions of the newest file. */
   private Optional<Catalog> savedCatalog;
@@ -116,6 +117,12 @@ public final class BackupWriter {
               .formatted(archive, previous.source(), source));
     }
     this.manifest = previous.after(previous, context.ids.getAsLong());
+    this.away =
+        previous.branches().stream()
+            .filter(Branch::isOpen)
+            .map(Branch::without)
+            .findAny()
+            .orElse(Set.of());
     this.savedCatalog =
         last.isEmpty()
             ? Optional.empty()
@@ -162,9 +169,10 @@ public final class BackupWriter {
    */
   public Progress runRound(Duration length, CountDownLatch stop)
       throws IOException, RefusedException, InterruptedException, ReplacedException {
-    Set<Region> wereAway = away;
-    away = context.source.findAway();
-    if (!away.equals(wereAway)) {
+    BackupSource.Away found = context.source.findAway();
+    answering = found.answering();
+    if (!found.regions().equals(away)) {
+      away = found.regions();
       // A restore of the branches tells the rows apart by the homes that they have now.
       readCatalog();
       plan(Set.of());
@@ -238,7 +246,7 @@ public final class BackupWriter {
   }
 
   private Outage outage() {
-    return new Outage(catalog, context.domain, away);
+    return new Outage(catalog, context.domain, away, answering);
   }
 
   /** Returns the number of saved rows. */
@@ -294,7 +302,7 @@ public final class BackupWriter {
       if (other.writer() != manifest.writer()) {
         throw new ReplacedException(archive);
       }
-      manifest = manifest.prunedTo(other.floor()).after(other, manifest.writer());
+      manifest = manifest.prunedLike(other).after(other, manifest.writer());
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.isochrone.backup.run;
 
+import com.google.common.collect.Sets;
 import dev.isochrone.backup.archive.BackupException;
 import dev.isochrone.backup.archive.Chain;
 import dev.isochrone.backup.archive.SavedRows;
@@ -69,15 +70,15 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
   }
 
   @Override
-  public Set<Region> findAway() {
+  public Away findAway() {
     List<NodeStatus> nodes =
         client.monitoring().briefStatus(List.of()).values().stream()
             .flatMap(status -> status.toOptional().stream())
             .toList();
-    Set<Region> away =
-        AwayRegions.find(client.directory().regions().keySet(), AwayRegions.brokenLinks(nodes));
+    Map<Region, Set<Region>> broken = AwayRegions.brokenLinks(nodes);
+    Set<Region> away = AwayRegions.find(client.directory().regions().keySet(), broken);
     client.backups().avoid(away);
-    return away;
+    return new Away(away, Sets.intersection(away, broken.keySet()));
   }
 
   @Override
@@ -220,11 +221,6 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
       FeedToken token = FeedToken.decode(page.token());
       if (token.tableId() != table.id()) {
         throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "another table has taken its name")
-            .asException();
-      } else if (token.scope() != scope.fingerprint(catalog.directory().cluster().id())) {
-        throw Refusal.of(
-                RefusalCode.NOT_SUPPORTED,
-                "its other homes can be followed alone once all nodes are upgraded")
             .asException();
       }
       return token;

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -29,19 +30,30 @@ import java.util.stream.Stream;
  *
  * @param domain that of the backup
  * @param away usually empty
+ * @param answering the away regions that the backup still reaches
  */
-record Outage(Catalog catalog, Optional<DomainName> domain, Set<Region> away) {
+record Outage(
+    Catalog catalog, Optional<DomainName> domain, Set<Region> away, Set<Region> answering) {
   /** Says why a chain is not read. Each attempt would take a whole timeout from the others. */
   Optional<String> findObstacle(TableSpec table, Chain chain) {
-    if (!chain.hasBase() && hasAwayHome(table)) {
-      return Optional.of("its next base waits for " + away);
+    if (away.isEmpty()) {
+      return Optional.empty();
     }
     Directory directory = catalog.directory();
-    return !away.isEmpty()
-            && inDomain(table, directory.regions().keySet().stream())
-                .filter(region -> directory.holdsDomain(table, region))
-                .allMatch(away::contains)
-        ? Optional.of("it is stored whole only in " + away)
+    List<Region> holders =
+        inDomain(table, directory.regions().keySet().stream())
+            .filter(region -> directory.holdsDomain(table, region))
+            .toList();
+    Set<Region> unread = new TreeSet<>(away);
+    List<Region> reached = holders.stream().filter(answering::contains).toList();
+    if (away.containsAll(holders) && reached.size() == 1) {
+      unread.removeAll(reached); // It is cut off, but no other region has the rows.
+    }
+    if (!chain.hasBase() && hasHomeIn(unread, table)) {
+      return Optional.of("its next base waits for " + unread);
+    }
+    return unread.containsAll(holders)
+        ? Optional.of("it is stored whole only in " + unread)
         : Optional.empty();
   }
 
@@ -51,7 +63,11 @@ record Outage(Catalog catalog, Optional<DomainName> domain, Set<Region> away) {
   }
 
   boolean hasAwayHome(TableSpec table) {
-    return !away.isEmpty() && !table.isMultiMaster() && homesOf(table).anyMatch(away::contains);
+    return !away.isEmpty() && hasHomeIn(away, table);
+  }
+
+  private boolean hasHomeIn(Set<Region> regions, TableSpec table) {
+    return !table.isMultiMaster() && homesOf(table).anyMatch(regions::contains);
   }
 
   private Stream<Region> homesOf(TableSpec table) {

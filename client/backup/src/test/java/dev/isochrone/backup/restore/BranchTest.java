@@ -7,7 +7,9 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.backup.archive.Archive;
 import dev.isochrone.backup.archive.Backup;
 import dev.isochrone.backup.archive.BackupException;
+import dev.isochrone.backup.archive.Branch;
 import dev.isochrone.backup.archive.Chain;
+import dev.isochrone.backup.archive.Manifest;
 import dev.isochrone.backup.archive.SavedRows;
 import dev.isochrone.backup.archive.SubjectCipher;
 import dev.isochrone.backup.run.BackupSource;
@@ -28,6 +30,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.subject.Subjects;
+import dev.isochrone.model.table.Copies;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
@@ -151,9 +154,52 @@ class BranchTest {
     assertThat(read().manifest().branches()).isEmpty();
   }
 
+  @Test
+  void reopen_duringTheOutage_continuesTheBranches() throws Exception {
+    List<Integer> ids = openBranches();
+    writer = writer.reopen();
+    runRounds();
+
+    assertThat(openBranches()).isEqualTo(ids);
+  }
+
+  @Test
+  void branches_releaseWithoutBranchesPrunes_beginAgain() throws Exception {
+    Manifest last = read().manifest();
+    Manifest pruned = last.withBranches(List.of(), last.lastId()).after(last, last.writer());
+    assertThat(writer.archive().commit(pruned)).isTrue();
+    prune(Duration.ofDays(1));
+    runRounds();
+
+    assertThat(restore(during, Set.of(US))).containsExactlyInAnyOrder(1L, 2L, 4L);
+  }
+
+  @Test
+  void runRound_onlyTheCutOffRegionStoresATable_readsItThere() throws Exception {
+    TableName local = TableName.parse("local");
+    cluster.create(local, new HomeRule.Pinned(US), Copies.NONE);
+    runRounds();
+    assertThat(runRound().copying()).contains(local);
+
+    cluster.answering = Set.of(US);
+    runRounds();
+    assertThat(runRound().copying()).doesNotContain(local);
+  }
+
+  private BackupWriter.Progress runRound() throws Exception {
+    return writer.runRound(Duration.ofNanos(200), new CountDownLatch(1));
+  }
+
+  private List<Integer> openBranches() throws IOException {
+    return read().manifest().branches().stream()
+        .filter(Branch::isOpen)
+        .map(branch -> branch.chain().id())
+        .toList();
+  }
+
   private void runRounds() throws Exception {
     for (int round = 0; round < 4; round++) {
-      var unused = writer.runRound(Duration.ofNanos(200), new CountDownLatch(1));
+      var unused = runRound();
     }
   }
 
@@ -208,6 +254,7 @@ class BranchTest {
     private TableHistory history = TableHistory.NONE;
     long millis = 1_000_000_000;
     Optional<HlcTimestamp> awaySince = Optional.empty();
+    Set<Region> answering = Set.of();
     HlcTimestamp floor = HlcTimestamp.MIN;
 
     private HlcTimestamp tick() {
@@ -216,6 +263,10 @@ class BranchTest {
     }
 
     void create(TableName name, HomeRule rule) {
+      create(name, rule, Copies.ALL);
+    }
+
+    void create(TableName name, HomeRule rule, Copies copies) {
       SqlTables before = new SqlTables(List.copyOf(tables.values()));
       TableLocality locality =
           rule instanceof HomeRule.Pinned
@@ -229,7 +280,7 @@ class BranchTest {
               List.of(new KeyColumn("home", KeyType.STRING), new KeyColumn("id", KeyType.INT64)),
               2,
               List.of(),
-              new TableSpec.Placement(locality, rule, Partitioning.HASH),
+              new TableSpec.Placement(locality, rule, Partitioning.HASH).with(copies),
               TableSpec.Versions.FIRST,
               TableAttributes.DEFAULT));
       history = history.plus(tables.size(), tick(), before, new SqlTables(tables.values()));
@@ -264,8 +315,8 @@ class BranchTest {
     }
 
     @Override
-    public Set<Region> findAway() {
-      return awaySince.isPresent() ? Set.of(US) : Set.of();
+    public Away findAway() {
+      return awaySince.isPresent() ? new Away(Set.of(US), answering) : Away.NONE;
     }
 
     @Override
@@ -273,7 +324,9 @@ class BranchTest {
 
     @Override
     public Rows rowsOf(Catalog catalog, TableSpec table, Set<Region> without) {
-      boolean waits = without.isEmpty() && catalog.directory().homes(table).contains(US);
+      boolean isReadInUs = answering.contains(US) && !catalog.directory().holdsDomain(table, EU);
+      boolean waits =
+          without.isEmpty() && !isReadInUs && catalog.directory().homes(table).contains(US);
       return new Rows() {
         @Override
         public Page copy(Chain chain) throws RefusedException {

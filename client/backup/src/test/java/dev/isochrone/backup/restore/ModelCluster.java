@@ -262,8 +262,8 @@ public final class ModelCluster implements BackupSource {
   public void report(Coverage coverage) {}
 
   @Override
-  public Set<Region> findAway() {
-    return Set.of();
+  public Away findAway() {
+    return Away.NONE;
   }
 
   @Override

@@ -27,6 +27,11 @@ class AwayRegionsTest {
     assertThat(find(Map.of())).isEmpty();
   }
 
+  @Test
+  void find_allLinksAreBroken_namesNone() {
+    assertThat(find(Map.of(A, Set.of(B, C), B, Set.of(C), C, Set.of(A, B)))).isEmpty();
+  }
+
   private static Set<Region> find(Map<Region, Set<Region>> broken) {
     return AwayRegions.find(Set.of(A, B, C), broken);
   }
