@@ -39,6 +39,9 @@ final class SqlSession implements AutoCloseable {
   /** If a commit ends with one of these, it may have taken effect. */
   private static final Pattern UNKNOWN = Pattern.compile("40003|08...");
 
+  /** The driver tries the next host after this time. */
+  private static final Duration LOGIN_MAX = Duration.ofSeconds(3);
+
   private final WorkloadContext context;
   private final Hosts hosts;
   private final Duration timeout;
@@ -178,8 +181,13 @@ final class SqlSession implements AutoCloseable {
               .collect(Collectors.joining(","));
       open = DriverManager.getConnection("jdbc:postgresql://" + addresses + "/isochrone", login());
       connection = open;
+      open.setNetworkTimeout(Runnable::run, (int) answerMax().toMillis());
     }
     return open;
+  }
+
+  private Duration answerMax() {
+    return timeout.multipliedBy(2).plusSeconds(1);
   }
 
   private Properties login() {
@@ -188,10 +196,10 @@ final class SqlSession implements AutoCloseable {
     properties.setProperty("password", "-"); // The driver must not look for one in ~/.pgpass.
     properties.setProperty("currentSchema", context.table().namespace());
     properties.setProperty("options", "-c statement_timeout=" + timeout.toMillis());
-    properties.setProperty("socketTimeout", Long.toString(2 * timeout.toSeconds() + 1));
+    Duration loginMax = hasOneHost ? answerMax() : LOGIN_MAX;
+    properties.setProperty("socketTimeout", Long.toString(loginMax.toSeconds()));
     properties.setProperty("gssEncMode", "disable");
-    properties.setProperty("sslmode", "prefer");
-    properties.setProperty("sslResponseTimeout", "3000"); // A frozen host must not use up the wait.
+    properties.setProperty("sslmode", "disable");
     context
         .clientConfig()
         .tls()
