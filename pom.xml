@@ -113,6 +113,7 @@
     <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.13.8</nullaway.version>
     <password4j.version>1.8.4</password4j.version>
+    <hikaricp.version>6.3.0</hikaricp.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
     <tpch.version>1.2</tpch.version>
     <picocli.version>4.7.7</picocli.version>
@@ -321,6 +322,11 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${pgjdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>${hikaricp.version}</version>
       </dependency>
       <dependency>
         <groupId>org.seleniumhq.selenium</groupId>
