@@ -1,5 +1,8 @@
 package dev.isochrone.client;
 
+import dev.isochrone.wire.cluster.NodeStatus;
+import dev.isochrone.api.v1.StatusRequest;
+import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.api.v1.BackupsGrpc;
 import dev.isochrone.api.v1.ReadCatalogRequest;
 import dev.isochrone.api.v1.RestoreUserRequest;
@@ -103,6 +106,14 @@ public final class Backups {
    */
   public Feed feed(TableName table, FeedScope scope, FeedStart start) {
     return client.feed(table, scope, start).stored();
+  }
+
+  /** The brief status of the nodes that answer. It does not wait for a region that is failed over. */
+  public List<NodeStatus> survey() {
+    List<NodeEntry> nodes = client.nodes(client.directory().overrides().versions()::counts);
+    return client.status(nodes, StatusRequest.newBuilder().setBrief(true).build()).values().stream()
+        .flatMap(status -> status.toOptional().stream())
+        .toList();
   }
 
   /**

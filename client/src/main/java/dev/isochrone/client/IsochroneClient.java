@@ -648,7 +648,11 @@ public final class IsochroneClient implements AutoCloseable {
   }
 
   SortedMap<NodeId, Outcome<NodeStatus>> status(StatusRequest request) {
-    SortedMap<NodeId, Outcome<NodeStatus>> statuses = outcomes(requestStatus(nodes(), request));
+    return status(nodes(), request);
+  }
+
+  SortedMap<NodeId, Outcome<NodeStatus>> status(List<NodeEntry> nodes, StatusRequest request) {
+    SortedMap<NodeId, Outcome<NodeStatus>> statuses = outcomes(requestStatus(nodes, request));
     statuses.replaceAll(IsochroneClient::requireFrom);
     return statuses;
   }

@@ -71,11 +71,7 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
 
   @Override
   public Away findAway() {
-    List<NodeStatus> nodes =
-        client.monitoring().briefStatus(List.of()).values().stream()
-            .flatMap(status -> status.toOptional().stream())
-            .toList();
-    Map<Region, Set<Region>> broken = AwayRegions.brokenLinks(nodes);
+    Map<Region, Set<Region>> broken = AwayRegions.brokenLinks(client.backups().survey());
     Set<Region> away = AwayRegions.find(client.directory().regions().keySet(), broken);
     client.backups().avoid(away);
     return new Away(away, Sets.intersection(away, broken.keySet()));
