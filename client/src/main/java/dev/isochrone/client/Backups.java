@@ -1,12 +1,10 @@
 package dev.isochrone.client;
 
-import dev.isochrone.wire.cluster.NodeStatus;
-import dev.isochrone.api.v1.StatusRequest;
-import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.api.v1.BackupsGrpc;
 import dev.isochrone.api.v1.ReadCatalogRequest;
 import dev.isochrone.api.v1.RestoreUserRequest;
 import dev.isochrone.api.v1.SetAttributesRequest;
+import dev.isochrone.api.v1.StatusRequest;
 import dev.isochrone.api.v1.TablesGrpc;
 import dev.isochrone.client.routing.RoutingTable;
 import dev.isochrone.model.Region;
@@ -30,9 +28,11 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;
+import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.backup.Catalog;
 import dev.isochrone.wire.backup.CatalogWire;
+import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.TableAttributesWire;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +108,9 @@ public final class Backups {
     return client.feed(table, scope, start).stored();
   }
 
-  /** The brief status of the nodes that answer. It does not wait for a region that is failed over. */
+  /**
+   * The brief status of the nodes that answer. It does not wait for a region that is failed over.
+   */
   public List<NodeStatus> survey() {
     List<NodeEntry> nodes = client.nodes(client.directory().overrides().versions()::counts);
     return client.status(nodes, StatusRequest.newBuilder().setBrief(true).build()).values().stream()

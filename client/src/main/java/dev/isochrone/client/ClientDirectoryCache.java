@@ -50,17 +50,13 @@ final class ClientDirectoryCache implements AutoCloseable {
   private volatile RoutingTable routingTable;
   private volatile List<NodeId> suspected = List.of();
 
-  @GuardedBy("this")
-  private @Nullable TimeLimit nextCheck;
+  @GuardedBy("this") private @Nullable TimeLimit nextCheck;
 
-  @GuardedBy("this")
-  private int checks;
+  @GuardedBy("this") private int checks;
 
-  @GuardedBy("this")
-  private Set<Region> avoided = Set.of();
+  @GuardedBy("this") private Set<Region> avoided = Set.of();
 
-  @GuardedBy("this")
-  private @Nullable TimeLimit nextLayoutCheck;
+  @GuardedBy("this") private @Nullable TimeLimit nextLayoutCheck;
 
   /**
    * Starts with this first version of the directory.

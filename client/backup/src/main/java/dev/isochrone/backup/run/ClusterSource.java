@@ -36,7 +36,6 @@ import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.backup.Catalog;
-import dev.isochrone.wire.cluster.NodeStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

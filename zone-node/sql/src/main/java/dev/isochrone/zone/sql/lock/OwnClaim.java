@@ -32,18 +32,14 @@ public final class OwnClaim {
   private final LockKeeper local;
   private final Supplier<HlcTimestamp> versions;
 
-  @GuardedBy("this")
-  private final Map<NodeId, TimeLimit> leases = new HashMap<>();
+  @GuardedBy("this") private final Map<NodeId, TimeLimit> leases = new HashMap<>();
 
-  @GuardedBy("this")
-  private Claim claim;
+  @GuardedBy("this") private Claim claim;
 
-  @GuardedBy("this")
-  private boolean isLost;
+  @GuardedBy("this") private boolean isLost;
 
   /** When the last majority ends. It outlasts a change of the home's nodes. */
-  @GuardedBy("this")
-  private long validUntilNanos;
+  @GuardedBy("this") private long validUntilNanos;
 
   private volatile Set<Region> tableHomes = Set.of();
   private final Set<NodeId> guests = ConcurrentHashMap.newKeySet();

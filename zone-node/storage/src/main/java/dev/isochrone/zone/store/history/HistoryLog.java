@@ -94,50 +94,37 @@ public final class HistoryLog {
 
   private volatile boolean isClosed;
 
-  @GuardedBy("this")
-  private final Map<Integer, Table> tables = new HashMap<>();
+  @GuardedBy("this") private final Map<Integer, Table> tables = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private long unsyncedBytes;
+  @GuardedBy("this") private long unsyncedBytes;
 
   /** Segments whose files are yet to be deleted. */
-  @GuardedBy("this")
-  private final List<Segment> dropped = new ArrayList<>();
+  @GuardedBy("this") private final List<Segment> dropped = new ArrayList<>();
 
-  @GuardedBy("this")
-  private int bufferedBytes;
+  @GuardedBy("this") private int bufferedBytes;
 
-  @GuardedBy("this")
-  private long segmentBytes;
+  @GuardedBy("this") private long segmentBytes;
 
   /** No segment leaves its window before this time, unless a window changes. */
-  @GuardedBy("this")
-  private long nextExpiryMillis;
+  @GuardedBy("this") private long nextExpiryMillis;
 
   /** The oldest first. A merge can add one while the history of an earlier one is being copied. */
-  @GuardedBy("this")
-  private final List<Gap> gaps = new ArrayList<>();
+  @GuardedBy("this") private final List<Gap> gaps = new ArrayList<>();
 
-  @GuardedBy("this")
-  private PartitionMetadata applied;
+  @GuardedBy("this") private PartitionMetadata applied;
 
   /** The last log entry that history has seen. It is ahead of {@link #applied} during a replay. */
-  @GuardedBy("this")
-  private LogPosition seen;
+  @GuardedBy("this") private LogPosition seen;
 
-  @GuardedBy("this")
-  private long failures;
+  @GuardedBy("this") private long failures;
 
   /** Counts the changes of multi-master rows in the present log entry. */
-  @GuardedBy("this")
-  private int mergeSteps;
+  @GuardedBy("this") private int mergeSteps;
 
   /** For each region that departs: the tables of which this region had all rows before. */
-  @GuardedBy("this")
-  private final SetMultimap<Origin, Integer> wholeTables = HashMultimap.create();
+  @GuardedBy("this") private final SetMultimap<Origin, Integer> wholeTables = HashMultimap.create();
 
   /** Continues from the files, for a store that was opened with this metadata. */
   public HistoryLog(HistoryConfig config, PartitionMetadata stored) {
@@ -279,8 +266,7 @@ public final class HistoryLog {
   }
 
   /** A removal can bring rows whose earlier versions have reached only other regions. */
-  @GuardedBy("this")
-  private void onNextStage(Departure departure) {
+  @GuardedBy("this") private void onNextStage(Departure departure) {
     Set<Integer> whole = wholeTables.get(departure.origin());
     for (int id : tableIds()) {
       if (config
@@ -293,8 +279,7 @@ public final class HistoryLog {
     }
   }
 
-  @GuardedBy("this")
-  private boolean isReplaying() {
+  @GuardedBy("this") private boolean isReplaying() {
     return seen.contains(applied.applied()) && seen.isAfter(applied.applied());
   }
 
@@ -459,8 +444,7 @@ public final class HistoryLog {
   }
 
   /** A gap is stored as floors: after a restart nothing closes it. */
-  @GuardedBy("this")
-  private Manifest manifest() {
+  @GuardedBy("this") private Manifest manifest() {
     SortedMap<Integer, Series> all = new TreeMap<>();
     floors(HlcTimestamp.MAX).forEach((id, floor) -> all.put(id, table(id).series.withFloor(floor)));
     return new Manifest(seen, all);
