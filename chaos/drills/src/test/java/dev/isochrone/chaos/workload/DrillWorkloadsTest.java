@@ -35,7 +35,9 @@ class DrillWorkloadsTest {
             "sql-lists",
             "sql-items",
             "sql-orders",
-            "sql-tenants")
+            "sql-tenants",
+            "sql-shop",
+            "backup")
         .allSatisfy(
             name ->
                 assertThat(DrillWorkloads.create(name, unreachableCluster()).orElseThrow().name())
