@@ -168,6 +168,13 @@
       </dependency>
       <dependency>
         <groupId>dev.isochrone</groupId>
+        <artifactId>isochrone-consensus</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.isochrone</groupId>
         <artifactId>isochrone-api</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -49,6 +49,11 @@
     </dependency>
     <dependency>
       <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-consensus</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
       <artifactId>isochrone-sql-language</artifactId>
       <type>test-jar</type>
     </dependency>

@@ -10,7 +10,7 @@
 
   <artifactId>isochrone-consensus</artifactId>
   <name>isochrone-consensus</name>
-  <description>Replicated logs within a region: an adapter for Apache Ratis, and an in-memory simulation.</description>
+  <description>Replicated logs within a region, on Apache Ratis.</description>
 
   <dependencies>
     <dependency>
@@ -61,6 +61,12 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <!-- The modules above have their own settings for JUnit and Logback. -->
+              <includes>
+                <include>**/*.class</include>
+              </includes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -35,6 +35,11 @@
       <type>test-jar</type>
     </dependency>
     <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-consensus</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>

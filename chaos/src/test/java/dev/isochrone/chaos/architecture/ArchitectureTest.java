@@ -29,7 +29,6 @@ class ArchitectureTest {
     "dev.isochrone.placement..",
     "dev.isochrone.conflict..",
     "dev.isochrone.replication",
-    "dev.isochrone.consensus.simulation..",
     "dev.isochrone.region.directory..",
     "dev.isochrone.region.format..",
     "dev.isochrone.region.access",
