@@ -1,10 +1,11 @@
 package dev.isochrone.sql.batch;
 
 import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.ColumnReader;
 import dev.isochrone.sql.schema.RowBytes;
+import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.type.Type;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

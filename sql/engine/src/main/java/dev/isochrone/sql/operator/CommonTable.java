@@ -2,10 +2,10 @@ package dev.isochrone.sql.operator;
 
 import com.google.common.collect.AbstractIterator;
 import dev.isochrone.sql.plan.Execution;
-import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.spill.Memory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ObjectArrays;
 import dev.isochrone.sql.plan.Execution;
-import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.spill.Memory;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

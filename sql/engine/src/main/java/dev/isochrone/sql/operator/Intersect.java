@@ -3,12 +3,12 @@ package dev.isochrone.sql.operator;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import dev.isochrone.sql.plan.Execution;
-import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.spill.Memory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

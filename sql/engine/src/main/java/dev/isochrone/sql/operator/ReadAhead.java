@@ -1,7 +1,6 @@
 package dev.isochrone.sql.operator;
 
 import dev.isochrone.sql.plan.Execution;
-import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Node.Cursor;
 import dev.isochrone.sql.plan.Scalar;
@@ -9,6 +8,7 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.spill.Memory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -9,7 +9,7 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
-import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.spill.ValueCodec;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.isochrone.sql.operator;
 
-import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.spill.Memory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

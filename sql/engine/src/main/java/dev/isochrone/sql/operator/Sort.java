@@ -1,12 +1,12 @@
 package dev.isochrone.sql.operator;
 
 import dev.isochrone.sql.plan.Execution;
-import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.spill.Memory;
 import java.util.List;
 import java.util.Optional;
 

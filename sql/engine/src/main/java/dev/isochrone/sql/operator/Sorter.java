@@ -4,7 +4,7 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.ImmutableLongArray;
 import dev.isochrone.model.bytes.ByteWriter;
-import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.spill.ValueCodec;
 import java.util.ArrayList;

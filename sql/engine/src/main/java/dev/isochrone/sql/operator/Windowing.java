@@ -2,12 +2,12 @@ package dev.isochrone.sql.operator;
 
 import com.google.common.collect.ObjectArrays;
 import dev.isochrone.sql.plan.Execution;
-import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.spill.Memory;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

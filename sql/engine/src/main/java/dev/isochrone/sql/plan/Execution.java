@@ -1,6 +1,7 @@
 package dev.isochrone.sql.plan;
 
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.type.Environment;
 import java.util.IdentityHashMap;
 import java.util.List;

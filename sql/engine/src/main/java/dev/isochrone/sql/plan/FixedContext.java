@@ -8,6 +8,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.type.Collation;

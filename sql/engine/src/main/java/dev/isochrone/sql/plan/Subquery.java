@@ -1,6 +1,7 @@
 package dev.isochrone.sql.plan;
 
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;

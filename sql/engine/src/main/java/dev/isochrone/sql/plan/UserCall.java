@@ -4,6 +4,8 @@ import com.google.common.collect.Iterables;
 import dev.isochrone.sql.schema.FunctionDefinition;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.UserFunction;
+import dev.isochrone.sql.spill.Memory;
+import dev.isochrone.sql.spill.RowSpool;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.ParameterMode;

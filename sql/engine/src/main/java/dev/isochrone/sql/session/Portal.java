@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.plan.Memory;
 import dev.isochrone.sql.plan.ResultColumn;
-import dev.isochrone.sql.plan.RowSpool;
+import dev.isochrone.sql.spill.Memory;
+import dev.isochrone.sql.spill.RowSpool;
 import dev.isochrone.sql.syntax.Control;
 import java.util.Collections;
 import java.util.Iterator;

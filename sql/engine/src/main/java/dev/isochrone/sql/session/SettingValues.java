@@ -8,7 +8,7 @@ import com.google.common.base.CharMatcher;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.FixedContext;
-import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.type.Interval;
 import dev.isochrone.sql.type.SearchConfigs;

@@ -1,6 +1,6 @@
 package dev.isochrone.sql.write;
 
-import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.spill.Memory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

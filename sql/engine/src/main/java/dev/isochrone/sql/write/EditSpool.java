@@ -3,8 +3,8 @@ package dev.isochrone.sql.write;
 import static java.util.Objects.requireNonNull;
 
 import dev.isochrone.sql.plan.Context;
-import dev.isochrone.sql.plan.Memory;
-import dev.isochrone.sql.plan.RowSpool;
+import dev.isochrone.sql.spill.Memory;
+import dev.isochrone.sql.spill.RowSpool;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -2,7 +2,7 @@ package dev.isochrone.sql.write;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.key.Key;
-import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.spill.PrivateRows;
 import dev.isochrone.sql.spill.Scratch;
 import dev.isochrone.sql.store.StoreTransaction.Write;

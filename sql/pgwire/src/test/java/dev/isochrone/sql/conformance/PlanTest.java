@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.pgwire.TestServer;
-import dev.isochrone.sql.plan.Memory;
+import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.store.MemoryStore;
 import java.sql.Connection;
 import java.sql.ResultSet;

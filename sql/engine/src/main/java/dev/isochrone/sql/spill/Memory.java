@@ -1,13 +1,10 @@
-package dev.isochrone.sql.plan;
+package dev.isochrone.sql.spill;
 
 import dev.isochrone.model.SharedMemory;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.spill.PrivateRows;
-import dev.isochrone.sql.spill.Scratch;
-import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.TextValue;

@@ -1,12 +1,10 @@
-package dev.isochrone.sql.plan;
+package dev.isochrone.sql.spill;
 
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterators;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.spill.SpillFile;
-import dev.isochrone.sql.spill.ValueCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
