@@ -250,7 +250,8 @@ public final class RegionController implements AutoCloseable {
             voters::stalls)
         .serve(services);
     services.add(InternalCaller.identifyIn(new VotersService(voters::report, voters::restore)));
-    new HomeDirectoryService(new HomeMover(controlPlane, PhysicalClock.system())).serve(services);
+    new HomeDirectoryService(controlPlane, new HomeMover(controlPlane, PhysicalClock.system()))
+        .serve(services);
     new RulingsService(controlPlane).serve(services);
     new FencingService(
             failovers, () -> host.roster.voters().stream().map(MemberEndpoint::internal).toList())

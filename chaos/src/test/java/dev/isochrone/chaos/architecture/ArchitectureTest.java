@@ -18,6 +18,8 @@ import java.util.Timer;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which packages may depend on which. Maven already checks the order of the modules. */
 @Tag("ci")
@@ -73,6 +75,13 @@ class ArchitectureTest {
         .check(ProductClasses.ALL);
   }
 
+  /** Subpackages count, so that no feature closes a cycle through its package {@code grpc}. */
+  @ParameterizedTest
+  @ValueSource(strings = {"dev.isochrone.zone", "dev.isochrone.region"})
+  void featuresOfAServer_haveNoCycles(String server) {
+    slices().matching(server + ".(*)..").should().beFreeOfCycles().check(ProductClasses.ALL);
+  }
+
   @Test
   void node_knowsNothingOfSql() {
     noClasses()
@@ -86,7 +95,6 @@ class ArchitectureTest {
         .check(ProductClasses.ALL);
   }
 
-  /** Subpackages count, so that no feature closes a cycle through its package {@code grpc}. */
   @Test
   void sqlAndTransactions_lieAboveTheOtherFeatures() {
     String sql = "dev.isochrone.zone.sql..";
@@ -98,13 +106,6 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage(transactions)
-        .check(ProductClasses.ALL);
-    noClasses()
-        .that()
-        .resideInAPackage(transactions)
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage(boot)
         .check(ProductClasses.ALL);
   }
 

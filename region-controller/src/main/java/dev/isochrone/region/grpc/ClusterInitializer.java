@@ -11,6 +11,7 @@ import dev.isochrone.api.v1.LeasesRequest;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.table.LeasePolicy;
+import dev.isochrone.region.core.grpc.ClusterIds;
 import dev.isochrone.region.directory.RegionSpec;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.server.directory.Relays;
@@ -78,7 +79,6 @@ public record ClusterInitializer(ControllerClient voters) {
         .thenApply(
             outcome ->
                 outcome.flatMap(
-                    answer ->
-                        FieldPath.toOutcome(() -> DirectoriesWire.cluster(answer.getClusterId()))));
+                    answer -> FieldPath.toOutcome(() -> ClusterIds.read(answer.getClusterId()))));
   }
 }

@@ -37,6 +37,7 @@ import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.core.DirectoryWaits;
+import dev.isochrone.region.core.grpc.ClusterIds;
 import dev.isochrone.region.departures.RegionRemover;
 import dev.isochrone.region.directory.DirectoryVersion;
 import dev.isochrone.region.directory.DirectoryView;
@@ -119,7 +120,7 @@ public final class DirectoriesService {
         DirectoriesGrpc.getJoinMethod(),
         request ->
             controlPlane.join(
-                DirectoriesWire.cluster(request.getClusterId()),
+                ClusterIds.read(request.getClusterId()),
                 DirectoriesWire.spec(request.getRegion(), FieldPath.of("region"))),
         origin -> JoinAnswer.newBuilder().setOrigin(origin.number()).build());
     Relays.serve(
@@ -142,8 +143,7 @@ public final class DirectoriesService {
         level -> ReadableFormatsAnswer.newBuilder().setNewestFormatLevel(level).build());
     services.add(
         DirectoriesGrpc.getFinalizeUpgradeMethod(),
-        request ->
-            upgrades.finalizeUpgrade(DirectoriesWire.cluster(request.getClusterId()), request),
+        request -> upgrades.finalizeUpgrade(ClusterIds.read(request.getClusterId()), request),
         answer -> answer);
     services.add(DirectoriesGrpc.getMirrorMethod(), this::mirror, answer -> answer);
     services.add(
@@ -154,7 +154,7 @@ public final class DirectoriesService {
         DirectoriesGrpc.getConfirmVersionMethod(),
         request ->
             controlPlane.confirm(
-                DirectoriesWire.cluster(request.getClusterId()),
+                ClusterIds.read(request.getClusterId()),
                 new DirectoryVersion(request.getKnownGlobal(), request.getKnownTable())),
         state -> ConfirmVersionAnswer.getDefaultInstance());
     peers.serve(services);
@@ -172,7 +172,7 @@ public final class DirectoriesService {
         DirectoriesGrpc.getDropTableMethod(),
         request ->
             controlPlane.change(
-                DirectoriesWire.cluster(request.getClusterId()),
+                ClusterIds.read(request.getClusterId()),
                 new DroppedTables(controlPlane.global())
                     .drop(
                         parseTableName(request.getTable()),
@@ -192,14 +192,14 @@ public final class DirectoriesService {
         DirectoriesGrpc.getCreateDomainMethod(),
         request ->
             controlPlane.change(
-                DirectoriesWire.cluster(request.getClusterId()),
+                ClusterIds.read(request.getClusterId()),
                 new TableCommand.CreateDomain(DirectoriesWire.domain(request.getDomain()))),
         DirectoriesService::toAnswer);
     services.add(
         DirectoriesGrpc.getDropDomainMethod(),
         request ->
             controlPlane.change(
-                DirectoriesWire.cluster(request.getClusterId()),
+                ClusterIds.read(request.getClusterId()),
                 new TableCommand.DropDomain(
                     FieldPath.of("domain").construct(() -> new DomainName(request.getDomain())))),
         DirectoriesService::toAnswer);
@@ -207,7 +207,7 @@ public final class DirectoriesService {
 
   private CompletableFuture<Outcome<FetchAnswer>> fetch(FetchRequest request)
       throws RefusedException {
-    Optional<ClusterId> cluster = DirectoriesWire.optionalCluster(request.getClusterId());
+    Optional<ClusterId> cluster = ClusterIds.readOptional(request.getClusterId());
     DirectoryVersion known =
         new DirectoryVersion(request.getKnownGlobal(), request.getKnownTable());
     if (cluster.isPresent() && request.hasNode()) {
@@ -246,7 +246,7 @@ public final class DirectoriesService {
             request.getTable(),
             request.getSubjectsOf(),
             controlPlane.global());
-    ClusterId cluster = DirectoriesWire.cluster(request.getClusterId());
+    ClusterId cluster = ClusterIds.read(request.getClusterId());
     return tableAfter(
         controlPlane.createTable(cluster, create, request.getKnownTable()),
         create.definition().name());
@@ -255,7 +255,7 @@ public final class DirectoriesService {
   private CompletableFuture<Outcome<TableAnswer>> addColumn(AddColumnRequest request)
       throws RefusedException {
     TableName name = parseTableName(request.getTable());
-    ClusterId cluster = DirectoriesWire.cluster(request.getClusterId());
+    ClusterId cluster = ClusterIds.read(request.getClusterId());
     Column column = TableWire.column(request.getColumn(), FieldPath.of("column"));
     return tableAfter(
         controlPlane.change(

@@ -11,7 +11,6 @@ import dev.isochrone.api.v1.ResidencyDomain;
 import dev.isochrone.api.v1.SetAttributesRequest;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Coordinates;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.FormatFeature;
@@ -34,6 +33,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.region.core.ControlPlane.ClusterInit;
+import dev.isochrone.region.core.grpc.ClusterIds;
 import dev.isochrone.region.directory.DirectoryView;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
 import dev.isochrone.region.directory.GlobalDirectoryState;
@@ -46,6 +46,7 @@ import dev.isochrone.region.format.GlobalDirectoryCommandCodec;
 import dev.isochrone.region.format.GlobalStateCodec;
 import dev.isochrone.region.format.RegionStateCodec;
 import dev.isochrone.region.nodes.RegionNodes;
+import dev.isochrone.region.tables.TableCheck;
 import dev.isochrone.region.tables.TableCommand;
 import dev.isochrone.server.directory.FetchedDirectory;
 import dev.isochrone.wire.EndpointWire;
@@ -85,15 +86,7 @@ public final class DirectoriesWire {
     List<RegionSpec> regions =
         FieldPath.of("region").list(request.getRegionList(), DirectoriesWire::spec);
     return new ClusterInit(
-        request.getClusterName(), optionalCluster(request.getClusterId()), regions);
-  }
-
-  public static ClusterId cluster(String hex) throws RefusedException {
-    return FieldPath.of("cluster_id").construct(() -> new ClusterId(hex));
-  }
-
-  public static Optional<ClusterId> optionalCluster(String hex) throws RefusedException {
-    return hex.isEmpty() ? Optional.empty() : Optional.of(cluster(hex));
+        request.getClusterName(), ClusterIds.readOptional(request.getClusterId()), regions);
   }
 
   static RegionSpec spec(dev.isochrone.api.internal.v1.RegionSpec spec, FieldPath path)
@@ -146,7 +139,7 @@ public final class DirectoriesWire {
                     new NodeEntry(id, zone, client, internal, Optional.of(raft), weight),
                     instance));
     return new RegionNodes.Introduction(
-        optionalCluster(request.getClusterId()),
+        ClusterIds.readOptional(request.getClusterId()),
         FieldPath.of("region").region(request.getRegion()),
         registered,
         request.hasLogs() ? Optional.of(logs(request.getLogs())) : Optional.empty(),
@@ -245,22 +238,9 @@ public final class DirectoriesWire {
             FieldPath.of("subjects_of").nonNegative(subjectsOf),
             HlcTimestamp.MIN,
             Optional.empty());
-    TableAttributes stored = storable(attributes, state.formatLevel());
+    TableAttributes stored = TableCheck.storable(attributes, state.formatLevel());
     TableSpec spec = path.construct(() -> plain.with(stored).with(load));
     return FieldPath.of("request").construct(() -> new TableCommand.CreateTable(request, spec));
-  }
-
-  /** Leaves out what this format level can do without, and refuses a promise that it can't keep. */
-  public static TableAttributes storable(TableAttributes attributes, int formatLevel)
-      throws RefusedException {
-    if (attributes.survivesRegion()
-        && !(attributes.hasDefinition() && FormatFeature.SURVIVAL.isOn(formatLevel))) {
-      throw Refusal.of(
-              RefusalCode.NOT_SUPPORTED,
-              "survive = 'region' needs a table of SQL, and format level 5; run 'isochrone upgrade finalize'")
-          .asException();
-    }
-    return attributes.readableAt(formatLevel);
   }
 
   /** A table that exists keeps its attributes, so that its creation can be repeated at any time. */
@@ -284,7 +264,7 @@ public final class DirectoriesWire {
       throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name).asException();
     }
     TableAttributes next =
-        storable(
+        TableCheck.storable(
             TableAttributesWire.read(
                 request.getAttributes(), table.attributes(), FieldPath.of("attributes")),
             state.formatLevel());

@@ -21,6 +21,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.core.grpc.ClusterIds;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.RegionDirectoryState;
 import dev.isochrone.region.nodes.LayoutCommand;
@@ -70,7 +71,7 @@ record NodeRequests(
         DirectoriesGrpc.getRemoveNodeMethod(),
         request ->
             nodes.change(
-                DirectoriesWire.cluster(request.getClusterId()),
+                ClusterIds.read(request.getClusterId()),
                 new LayoutCommand.RemoveNode(FieldPath.of("node").node(request.getNode()))),
         state -> RemoveAnswer.getDefaultInstance());
     services.add(
@@ -81,7 +82,7 @@ record NodeRequests(
         DirectoriesGrpc.getEndMoveMethod(),
         request ->
             nodes.change(
-                DirectoriesWire.cluster(request.getClusterId()),
+                ClusterIds.read(request.getClusterId()),
                 new LayoutCommand.EndMove(request.getLog(), request.getVersion())),
         state -> EndMoveAnswer.getDefaultInstance());
     Relays.serve(
@@ -99,8 +100,7 @@ record NodeRequests(
     return request.getNode().isEmpty()
         ? done(request)
         : nodes
-            .report(
-                DirectoriesWire.cluster(request.getClusterId()), DirectoriesWire.report(request))
+            .report(ClusterIds.read(request.getClusterId()), DirectoriesWire.report(request))
             .thenApply(outcome -> outcome.map(state -> request));
   }
 
@@ -119,7 +119,7 @@ record NodeRequests(
 
   private CompletableFuture<Outcome<MovesAnswer>> replace(ReplaceNodeRequest request)
       throws RefusedException {
-    ClusterId cluster = DirectoriesWire.cluster(request.getClusterId());
+    ClusterId cluster = ClusterIds.read(request.getClusterId());
     NodeId node = FieldPath.of("node").node(request.getNode());
     if (request.getCancel()) {
       return nodes
@@ -135,7 +135,7 @@ record NodeRequests(
   private CompletableFuture<Outcome<RegionDirectoryState>> startMove(StartMoveRequest request)
       throws RefusedException {
     return nodes.change(
-        DirectoriesWire.cluster(request.getClusterId()),
+        ClusterIds.read(request.getClusterId()),
         new LayoutCommand.StartMove(
             request.getLog(),
             FieldPath.of("to")

@@ -4,6 +4,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.FollowUsers;
 import dev.isochrone.model.table.KeyColumn;
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
  * Refuses tables and columns that this release does not support. Until the upgrade is finalized, it
  * also refuses what an earlier release can't read.
  */
-final class TableCheck {
+public final class TableCheck {
   /** The column names that the first release can read. */
   private static final Pattern FIRST_RELEASE_COLUMN_NAME = Pattern.compile("[a-z][a-z0-9_]*");
 
@@ -43,6 +44,19 @@ final class TableCheck {
     return command instanceof TableCommand.AddColumn add
         ? check(state, add.column())
         : Optional.empty();
+  }
+
+  /** Leaves out what this format level can do without, and refuses a promise that it can't keep. */
+  public static TableAttributes storable(TableAttributes attributes, int formatLevel)
+      throws RefusedException {
+    if (attributes.survivesRegion()
+        && !(attributes.hasDefinition() && FormatFeature.SURVIVAL.isOn(formatLevel))) {
+      throw Refusal.of(
+              RefusalCode.NOT_SUPPORTED,
+              "survive = 'region' needs a table of SQL, and format level 5; run 'isochrone upgrade finalize'")
+          .asException();
+    }
+    return attributes.readableAt(formatLevel);
   }
 
   static Optional<Refusal> checkNew(GlobalDirectoryState state, TableSpec table) {

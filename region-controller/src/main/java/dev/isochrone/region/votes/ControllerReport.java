@@ -2,6 +2,7 @@ package dev.isochrone.region.votes;
 
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.region.directory.Generation;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.directory.InstanceId;
 import dev.isochrone.wire.cluster.Stall;

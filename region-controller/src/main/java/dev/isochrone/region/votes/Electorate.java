@@ -2,6 +2,7 @@ package dev.isochrone.region.votes;
 
 import dev.isochrone.model.NodeId;
 import dev.isochrone.region.directory.DiskName;
+import dev.isochrone.region.directory.Generation;
 import dev.isochrone.region.votes.Seat.Role;
 import java.util.Collections;
 import java.util.Comparator;

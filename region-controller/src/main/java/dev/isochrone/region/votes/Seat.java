@@ -1,6 +1,7 @@
 package dev.isochrone.region.votes;
 
 import dev.isochrone.model.NodeId;
+import dev.isochrone.region.directory.Generation;
 import java.util.List;
 
 /**

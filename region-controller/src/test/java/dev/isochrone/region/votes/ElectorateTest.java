@@ -3,6 +3,7 @@ package dev.isochrone.region.votes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.NodeId;
+import dev.isochrone.region.directory.Generation;
 import dev.isochrone.region.votes.Seat.Role;
 import java.util.List;
 import java.util.Set;

@@ -24,8 +24,8 @@ import dev.isochrone.region.access.ChangeAccess;
 import dev.isochrone.region.access.SetKeys;
 import dev.isochrone.region.access.SubjectCommand;
 import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.core.grpc.ClusterIds;
 import dev.isochrone.region.directory.GlobalDirectoryState;
-import dev.isochrone.region.grpc.DirectoriesWire;
 import dev.isochrone.region.nodes.RegionNodes;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.directory.FetchedDirectoryWire;
@@ -58,7 +58,7 @@ public record AccessServices(ControlPlane controlPlane, RegionNodes nodes) {
         KeyDirectoryGrpc.getSetKeysMethod(),
         request ->
             nodes.change(
-                DirectoriesWire.cluster(request.getClusterId()),
+                ClusterIds.read(request.getClusterId()),
                 new SetKeys(FetchedDirectoryWire.keys(request.getKeys()))),
         state ->
             KeyChangeAnswer.newBuilder().setVersion(state.keys().orElseThrow().version()).build());
@@ -74,7 +74,7 @@ public record AccessServices(ControlPlane controlPlane, RegionNodes nodes) {
               "a grant on a prefix of namespaces needs 'isochrone upgrade finalize'")
           .asException();
     }
-    Optional<ClusterId> named = DirectoriesWire.optionalCluster(request.getClusterId());
+    Optional<ClusterId> named = ClusterIds.readOptional(request.getClusterId());
     if (named.isEmpty()) {
       LOG.warn(
           "the holder of a server certificate changes the access policy, outside the audit log: {}",
@@ -93,7 +93,7 @@ public record AccessServices(ControlPlane controlPlane, RegionNodes nodes) {
   private CompletableFuture<Outcome<GlobalDirectoryState>> changeSubject(
       ChangeSubjectRequest request) throws RefusedException {
     FieldPath.of("cluster_id").require(!request.getClusterId().isEmpty(), "is required");
-    ClusterId cluster = DirectoriesWire.cluster(request.getClusterId());
+    ClusterId cluster = ClusterIds.read(request.getClusterId());
     ClusterId unused = requireFeature(FormatFeature.SUBJECTS, "know no subjects");
     if (request.hasCreate()) {
       Subject subject = decode("create", request.getCreate(), SubjectCodec::decode);

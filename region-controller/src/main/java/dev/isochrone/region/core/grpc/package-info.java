@@ -1,4 +1,4 @@
-/** The calls to nodes that departures and failovers share. */
+/** The calls to nodes and the fields of messages that several features share. */
 @NullMarked
 package dev.isochrone.region.core.grpc;
 

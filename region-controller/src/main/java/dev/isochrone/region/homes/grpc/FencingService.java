@@ -11,7 +11,7 @@ import dev.isochrone.api.v1.FailoversGrpc;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.region.grpc.DirectoriesWire;
+import dev.isochrone.region.core.grpc.ClusterIds;
 import dev.isochrone.region.homes.RegionFailovers;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.directory.ControllerClient;
@@ -86,7 +86,7 @@ public record FencingService(RegionFailovers failovers, Supplier<List<Endpoint>>
   private CompletableFuture<Outcome<Integer>> renew(RenewLeaseRequest request) {
     try {
       return failovers.renew(
-          DirectoriesWire.cluster(request.getClusterId()),
+          ClusterIds.read(request.getClusterId()),
           FieldPath.of("region").region(request.getRegion()),
           FieldPath.of("node").node(request.getNode()),
           request.getObeyedVersion(),

@@ -13,7 +13,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.Ruling;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.region.core.ControlPlane;
-import dev.isochrone.region.grpc.DirectoriesWire;
+import dev.isochrone.region.core.grpc.ClusterIds;
 import dev.isochrone.region.homes.RulingCommand;
 import dev.isochrone.server.Services;
 import dev.isochrone.wire.FieldPath;
@@ -63,7 +63,7 @@ public record RulingsService(ControlPlane controlPlane) {
   private CompletableFuture<Outcome<Ruling.Answer>> change(String cluster, RulingCommand command)
       throws RefusedException {
     return controlPlane
-        .change(DirectoriesWire.cluster(cluster), command)
+        .change(ClusterIds.read(cluster), command)
         .thenApply(outcome -> outcome.map(state -> state.rulings().find(command.id())));
   }
 

@@ -3,7 +3,7 @@ package dev.isochrone.region.load.grpc;
 import dev.isochrone.api.internal.v1.FollowDirectoryGrpc;
 import dev.isochrone.api.v1.FollowingGrpc;
 import dev.isochrone.api.v1.TableAnswer;
-import dev.isochrone.region.grpc.DirectoriesWire;
+import dev.isochrone.region.core.grpc.ClusterIds;
 import dev.isochrone.region.load.FollowRequests;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.directory.Relays;
@@ -29,8 +29,7 @@ public record FollowDirectoryService(FollowRequests requests) {
     services.add(
         FollowDirectoryGrpc.getCandidatesMethod(),
         request ->
-            requests.candidates(
-                DirectoriesWire.cluster(request.getClusterId()), request.getTableId()),
+            requests.candidates(ClusterIds.read(request.getClusterId()), request.getTableId()),
         CandidatesWire::toProto);
   }
 }

@@ -2,7 +2,7 @@ package dev.isochrone.region.relocation.grpc;
 
 import dev.isochrone.api.internal.v1.HomeDirectoryGrpc;
 import dev.isochrone.api.v1.RelocationsGrpc;
-import dev.isochrone.region.grpc.DirectoriesWire;
+import dev.isochrone.region.core.grpc.ClusterIds;
 import dev.isochrone.region.relocation.RelocationDriver;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.directory.Relays;
@@ -15,7 +15,7 @@ public record RelocationsService(RelocationDriver driver) {
         HomeDirectoryGrpc.getRelocateMethod(),
         request ->
             driver.begin(
-                DirectoriesWire.cluster(request.getClusterId()),
+                ClusterIds.read(request.getClusterId()),
                 RelocationWire.read(request),
                 request.getRequest().getDryRun()),
         RelocationWire::toProto);

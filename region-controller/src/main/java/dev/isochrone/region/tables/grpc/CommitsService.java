@@ -18,6 +18,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.core.grpc.ClusterIds;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import dev.isochrone.region.tables.CommitChanges;
 import dev.isochrone.region.tables.CommitCommand;
@@ -55,13 +56,13 @@ public record CommitsService(
       throws RefusedException {
     ReserveTableIds command = new ReserveTableIds(request.getRequest());
     return then(
-        controlPlane.change(DefinitionsService.cluster(request.getClusterId()), command),
+        controlPlane.change(ClusterIds.read(request.getClusterId()), command),
         state -> done(command.findFirst(state).orElseThrow()));
   }
 
   private CompletableFuture<Outcome<StepCommitAnswer.Builder>> step(StepCommitRequest request)
       throws RefusedException {
-    ClusterId cluster = DefinitionsService.cluster(request.getClusterId());
+    ClusterId cluster = ClusterIds.read(request.getClusterId());
     Optional<CommitCommand> command = read(request);
     return command.isPresent()
         ? then(controlPlane.change(cluster, command.get()), state -> answer(state, request))

@@ -5,22 +5,19 @@ import dev.isochrone.api.internal.v1.ChangeTablesAnswer;
 import dev.isochrone.api.internal.v1.ChangeTablesRequest;
 import dev.isochrone.api.internal.v1.CheckFenceAnswer;
 import dev.isochrone.api.internal.v1.DefinitionsGrpc;
-import dev.isochrone.api.internal.v1.RecordLossRequest;
 import dev.isochrone.api.v1.Table;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.PhysicalClock;
-import dev.isochrone.model.ClusterId;
-import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.core.ControlPlane;
+import dev.isochrone.region.core.grpc.ClusterIds;
 import dev.isochrone.region.directory.GlobalDirectoryState;
-import dev.isochrone.region.grpc.DirectoriesWire;
-import dev.isochrone.region.homes.HomeCommand;
 import dev.isochrone.region.tables.DefinitionCommand;
 import dev.isochrone.region.tables.LoadCommand;
 import dev.isochrone.region.tables.LoadDriver;
+import dev.isochrone.region.tables.TableCheck;
 import dev.isochrone.server.Services;
 import dev.isochrone.wire.FieldPath;
 import dev.isochrone.wire.cluster.TableWire;
@@ -31,27 +28,15 @@ import java.util.concurrent.CompletableFuture;
 public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, PhysicalClock clock) {
   public void serve(Services services) {
     services.add(DefinitionsGrpc.getChangeMethod(), this::change, DefinitionsService::versions);
-    services.add(
-        DefinitionsGrpc.getRecordLossMethod(), this::recordLoss, DefinitionsService::versions);
     services.add(DefinitionsGrpc.getBeginLoadMethod(), this::beginLoad, LoadsService::toProto);
     services.add(
         DefinitionsGrpc.getCheckFenceMethod(),
         request ->
             loads.checkFence(
-                cluster(request.getClusterId()),
+                ClusterIds.read(request.getClusterId()),
                 request.getTableIdList(),
                 request.getHomeVersion()),
         time -> CheckFenceAnswer.getDefaultInstance());
-  }
-
-  private CompletableFuture<Outcome<GlobalDirectoryState>> recordLoss(RecordLossRequest request)
-      throws RefusedException {
-    return controlPlane.change(
-        cluster(request.getClusterId()),
-        new HomeCommand.RecordLoss(
-            FieldPath.of("region").construct(() -> new Region(request.getRegion())),
-            FieldPath.of("before_hlc").hlc(request.getBeforeHlc()),
-            FieldPath.of("now_hlc").hlc(request.getNowHlc())));
   }
 
   private CompletableFuture<Outcome<GlobalDirectoryState>> change(ChangeTablesRequest request)
@@ -59,7 +44,7 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
     long now =
         request.getHlc() == 0 ? HlcTimestamp.of(clock.millis(), 0).packed() : request.getHlc();
     return controlPlane.change(
-        cluster(request.getClusterId()), read(request.toBuilder().setHlc(now).build()));
+        ClusterIds.read(request.getClusterId()), read(request.toBuilder().setHlc(now).build()));
   }
 
   DefinitionCommand read(ChangeTablesRequest request) throws RefusedException {
@@ -78,7 +63,7 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
                     at));
   }
 
-  static ChangeTablesAnswer versions(GlobalDirectoryState state) {
+  public static ChangeTablesAnswer versions(GlobalDirectoryState state) {
     return ChangeTablesAnswer.newBuilder()
         .setGlobalVersion(state.version())
         .setHomeVersion(state.homes().versions().current())
@@ -91,7 +76,7 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
         new LoadCommand.Successors(
             request.getBasis(), tables("successor", request.getSuccessorList()));
     return loads.change(
-        cluster(request.getClusterId()),
+        ClusterIds.read(request.getClusterId()),
         FieldPath.of("load").construct(() -> new LoadCommand(request.getLoad(), successors)));
   }
 
@@ -102,11 +87,7 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
             tables,
             (proto, path) -> {
               TableSpec table = TableWire.fromProto(proto).orThrow();
-              return table.with(DirectoriesWire.storable(table.attributes(), level));
+              return table.with(TableCheck.storable(table.attributes(), level));
             });
-  }
-
-  static ClusterId cluster(String hex) throws RefusedException {
-    return FieldPath.of("cluster_id").construct(() -> new ClusterId(hex));
   }
 }

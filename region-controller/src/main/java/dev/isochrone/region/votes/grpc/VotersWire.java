@@ -8,9 +8,10 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.region.core.grpc.ClusterIds;
+import dev.isochrone.region.directory.Generation;
 import dev.isochrone.region.grpc.DirectoriesWire;
 import dev.isochrone.region.votes.ControllerReport;
-import dev.isochrone.region.votes.Generation;
 import dev.isochrone.region.votes.RestoreOrder;
 import dev.isochrone.region.votes.RestoreReport;
 import dev.isochrone.region.votes.Seat;
@@ -40,7 +41,7 @@ final class VotersWire {
   static ControllerReport read(DescribeSeatsAnswer answer) throws RefusedException {
     return new ControllerReport(
         answer.getClusterName(),
-        DirectoriesWire.optionalCluster(answer.getClusterId()),
+        ClusterIds.readOptional(answer.getClusterId()),
         DirectoriesWire.instance(answer.getInstanceId()),
         EndpointWire.read(answer.getRaft(), FieldPath.of("raft")),
         FieldPath.of("global").construct(() -> seat(answer.getDisk(), answer.getGlobal())),

@@ -16,12 +16,15 @@ import dev.isochrone.zone.admin.LeaderTransferHandler;
 import dev.isochrone.zone.admin.LoadSamples;
 import dev.isochrone.zone.admin.grpc.ClusterService;
 import dev.isochrone.zone.admin.grpc.DiagnosticsFeature;
+import dev.isochrone.zone.admin.grpc.EncryptionFeature;
 import dev.isochrone.zone.admin.grpc.HomesFeature;
 import dev.isochrone.zone.admin.grpc.LeadersFeature;
 import dev.isochrone.zone.admin.grpc.LoadsFeature;
 import dev.isochrone.zone.admin.grpc.NodesFeature;
 import dev.isochrone.zone.admin.grpc.RelocationsFeature;
 import dev.isochrone.zone.admin.grpc.TablesFeature;
+import dev.isochrone.zone.admin.grpc.TrafficFeature;
+import dev.isochrone.zone.boot.grpc.ClocksFeature;
 import dev.isochrone.zone.boot.grpc.MembershipFeature;
 import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.comparison.ComparisonRounds;
@@ -30,7 +33,7 @@ import dev.isochrone.zone.config.ListenAddresses;
 import dev.isochrone.zone.conflicts.ConflictSettler;
 import dev.isochrone.zone.conflicts.ConflictView;
 import dev.isochrone.zone.conflicts.grpc.ConflictsService;
-import dev.isochrone.zone.encryption.grpc.EncryptionFeature;
+import dev.isochrone.zone.data.grpc.DataFeature;
 import dev.isochrone.zone.erasure.RowEraser;
 import dev.isochrone.zone.erasure.grpc.ErasureFeature;
 import dev.isochrone.zone.expiry.ExpiryFeature;
@@ -40,18 +43,16 @@ import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.feature.NodeTasks;
 import dev.isochrone.zone.feed.grpc.FeedsFeature;
 import dev.isochrone.zone.gateway.Gateway;
-import dev.isochrone.zone.gateway.grpc.DataFeature;
 import dev.isochrone.zone.gateway.grpc.GrpcRequestForwarder;
 import dev.isochrone.zone.gossip.grpc.GossipFeature;
 import dev.isochrone.zone.grpc.Permissions;
-import dev.isochrone.zone.health.clocks.grpc.ClocksFeature;
 import dev.isochrone.zone.health.metrics.NodeMetrics;
 import dev.isochrone.zone.health.stats.RequestIdGenerator;
 import dev.isochrone.zone.health.traffic.UsageMeter;
-import dev.isochrone.zone.health.traffic.grpc.TrafficFeature;
 import dev.isochrone.zone.health.watchdog.Watchdog;
 import dev.isochrone.zone.history.grpc.HistoryFeature;
 import dev.isochrone.zone.idle.grpc.IdleFeature;
+import dev.isochrone.zone.links.LinkPauseHandler;
 import dev.isochrone.zone.links.grpc.LinksFeature;
 import dev.isochrone.zone.read.HistoryThreads;
 import dev.isochrone.zone.replicas.HistoryUpkeep;
@@ -61,6 +62,7 @@ import dev.isochrone.zone.replicas.StoreMonitor;
 import dev.isochrone.zone.residency.grpc.ResidencyFeature;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.scan.ScanFeature;
 import dev.isochrone.zone.scan.ScanLimits;
 import dev.isochrone.zone.scan.ScanManager;
@@ -118,8 +120,7 @@ final class NodeFeatures {
         new SqlLayer.Parts(
             node, gateway, replicas::all, transactions, scans, feeds.feeds(), security);
     this.sql = sqlFactory.create(parts);
-    DataFeature data = new DataFeature(node, gateway, scans, sql.writes(), requestIds);
-    LinksFeature links = new LinksFeature(node, localNode, gateway, replicas);
+    LinksFeature links = links(localNode, gateway, replicas);
     ConflictSettler conflicts = conflictSettler(localNode, gateway, replicas);
     this.view =
         view(localNode, gateway, replicas, monitors(replicas, watchdog, comparisons.rounds()));
@@ -128,12 +129,13 @@ final class NodeFeatures {
     TransactionMeters.bind(metrics.registry(), transactions);
     this.historyUpkeep = new HistoryUpkeep(node, replicas, gateway::directory);
     var eraser = new RowEraser(gateway, replicas, node.clock(), new HistoryThreads(historyReads));
+    var views = new RowViews(node.directory(), node::formatLevel);
     feeds.bind(metrics.registry());
     this.features =
         List.of(
             security,
             accessService(),
-            data,
+            new DataFeature(node, gateway, scans, sql.writes(), requestIds),
             participants,
             new TransactionsService(node, gateway, transactions, sql.statements()),
             sql.engine(),
@@ -151,7 +153,7 @@ final class NodeFeatures {
             new ScanFeature(scans, () -> replicas.divideMemory(scans.limitMemory(scanBytes))),
             sql.replays(),
             new ConflictsService(conflicts, sql.replays(), scans, requestIds, gateway.redirects()),
-            new HistoryFeature(gateway, replicas, historyReads, requestIds, node.newRowViews()),
+            new HistoryFeature(gateway, replicas, historyReads, requestIds, views),
             feeds,
             new ErasureFeature(node, eraser),
             new DeletedRowsFeature(node, new DeletedRows(eraser, localNode.sealer())),
@@ -233,6 +235,12 @@ final class NodeFeatures {
     var context =
         new ScanManager.Context(local, gateway, replicas, node.ticker(), node::formatLevel);
     return new ScanManager(context, ScanLimits.DEFAULT);
+  }
+
+  private LinksFeature links(LocalNode local, Gateway gateway, ReplicaManager replicas) {
+    var pauses =
+        new LinkPauseHandler(local, gateway, replicas, replicas::applyPauses, node::formatLevel);
+    return new LinksFeature(node, gateway, replicas, replicas::region, pauses);
   }
 
   private UsageMeter usageMeter(ReplicaManager replicas) {

@@ -25,7 +25,6 @@ import dev.isochrone.zone.grpc.Relay;
 import dev.isochrone.zone.health.clocks.RemoteClockProber;
 import dev.isochrone.zone.health.stats.NodeStats;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
-import dev.isochrone.zone.routing.RowViews;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -63,10 +62,6 @@ public record NodeParts(
 
   public ClusterId cluster() {
     return directory.get().cluster().id();
-  }
-
-  public RowViews newRowViews() {
-    return new RowViews(directory, this::formatLevel);
   }
 
   public HybridClock clock() {

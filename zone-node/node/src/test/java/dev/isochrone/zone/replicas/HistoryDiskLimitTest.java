@@ -2,6 +2,7 @@ package dev.isochrone.zone.replicas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.zone.store.history.Histories;
 import dev.isochrone.zone.store.history.HistoryLog;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -30,7 +30,7 @@ import dev.isochrone.server.Threads;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.session.Engine;
-import dev.isochrone.zone.gateway.grpc.DefinedWrites;
+import dev.isochrone.zone.data.grpc.DefinedWrites;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.grpc.DefinedStatements;

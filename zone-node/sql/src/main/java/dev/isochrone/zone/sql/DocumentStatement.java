@@ -28,7 +28,7 @@ import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.write.Deletable;
 import dev.isochrone.sql.write.DocumentWriter;
-import dev.isochrone.zone.gateway.grpc.DefinedWrites;
+import dev.isochrone.zone.data.grpc.DefinedWrites;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Step;

@@ -1,4 +1,4 @@
-/** Calls by which a node joins its cluster and shares the directory. */
+/** Calls by which a node joins its cluster, shares the directory, and compares clocks. */
 @NullMarked
 package dev.isochrone.zone.boot.grpc;
 

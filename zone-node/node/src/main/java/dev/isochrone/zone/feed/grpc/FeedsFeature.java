@@ -83,7 +83,7 @@ public final class FeedsFeature implements NodeFeature {
     node.stalls().addSource(groups::list);
     this.meters = new LagMeters(new LeaderRows(localNode, gateway, replicas), node.clock(), groups);
     this.gateway = gateway;
-    this.views = node.newRowViews();
+    this.views = new RowViews(node.directory(), node::formatLevel);
     this.requestIds = requestIds;
     this.self = new ForwardingGateway(node.cluster(), localNode.node(), gateway.localRegion());
     this.feeds =

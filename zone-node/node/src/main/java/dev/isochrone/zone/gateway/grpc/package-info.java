@@ -1,4 +1,4 @@
-/** Services for reads and writes, and the calls that forward them to a leader. */
+/** The calls that forward reads and writes to a leader. */
 @NullMarked
 package dev.isochrone.zone.gateway.grpc;
 

@@ -27,19 +27,20 @@ import dev.isochrone.zone.links.LinkPauseHandler;
 import dev.isochrone.zone.links.LinkThreads;
 import dev.isochrone.zone.links.LocalPartitionDelivery;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
-import dev.isochrone.zone.replicas.ReplicaManager;
-import dev.isochrone.zone.routing.LocalNode;
+import dev.isochrone.zone.routing.LocalReplicas;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the changes of other regions, and serves {@code isochrone.v1.Links} for operators. */
 public final class LinksFeature implements NodeFeature {
   private final NodeParts node;
   private final Gateway gateway;
-  private final ReplicaManager replicas;
+  private final LocalReplicas replicas;
+  private final Supplier<RegionEntry> region;
   private final LinkPauseHandler pauses;
   private final LongAdder clockRejections = new LongAdder();
   private final ReplicationService replication;
@@ -50,13 +51,16 @@ public final class LinksFeature implements NodeFeature {
   private record Deliveries(LocalPartitionDelivery local, RemotePartitionDelivery remote) {}
 
   public LinksFeature(
-      NodeParts node, LocalNode localNode, Gateway gateway, ReplicaManager replicas) {
+      NodeParts node,
+      Gateway gateway,
+      LocalReplicas replicas,
+      Supplier<RegionEntry> region,
+      LinkPauseHandler pauses) {
     this.node = node;
     this.gateway = gateway;
     this.replicas = replicas;
-    this.pauses =
-        new LinkPauseHandler(
-            localNode, gateway, replicas, replicas::applyPauses, node::formatLevel);
+    this.region = region;
+    this.pauses = pauses;
     LinkTarget target =
         new LinkTarget(
             node.cluster(),
@@ -145,7 +149,7 @@ public final class LinksFeature implements NodeFeature {
   }
 
   private Deliveries deliveries(LinkTarget target) {
-    Layout layout = replicas.region().layout();
+    Layout layout = region.get().layout();
     Deliveries known = deliveries;
     if (known == null || !Objects.equals(known.local().layout(), layout)) {
       known =
@@ -169,7 +173,7 @@ public final class LinksFeature implements NodeFeature {
 
   /** The endpoints of the other nodes that hold a replica of the partition. */
   private List<Endpoint> otherReplicaEndpoints(int partition) {
-    RegionEntry current = replicas.region();
+    RegionEntry current = region.get();
     return current.hosts(current.layout().partition(partition).log()).stream()
         .filter(host -> !host.equals(node.self().id()))
         .flatMap(host -> Optional.ofNullable(current.nodes().get(host)).stream())

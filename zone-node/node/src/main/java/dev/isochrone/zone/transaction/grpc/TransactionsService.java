@@ -42,7 +42,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
   public TransactionsService(
       NodeParts node, Gateway gateway, Transactions transactions, DefinedStatements defined) {
     this.defined = defined;
-    this.views = node.newRowViews();
+    this.views = new RowViews(node.directory(), node::formatLevel);
     this.node = node;
     this.gateway = gateway;
     this.transactions = transactions;

@@ -1,4 +1,4 @@
-package dev.isochrone.zone.encryption.grpc;
+package dev.isochrone.zone.admin.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.isochrone.api.internal.v1.DescribeKeysRequest;

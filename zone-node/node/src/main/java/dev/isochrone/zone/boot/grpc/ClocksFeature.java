@@ -1,4 +1,4 @@
-package dev.isochrone.zone.health.clocks.grpc;
+package dev.isochrone.zone.boot.grpc;
 
 import dev.isochrone.api.internal.v1.ClocksGrpc;
 import dev.isochrone.api.internal.v1.ReadClockAnswer;

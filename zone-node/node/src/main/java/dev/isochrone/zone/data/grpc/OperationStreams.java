@@ -1,4 +1,4 @@
-package dev.isochrone.zone.gateway.grpc;
+package dev.isochrone.zone.data.grpc;
 
 import dev.isochrone.api.internal.v1.ForwardedOperations;
 import dev.isochrone.api.v1.OperationAnswers;

@@ -1,4 +1,4 @@
-package dev.isochrone.zone.gateway.grpc;
+package dev.isochrone.zone.data.grpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.api.v1.Operation;

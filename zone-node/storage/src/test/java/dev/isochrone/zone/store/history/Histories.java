@@ -1,4 +1,4 @@
-package dev.isochrone.zone.replicas;
+package dev.isochrone.zone.store.history;
 
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -6,10 +6,6 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.zone.store.Samples;
-import dev.isochrone.zone.store.history.HistoryConfig;
-import dev.isochrone.zone.store.history.HistoryLog;
-import dev.isochrone.zone.store.history.MemoryHistoryFiles;
-import dev.isochrone.zone.store.history.OldVersion;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;

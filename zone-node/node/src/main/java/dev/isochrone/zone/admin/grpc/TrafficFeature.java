@@ -1,4 +1,4 @@
-package dev.isochrone.zone.health.traffic.grpc;
+package dev.isochrone.zone.admin.grpc;
 
 import static dev.isochrone.model.access.Action.MONITOR;
 import static dev.isochrone.server.access.Demand.toInspect;

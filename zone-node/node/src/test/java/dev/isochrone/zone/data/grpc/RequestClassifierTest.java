@@ -1,4 +1,4 @@
-package dev.isochrone.zone.gateway.grpc;
+package dev.isochrone.zone.data.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,11 +1,7 @@
-package dev.isochrone.zone.history;
+package dev.isochrone.zone.store.history;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.zone.store.history.Gap;
-import dev.isochrone.zone.store.history.HistoryCopy;
-import dev.isochrone.zone.store.history.HistoryLog;
-import dev.isochrone.zone.store.history.HistoryPage;
 import dev.isochrone.zone.store.record.SplitProgress.SlotTransfer;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,14 +1,11 @@
-package dev.isochrone.zone.history;
+package dev.isochrone.zone.store.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.SlotRange;
-import dev.isochrone.zone.replicas.Histories;
 import dev.isochrone.zone.store.Samples;
-import dev.isochrone.zone.store.history.HistoryLog;
-import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.SplitProgress.SlotTransfer;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.isochrone.zone.gateway.grpc;
+package dev.isochrone.zone.data.grpc;
 
 import dev.isochrone.api.v1.DataGrpc;
 import dev.isochrone.server.Services;
@@ -11,6 +11,7 @@ import dev.isochrone.zone.grpc.Permission;
 import dev.isochrone.zone.grpc.Permissions;
 import dev.isochrone.zone.grpc.RowDemands;
 import dev.isochrone.zone.health.stats.SlowRequestLog;
+import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
 import java.util.Optional;
@@ -39,7 +40,7 @@ public final class DataFeature implements NodeFeature {
             node.stats(),
             new SlowRequestLog(name, node.config().observability().slowRequest(), node.ticker()),
             new ClientWrites(gateway, Optional.of(defined)),
-            node.newRowViews());
+            new RowViews(node.directory(), node::formatLevel));
     this.streams = new OperationStreams(context);
     this.scans = scans;
     var self = new ForwardingGateway(node.cluster(), node.self().id(), gateway.localRegion());

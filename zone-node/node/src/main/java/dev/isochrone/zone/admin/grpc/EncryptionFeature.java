@@ -1,4 +1,4 @@
-package dev.isochrone.zone.encryption.grpc;
+package dev.isochrone.zone.admin.grpc;
 
 import static dev.isochrone.model.access.Action.ADMIN;
 import static dev.isochrone.server.access.Demand.toChange;

@@ -1,4 +1,4 @@
-package dev.isochrone.region.votes;
+package dev.isochrone.region.directory;
 
 import java.util.Comparator;
 

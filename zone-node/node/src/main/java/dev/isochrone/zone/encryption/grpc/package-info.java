@@ -1,5 +1,0 @@
-/** Services that show and change the keys of a region. */
-@NullMarked
-package dev.isochrone.zone.encryption.grpc;
-
-import org.jspecify.annotations.NullMarked;
