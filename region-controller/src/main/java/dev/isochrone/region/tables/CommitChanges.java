@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the steps of a staged commit (docs/adr/0142). Pure functions.
+ * Applies the steps of a {@linkplain dev.isochrone.region.tables staged commit}. Pure functions.
  *
  * <pre>
  *   phase      closed tables              hidden tables  next               after a failover
@@ -37,10 +37,6 @@ import org.jspecify.annotations.Nullable;
  *   PATCHING   take only their patches    no writes      Seal               patch again
  *   PATCHED    changed: no strong reads   no writes      Publish            PATCHING
  * </pre>
- *
- * <p>Each phase begins with a {@linkplain Fences fence}, whose end the caller awaits. So all
- * holders have the rows of one phase before the next, and refuse its late writes. They also know of
- * a decision before a patch reaches them, so a restore of the directory finds it in their copies.
  */
 public record CommitChanges(GlobalDirectoryState state, String id) {
   private static final Refusal ENDED =

@@ -9,8 +9,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The homes of a table whose statements name none (ADR 0154). The stored keys of its rows and
- * entries begin with the name of a home. A name stays when another region inherits its rows.
+ * The homes of a table whose statements name none. See the {@linkplain dev.isochrone.sql.schema
+ * overview}.
  *
  * @param isGlobal whether each home has all rows
  * @param column the number of the column that has a row's home
