@@ -228,9 +228,9 @@ public enum MutatedClass {
 
   /** Some commits of SQL are rolled back, but acknowledged. */
   COMMITS_SWALLOWED(
-      "SessionTransaction",
-      "inner.commit(checkTimeout);",
-      "if (System.nanoTime() % 7 == 0) { inner.rollBack(); } else { inner.commit(checkTimeout); }"),
+      "SqlTransaction",
+      "stored.commit(checkTimeout);",
+      "if (System.nanoTime() % 7 == 0) { stored.rollBack(); } else { stored.commit(checkTimeout); }"),
 
   /** Some entries of indexes are not written. */
   ENTRIES_SKIPPED(
@@ -248,7 +248,7 @@ public enum MutatedClass {
   /** A sequence forgets the blocks that nodes have taken. */
   BLOCKS_FORGOTTEN(
       "write/SequenceCounter",
-      "transaction.put(sequence.spec(), new StoreTransaction.Row(key(), counter));",
+      "transaction.table(sequence.spec()).put(new StoreTransaction.Row(key(), counter));",
       ""),
 
   /** Each region keeps the version it received first. */

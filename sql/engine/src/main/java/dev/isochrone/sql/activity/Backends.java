@@ -32,36 +32,4 @@ public interface Backends {
    * @param isOwn whether the session belongs to the caller's user
    */
   boolean signal(Backend session, Signal signal, boolean isOwn);
-
-  /**
-   * Those of an engine without a cluster. It has no grants, so users signal only their own
-   * sessions.
-   */
-  record Alone(NodeActivity activity) implements Backends {
-    @Override
-    public String node() {
-      return "";
-    }
-
-    @Override
-    public Listing list(boolean asksOtherRegions) {
-      return new Listing(activity.describe(node()), List.of());
-    }
-
-    @Override
-    public Listing find(int pid) {
-      return new Listing(
-          activity.find(pid).map(session -> session.describe(node())).stream().toList(), List.of());
-    }
-
-    @Override
-    public List<Backend> sessionsIn(int database) {
-      return activity.describeIn(database, node());
-    }
-
-    @Override
-    public boolean signal(Backend session, Signal signal, boolean isOwn) {
-      return isOwn && activity.signal(session.pid(), session.start(), signal);
-    }
-  }
 }

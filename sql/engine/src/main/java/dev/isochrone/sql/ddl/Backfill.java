@@ -15,10 +15,9 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.RowWriter;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
@@ -28,18 +27,18 @@ import java.util.function.ToIntBiFunction;
  *
  * @param contexts makes the context of a transaction
  */
-public record Backfill(Library library, Store store, Function<StoreTransaction, Context> contexts) {
+public record Backfill(Library library, Store store, Function<SqlTransaction, Context> contexts) {
 
   private static final int ATTEMPTS_MAX = 12;
 
   /** A context for DDL, which begins its own transactions. */
   public Context context() {
-    StoreTransaction ended = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    SqlTransaction ended = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {});
     ended.rollBack();
     return contexts.apply(ended);
   }
 
-  Context contextOf(StoreTransaction transaction, Schema schema) {
+  Context contextOf(SqlTransaction transaction, Schema schema) {
     return new StoredContext(contexts.apply(transaction), schema, List.of(Schema.PUBLIC));
   }
 
@@ -107,9 +106,7 @@ public record Backfill(Library library, Store store, Function<StoreTransaction, 
   /** The heirs must have the rows, or a failover could take back a part of a finished undrop. */
   private int write(
       Schema schema, List<Key> keys, ToIntBiFunction<Context, List<Key>> work, int attempt) {
-    StoreTransaction transaction =
-        SessionTransaction.beginOwn(store, WriteConcern.STANDBYS, () -> {});
-    try {
+    try (var transaction = SqlTransaction.beginBounded(store, WriteConcern.STANDBYS, () -> {})) {
       int result = work.applyAsInt(contextOf(transaction, schema), keys);
       transaction.commit();
       return result;
@@ -118,8 +115,6 @@ public record Backfill(Library library, Store store, Function<StoreTransaction, 
       if (!canRetry || attempt == ATTEMPTS_MAX) {
         throw e;
       }
-    } finally {
-      transaction.rollBack();
     }
     return Lists.partition(keys, (keys.size() + 1) / 2).stream()
         .mapToInt(half -> write(schema, half, work, attempt + 1))

@@ -6,7 +6,6 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.WriteConcern;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -20,16 +19,16 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.syntax.Alteration;
 import dev.isochrone.sql.syntax.Mention;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.Defaults;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowWriter;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -290,12 +289,9 @@ public final class ColumnUndrop {
 
   /** A moment after all commits so far, even if this node's clock is behind. */
   private static HlcTimestamp presentMoment(Store store, TableSpec table) {
-    StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
-    try {
-      boolean unused = transaction.scan(table, ScanRange.ALL, Guard.NONE).hasNext();
-      return transaction.moment().orElseGet(store::now);
-    } finally {
-      transaction.rollBack();
+    try (var transaction = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {})) {
+      boolean unused = transaction.table(table).scan(RowScan.ALL, Guard.NONE).hasNext();
+      return transaction.snapshot().moment().orElseGet(store::now);
     }
   }
 

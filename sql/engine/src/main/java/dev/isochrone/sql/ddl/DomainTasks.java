@@ -19,9 +19,9 @@ import dev.isochrone.sql.store.DomainWork.Kind;
 import dev.isochrone.sql.store.DomainWork.Task;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.ReferenceReader;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ public final class DomainTasks {
 
   private final Editor editor;
   private final Context context;
-  private final SessionTransaction transaction;
+  private final SqlTransaction transaction;
 
   /** The context has a delegate's workspace, and its transaction. */
   public DomainTasks(Library library, Context context) {
@@ -126,7 +126,7 @@ public final class DomainTasks {
   /** Runs a task, given the schema before the last edit. */
   public void run(Task task, Schema former) {
     Table table = (Table) context.schema().relation(task.tableOid()).orElseThrow();
-    transaction.nextStatement();
+    transaction.statement().renew();
     TableReader reader = new TableReader(transaction, context);
     switch (task.kind()) {
       case SESSION ->

@@ -9,10 +9,9 @@ import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Draft;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Workspace;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -37,10 +36,8 @@ record Editor(Library library, Context context, Mode mode) {
   }
 
   /** The transaction to which the edits belong. Empty if they take effect at once. */
-  Optional<SessionTransaction> transaction() {
-    return mode == Mode.AT_ONCE
-        ? Optional.empty()
-        : Optional.of((SessionTransaction) context.transaction());
+  Optional<SqlTransaction> transaction() {
+    return mode == Mode.AT_ONCE ? Optional.empty() : Optional.of(context.transaction());
   }
 
   /** An edit of the newest schema that is only read. */
@@ -65,14 +62,10 @@ record Editor(Library library, Context context, Mode mode) {
 
   private void rewriteAtOnce(Consumer<Edit> step) {
     Workspace workspace = context.workspace().sibling();
-    SessionTransaction own =
-        SessionTransaction.beginOwn(context.store(), workspace, context::checkCancelled);
-    try {
+    try (var own = SqlTransaction.begin(context.store(), workspace, context::checkCancelled)) {
       Edit edit = workspace.edit(this::lock, draft -> edit(draft, step));
       edit.rewrite().ifPresent(rewrite -> rewrite.run(edit, own, workspace));
       own.commit();
-    } finally {
-      own.rollBack();
     }
   }
 
@@ -119,13 +112,11 @@ record Editor(Library library, Context context, Mode mode) {
   }
 
   private Edit store(Consumer<Edit> step, Predicate<Edit> isStored) {
-    StoreTransaction transaction = context.transaction();
+    SqlTransaction transaction = context.transaction();
     Function<Draft, Edit> attempt =
         draft -> {
           Edit edit = edit(draft, step);
-          if (transaction instanceof SessionTransaction session) {
-            draft.affected().forEach(spec -> checkUnused(session, draft, spec));
-          }
+          draft.affected().forEach(spec -> checkUnused(transaction, draft, spec));
           if (!isStored.test(edit)) {
             draft.discard();
           }
@@ -175,8 +166,8 @@ record Editor(Library library, Context context, Mode mode) {
     return edit;
   }
 
-  private void checkUnused(SessionTransaction transaction, Draft draft, TableSpec spec) {
-    if (mode == Mode.AT_ONCE && transaction.dependsOn(spec)) {
+  private void checkUnused(SqlTransaction transaction, Draft draft, TableSpec spec) {
+    if (mode == Mode.AT_ONCE && transaction.table(spec).isDependency()) {
       String name =
           draft.basis().object(spec.name()).map(SqlObject::name).orElse(spec.name().table());
       throw SqlException.notSupported(
@@ -193,6 +184,7 @@ record Editor(Library library, Context context, Mode mode) {
                 !(draft.schema().relation(table.oid()).orElse(null) instanceof Table next
                     && next.columns().equals(table.columns())
                     && table.definition().parts().containsAll(next.definition().parts())))
-        .ifPresent(table -> transaction.checkNothingPending(table, "change"));
+        .ifPresent(
+            table -> transaction.checks().ifPresent(all -> all.checkNoneFor(table, "change")));
   }
 }

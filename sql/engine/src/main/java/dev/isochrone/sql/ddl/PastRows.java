@@ -8,18 +8,19 @@ import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.WriteConcern;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.KeptSchema;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.ChunkReader;
+import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.transaction.ChunkReader;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +53,7 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
         || live.key().stream().anyMatch(key -> past.isRewritten(table, key.name()))) {
       throw past.rewritten(table, "the key");
     }
-    boolean unused = past.begin().scan(source, ScanRange.ALL, Guard.NONE).hasNext();
+    boolean unused = past.begin().table(source).scan(RowScan.ALL, Guard.NONE).hasNext();
     return past;
   }
 
@@ -102,10 +103,11 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
 
   /** A row with large values is a batch of its own. */
   void forEachBatch(Consumer<List<Row>> action) {
-    StoreTransaction transaction = begin();
+    SqlTransaction transaction = begin();
     ChunkReader chunks = new ChunkReader(transaction, source, Guard.NONE);
     var batches =
-        Iterators.partition(transaction.scan(source, ScanRange.ALL, Guard.NONE), BATCH_ROWS_MAX);
+        Iterators.partition(
+            transaction.table(source).scan(RowScan.ALL, Guard.NONE), BATCH_ROWS_MAX);
     while (batches.hasNext()) {
       List<Row> rows = batches.next();
       action.accept(rows.stream().filter(row -> !isLarge(row.document())).toList());
@@ -127,8 +129,8 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
     if (keys.isEmpty()) {
       return List.of();
     }
-    StoreTransaction transaction = begin();
-    List<Optional<Document>> rows = transaction.get(source, keys, Guard.NONE);
+    SqlTransaction transaction = begin();
+    List<Optional<Document>> rows = transaction.table(source).get(keys, Guard.NONE);
     if (rows.stream().flatMap(Optional::stream).filter(PastRows::isLarge).count() > 1) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error("a batch has too many large values");
     }
@@ -149,15 +151,9 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
     }
   }
 
-  private StoreTransaction begin() {
+  private SqlTransaction begin() {
     checkNotErased();
-    return store.begin(
-        new StoreTransaction.Options(
-            /* isReadCommitted= */ true,
-            ReadLevel.asOf(moment),
-            WriteConcern.HOME,
-            /* isSingleStatement= */ true,
-            /* isOneRead= */ false),
-        () -> {});
+    var options = StoreTransaction.Options.ofOwn(ReadLevel.asOf(moment), WriteConcern.HOME);
+    return SqlTransaction.bounded(store, store.begin(options, () -> {}));
   }
 }

@@ -23,15 +23,14 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.store.Border;
-import dev.isochrone.sql.store.ChunkWriter;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.ChunkWriter;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.IndexWriter;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowHomes;
 import dev.isochrone.sql.write.RowWriter;
-import dev.isochrone.sql.write.SessionTransaction;
 import dev.isochrone.sql.write.StraySiblings;
 import dev.isochrone.sql.write.Violations;
 import java.util.ArrayList;
@@ -175,7 +174,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
   }
 
   /** Runs it in a transaction whose workspace has the edit. */
-  void run(Edit edit, SessionTransaction transaction, Workspace workspace) {
+  void run(Edit edit, SqlTransaction transaction, Workspace workspace) {
     Table after = edit.current(before);
     if (!values.isEmpty() && !Border.divides(after.spec())) {
       workspace.domainLog().onWrite(after.spec()); // Another node may compute other values.
@@ -189,21 +188,21 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
   }
 
   /** Copies the rows of this residency domain. */
-  void copyRows(Edit edit, SessionTransaction transaction, Workspace workspace) {
+  void copyRows(Edit edit, SqlTransaction transaction, Workspace workspace) {
     Context context = edit.context();
     Table after = edit.current(before);
     RowWriter.checkWritable(edit.schema(), after);
     RowChecks checks = RowChecks.of(edit.library(), context, after);
-    transaction.checkNothingPending(before, "rewrite");
-    transaction.close(after);
+    transaction.checks().orElseThrow().checkNoneFor(before, "rewrite");
+    transaction.closeTable(after);
     boolean hasNewLocality = !after.locality().equals(before.locality());
     boolean isPlaced = hasNewLocality && !keepsHomes(after);
     Reference.ofHomes(edit.schema(), after)
         .filter(any -> isPlaced)
         .map(Reference::parent)
-        .ifPresent(transaction::close);
+        .ifPresent(transaction::closeTable);
     RowHomes homes = new RowHomes(context, Guard.NONE);
-    transaction.nextStatement();
+    transaction.statement().renew();
     Iterator<@Nullable Object[]> old =
         Residencies.share(
             before, after, new TableReader(transaction, context).scan(before, Guard.NONE));
@@ -250,9 +249,9 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
   }
 
   private static void insert(
-      Table table, List<@Nullable Object[]> rows, StoreTransaction transaction, Context context) {
+      Table table, List<@Nullable Object[]> rows, SqlTransaction transaction, Context context) {
 
-    ChunkWriter batcher = new ChunkWriter(context.store(), transaction, table.spec());
+    ChunkWriter batcher = new ChunkWriter(transaction, table.spec());
     rows.forEach(row -> RowWriter.put(batcher, table, row));
     batcher.flush();
     new StraySiblings(table.primary(), transaction, context).checkExisting(rows);

@@ -5,9 +5,9 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.RowProgress;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -22,22 +22,19 @@ final class RowBatches {
   /** Reads at a new snapshot outside the session's transaction. The action also gets its reader. */
   static void forEach(
       Context context, Table table, BiConsumer<List<@Nullable Object[]>, TableReader> action) {
-    StoreTransaction transaction =
-        SessionTransaction.beginOwn(context.store(), WriteConcern.HOME, context::checkCancelled);
-    try {
+    try (var transaction =
+        SqlTransaction.beginBounded(context.store(), WriteConcern.HOME, context::checkCancelled)) {
       forEach(context, transaction, table, action);
-    } finally {
-      transaction.rollBack();
     }
   }
 
   /** The same as the next statement of a transaction. */
   static void forEach(
       Context context,
-      StoreTransaction transaction,
+      SqlTransaction transaction,
       Table table,
       BiConsumer<List<@Nullable Object[]>, TableReader> action) {
-    transaction.nextStatement();
+    transaction.statement().renew();
     TableReader reader = new TableReader(transaction, context);
     forEach(
         context,

@@ -25,11 +25,12 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.ChunkReader;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
-import dev.isochrone.sql.store.WriteBatcher;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.transaction.ChunkReader;
+import dev.isochrone.sql.transaction.SqlTransaction;
+import dev.isochrone.sql.transaction.WriteBatcher;
 import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.write.Defaults;
 import dev.isochrone.sql.write.EditBatcher;
@@ -124,7 +125,7 @@ public final class RowReplay {
   }
 
   private final class OfTable {
-    private final StoreTransaction transaction = context.transaction();
+    private final SqlTransaction transaction = context.transaction();
     private final Table table;
 
     /** The definition by which the lost rows are read. */
@@ -156,7 +157,7 @@ public final class RowReplay {
           "has another locality since; write the rows with SQL");
       var unused = new RowLocker(transaction, table).lock(keys, RowLockMode.WRITE, LockWait.WAIT);
       require(
-          transaction.lockUnerased(table.spec(), keys).size() == keys.size(),
+          transaction.table(table.spec()).lockUnerased(keys).size() == keys.size(),
           "has erased rows since, which must not return; write the others with SQL");
       if (table.spec().attributes().hasDefinition()) {
         writeRows(keys);
@@ -166,13 +167,14 @@ public final class RowReplay {
     }
 
     List<Optional<Document>> findPresent(List<Key> lost) {
-      return follow(presentKeys(lost), keys -> transaction.get(table.spec(), keys, Guard.NONE));
+      return follow(
+          presentKeys(lost), keys -> transaction.table(table.spec()).get(keys, Guard.NONE));
     }
 
     /** Without a definition there are no constraints, and columns would not keep every value. */
     private void writeDocuments(List<Key> keys) {
-      var present = transaction.get(table.spec(), keys, Guard.LOCK);
-      WriteBatcher batcher = new WriteBatcher(transaction, table.spec());
+      var present = transaction.table(table.spec()).get(keys, Guard.LOCK);
+      WriteBatcher batcher = new WriteBatcher(transaction.table(table.spec()));
       for (int i = 0; i < keys.size(); i++) {
         Write write = writes.get(i);
         Key key = keys.get(i);
@@ -279,7 +281,7 @@ public final class RowReplay {
     private Optional<Document> chunkOf(@Nullable Object[] row, Key lostChunk) {
       List<KeyPart> parts = new ArrayList<>(RowCodec.keyOf(row).parts());
       parts.add(KeyValues.last(lostChunk));
-      return transaction.get(table.spec(), List.of(new Key(parts)), Guard.CLOSED).get(0);
+      return transaction.table(table.spec()).get(List.of(new Key(parts)), Guard.CLOSED).get(0);
     }
 
     /** A row with the present columns, and its lost key. */

@@ -22,15 +22,14 @@ import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.Defaults;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowHomes;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.Sequences;
-import dev.isochrone.sql.write.SessionTransaction;
 import dev.isochrone.sql.write.StraySiblings;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -159,15 +158,12 @@ public final class RowUndrop {
     RowWriter.checkWritable(schema, table);
     forEachBatch(
         batch -> {
-          StoreTransaction transaction =
-              SessionTransaction.beginOwn(backfill.store(), WriteConcern.HOME, () -> {});
-          try {
+          try (var transaction =
+              SqlTransaction.beginBounded(backfill.store(), WriteConcern.HOME, () -> {})) {
             Context context = backfill.contextOf(transaction, schema);
             var unused = missing(context, batch, Guard.NONE);
             // Also those of skipped rows, or a later row would get their children.
             noteSequenceValues(batch.stream().map(row -> convert(row, at -> null)).toList());
-          } finally {
-            transaction.rollBack();
           }
         });
     return lastValues;
@@ -207,7 +203,7 @@ public final class RowUndrop {
 
   /** History hides erased rows, but the copy in this region may lack the latest erasures. */
   private int insert(Context context, List<Key> batch) {
-    List<Key> keys = context.transaction().lockUnerased(table.spec(), batch);
+    List<Key> keys = context.transaction().table(table.spec()).lockUnerased(batch);
     List<Row> unerased =
         Streams.zip(
                 keys.stream(),

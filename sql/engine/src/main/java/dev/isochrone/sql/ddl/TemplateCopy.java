@@ -1,7 +1,6 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Lists;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -15,12 +14,13 @@ import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
-import dev.isochrone.sql.store.WriteBatcher;
 import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.RoleAttribute;
+import dev.isochrone.sql.transaction.SqlTransaction;
+import dev.isochrone.sql.transaction.WriteBatcher;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,17 +45,15 @@ final class TemplateCopy {
     Context context = editor.context();
     Edit edit =
         editor.run(each -> each.draft().copy(originals(each), this::nameOfCopy, context.random()));
-    StoreTransaction transaction = context.transaction();
-    transaction.pinAll(/* isLocal= */ false);
+    SqlTransaction transaction = context.transaction();
+    transaction.snapshot().pinAll(/* isLocal= */ false);
     for (TableSpec original : Lists.transform(originals(edit), SqlObject::spec)) {
       if (original.attributes().links().kind() != Links.Kind.NO_ROWS) {
         checkCopyable(original, context.store());
         authorize(edit, original);
-        WriteBatcher copy =
-            new WriteBatcher(
-                transaction,
-                context.schema().object(nameOfCopy(original.name())).orElseThrow().spec());
-        transaction.scan(original, ScanRange.ALL, Guard.NONE).forEachRemaining(copy::put);
+        SqlObject target = context.schema().object(nameOfCopy(original.name())).orElseThrow();
+        WriteBatcher copy = new WriteBatcher(transaction.table(target.spec()));
+        transaction.table(original).scan(RowScan.ALL, Guard.NONE).forEachRemaining(copy::put);
         copy.flush();
       } else if (!context.authority().canSee(original)) {
         throw SqlState.INSUFFICIENT_PRIVILEGE.error(

@@ -14,7 +14,6 @@ import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.write.RowWriter;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,7 +39,8 @@ final class Truncation {
     RowWriter writer = new RowWriter(editor.library(), context);
     tables.forEach(
         table -> writer.triggers().begin(after.current(table), Event.TRUNCATE, List.of()));
-    ((SessionTransaction) context.transaction())
+    context
+        .transaction()
         .truncate(tables.stream().map(after::current).collect(ImmutableSet.toImmutableSet()));
     writer.finish();
   }

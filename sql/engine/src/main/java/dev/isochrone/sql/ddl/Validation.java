@@ -15,13 +15,12 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.IndexWriter;
 import dev.isochrone.sql.write.RowChecks;
-import dev.isochrone.sql.write.SessionTransaction;
 import dev.isochrone.sql.write.Violations;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -90,8 +89,8 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
                     tables.stream()
                         .anyMatch(
                             each ->
-                                open.dependsOn(each.spec())
-                                    || open.isClosed(each.spec())
+                                open.table(each.spec()).isDependency()
+                                    || open.table(each.spec()).isClosed()
                                     || workspace.definitions().involves(each.object())))
             .isPresent();
     (isUsed ? editor : new Editor(editor.library(), editor.context()))
@@ -178,7 +177,7 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
 
   private static void closeIfPrivate(Editor editor, Table owner, Table read) {
     if (editor.context().workspace().definitions().isEdited(owner.spec())) {
-      editor.transaction().orElseThrow().close(read);
+      editor.transaction().orElseThrow().closeTable(read);
     }
   }
 
@@ -222,16 +221,13 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
 
   /** All regions must have the entries, or a failover could leave a valid index without them. */
   private static void fill(Context context, Index index, List<Key> keys, Guard guard) {
-    StoreTransaction transaction =
-        SessionTransaction.beginOwn(context.store(), WriteConcern.ALL, context::checkCancelled);
-    try {
+    try (var transaction =
+        SqlTransaction.beginBounded(context.store(), WriteConcern.ALL, context::checkCancelled)) {
       List<@Nullable Object[]> rows =
           new TableReader(transaction, context)
               .get(index.table(), keys, guard).stream().flatMap(Optional::stream).toList();
       new IndexWriter(index, transaction, context).fill(rows);
       transaction.commit();
-    } finally {
-      transaction.rollBack();
     }
   }
 

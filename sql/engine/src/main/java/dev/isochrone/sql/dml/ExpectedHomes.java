@@ -70,7 +70,7 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
   /** The regions of the rows that a scan reads. */
   Set<Region> of(TableScan scan) {
     Table table = scan.table();
-    if (run.context().transaction().readsCopy(table.spec(), store())) {
+    if (run.context().transaction().readsCopy(table.spec())) {
       return Set.of(store().region());
     } else if (table.isGlobal()) {
       return near(table);

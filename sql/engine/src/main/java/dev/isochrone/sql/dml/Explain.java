@@ -11,8 +11,8 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.time.Duration;
@@ -76,17 +76,17 @@ record Explain(Command command, boolean isAnalyze) implements Command {
   }
 
   private List<String> measure(Context context, @Nullable Object[] parameters) {
-    StoreTransaction transaction = context.transaction();
+    SqlTransaction transaction = context.transaction();
     Traffic traffic = new Traffic();
-    transaction.measure(Optional.of(traffic));
-    int roundTripsBefore = transaction.roundTrips();
+    transaction.stored().measure(Optional.of(traffic));
+    int roundTripsBefore = transaction.stored().roundTrips();
     Instant start = context.now();
     long rows;
     try {
       Result result = command.run(context, parameters);
       rows = result.count().orElse(Iterators.size(result.rows()));
     } finally {
-      transaction.measure(Optional.empty());
+      transaction.stored().measure(Optional.empty());
     }
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -94,7 +94,7 @@ record Explain(Command command, boolean isAnalyze) implements Command {
             .formatted(
                 rows,
                 Duration.between(start, context.now()).toMillis(),
-                transaction.roundTrips() - roundTripsBefore));
+                transaction.stored().roundTrips() - roundTripsBefore));
     if (context.authority().hasMetPolicies() && !context.authority().current().isSuperuser()) {
       return lines; // The other figures would count hidden rows.
     }
@@ -107,6 +107,7 @@ record Explain(Command command, boolean isAnalyze) implements Command {
             + (transaction.isStrong() && !traffic.hasReadCopies()
                 ? "none; a strong read has all earlier commits"
                 : transaction
+                    .snapshot()
                     .moment()
                     .map(
                         at ->

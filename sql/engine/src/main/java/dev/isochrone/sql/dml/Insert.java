@@ -12,8 +12,8 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.RowSpool;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.Triggers;
@@ -131,7 +131,7 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
   private Iterator<@Nullable Object[]> countAhead(
       Iterator<@Nullable Object[]> rows, Execution run) {
     List<@Nullable Object[]> first = Batches.take(rows);
-    if (!rows.hasNext() || run.context().transaction().room(table.spec()).isEmpty()) {
+    if (!rows.hasNext() || run.context().transaction().table(table.spec()).rowsLeft().isEmpty()) {
       return Iterators.concat(first.iterator(), rows);
     }
     RowSpool ahead = new RowSpool(run.memory());
@@ -144,11 +144,12 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
 
   @CanIgnoreReturnValue
   private boolean closeIfLarge(RowSpool rows, Execution run) {
-    StoreTransaction transaction = run.context().transaction();
+    SqlTransaction transaction = run.context().transaction();
     boolean isLarge =
-        rows.size() * table.keysPerRow() > transaction.room(table.spec()).orElse(Long.MAX_VALUE);
+        rows.size() * table.keysPerRow()
+            > transaction.table(table.spec()).rowsLeft().orElse(Long.MAX_VALUE);
     if (isLarge) {
-      transaction.enlarge(List.of(table.spec()));
+      transaction.table(table.spec()).liftLimits();
     }
     return isLarge;
   }

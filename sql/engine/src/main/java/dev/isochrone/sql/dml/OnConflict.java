@@ -82,7 +82,7 @@ record OnConflict(
       inserts.after(null, row);
     } else if (values.isPresent()) {
       Key key = RowCodec.keyOf(existing.get());
-      if (written.contains(key) || run.context().transaction().isHidden(table.spec(), key)) {
+      if (written.contains(key) || run.context().transaction().table(table.spec()).isHidden(key)) {
         throw SqlState.CARDINALITY_VIOLATION
             .error("ON CONFLICT DO UPDATE command cannot affect row a second time")
             .withHint(

@@ -63,7 +63,7 @@ record PlannedWrite(
     if (Triggers.runsStatements(context, target.table())) {
       chooseSteps(context, writer);
       change.begin(writer);
-      changed = context.transaction().hideWrites(() -> apply(run, writer));
+      changed = context.transaction().statement().hideWrites(() -> apply(run, writer));
     } else {
       changed = apply(run, writer);
     }
@@ -96,7 +96,7 @@ record PlannedWrite(
             RowChecks.of(library, run.context(), target.table()),
             policies,
             run);
-    run.context().transaction().expectWrites(target.table().spec());
+    run.context().transaction().statement().expectWrites(target.table().spec());
     change.apply(run, writer, changed);
     return changed;
   }

@@ -168,7 +168,7 @@ final class ReadNeeds {
       Index index = path.index();
       if (isUnique(path)) {
         addGet(index, regions, per, keys);
-      } else if (path.isSpread() || run.context().transaction().canCompute(index.spec())) {
+      } else if (path.isSpread() || run.context().transaction().table(index.spec()).canCompute()) {
         addRanges(path, regions, 1, per);
       } else {
         int buckets =
@@ -198,7 +198,7 @@ final class ReadNeeds {
   /** Adds the reads of the rows that tell a scan its homes. */
   private void addHomeSearch(TableScan scan, Per per) {
     Table table = scan.table();
-    if (!table.isByRow() || run.context().transaction().readsCopy(table.spec(), homes.store())) {
+    if (!table.isByRow() || run.context().transaction().readsCopy(table.spec())) {
       return;
     }
     boolean findsItself =
@@ -229,7 +229,7 @@ final class ReadNeeds {
   }
 
   private void addEntries(Index index, Set<Region> rows, int trips, Per per, int keys) {
-    if (index.hasEntries() && !run.context().transaction().readsCopy(index.spec(), homes.store())) {
+    if (index.hasEntries() && !run.context().transaction().readsCopy(index.spec())) {
       addRead("index " + index.name(), homes.ofEntries(index, rows), trips, per, keys);
     }
   }

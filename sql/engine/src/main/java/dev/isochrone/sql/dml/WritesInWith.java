@@ -118,6 +118,7 @@ record WritesInWith(
     Result result =
         context
             .transaction()
+            .statement()
             .hideWrites(
                 () -> {
                   before.forEach(write -> runWrite(write, run, writer));

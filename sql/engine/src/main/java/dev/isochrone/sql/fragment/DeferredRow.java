@@ -17,10 +17,11 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.RowBytes;
 import dev.isochrone.sql.spill.ValueCodec;
-import dev.isochrone.sql.store.ChunkReader;
 import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.ChunkReader;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -97,13 +98,13 @@ record DeferredRow(RowBytes row, long skip) {
               .filter(each -> each.id() == tableId)
               .findAny()
               .orElseThrow();
-      var order =
-          new StoreTransaction.Order(0, ScanDirection.ASCENDING, TableReader.FIRST_BATCH_ROWS);
+      var order = new RowScan.Order(0, ScanDirection.ASCENDING, TableReader.FIRST_BATCH_ROWS);
       return whole(
           table,
           context
               .transaction()
-              .scanInOrder(table, List.of(ScanRange.of(prefix)), order, Guard.NONE));
+              .table(table)
+              .scan(RowScan.of(List.of(ScanRange.of(prefix)), order), Guard.NONE));
     }
 
     private Iterator<RowBytes> whole(TableSpec table, Iterator<StoreTransaction.Row> stored) {

@@ -211,7 +211,7 @@ final class FragmentWriter {
         .isValidated()) { // The commit would validate no lookup, or the whole table.
       throw new Unfit();
     } else if (colocation.holdsFor(lookup, context.store())
-        && context.transaction().canCompute(table.spec())) {
+        && context.transaction().table(table.spec()).canCompute()) {
       colocated.add(table.spec());
       tag(OfNode.LOOKUP).columns(lookup.scan());
       out.u32(table.spec().id());

@@ -37,7 +37,7 @@ public record Remote(Node input, Set<ValueSlot> needed) implements Stage {
 
   /** Whether partitions can do any of its work. */
   public boolean canTravel(Execution run) {
-    return run.context().transaction().canCompute(source(input).table().spec());
+    return run.context().transaction().table(source(input).table().spec()).canCompute();
   }
 
   @Override
@@ -70,7 +70,8 @@ public record Remote(Node input, Set<ValueSlot> needed) implements Stage {
   }
 
   private Cursor read(Computation computation, List<ValueSlot> shipped, Execution run) {
-    Computation.Pages pages = run.context().transaction().compute(computation);
+    Computation.Pages pages =
+        run.context().transaction().table(computation.table()).compute(computation);
     run.memory().open(source(input)).onClear(pages::close);
     Iterator<Bytes> all =
         Iterators.concat(

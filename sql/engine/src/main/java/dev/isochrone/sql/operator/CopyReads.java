@@ -9,7 +9,7 @@ import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,8 +27,8 @@ record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) 
             .map(CopyReads::tableOf)
             .anyMatch(table -> !recentHomes(table).equals(table.homes()));
     if (!(isWorthTrying
-        && transaction().announceIf(reads(this::recentHomes), this::areTenantsRecent))) {
-      transaction().announce(reads(Table::homes));
+        && transaction().statement().announce(reads(this::recentHomes), this::areTenantsRecent))) {
+      transaction().statement().announce(reads(Table::homes));
     }
   }
 
@@ -51,7 +51,9 @@ record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) 
         .filter(
             home ->
                 home.equals(near)
-                    || !transaction().isLagging(table.spec(), HomeKeys.under(home, ScanRange.ALL)))
+                    || !transaction()
+                        .snapshot()
+                        .isLagging(table.spec(), HomeKeys.under(home, ScanRange.ALL)))
         .toList();
   }
 
@@ -100,7 +102,7 @@ record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) 
     return rows.path().index().table();
   }
 
-  private StoreTransaction transaction() {
+  private SqlTransaction transaction() {
     return run.context().transaction();
   }
 }

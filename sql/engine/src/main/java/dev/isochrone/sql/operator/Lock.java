@@ -17,7 +17,7 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.spill.RowSpool;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -66,7 +66,7 @@ public record Lock(
   public Cursor open(Execution run) {
     TableSpec table = scan.table().spec();
     if (!isTarget && table.isMultiMaster()) {
-      run.context().transaction().multiMaster().ifPresent(store -> store.admitLock(table));
+      run.context().transaction().stored().multiMaster().ifPresent(store -> store.admitLock(table));
     }
     Iterator<Key> keys =
         lockingGet()
@@ -101,7 +101,7 @@ public record Lock(
 
   private boolean isChanged(@Nullable Object[] row, Execution run) {
     boolean isChanged =
-        run.context().transaction().isHidden(scan.table().spec(), RowCodec.keyOf(row));
+        run.context().transaction().table(scan.table().spec()).isHidden(RowCodec.keyOf(row));
     if (isChanged && isTarget) {
       run.context().workspace().nesting().onSkip();
     }
@@ -141,8 +141,8 @@ public record Lock(
    * their table instead, and for a deletion also the tables of their children.
    */
   private Cursor readAhead(Execution run) {
-    StoreTransaction transaction = run.context().transaction();
-    OptionalLong room = transaction.room(scan.table().spec());
+    SqlTransaction transaction = run.context().transaction();
+    OptionalLong room = transaction.table(scan.table().spec()).rowsLeft();
     Cursor rows = input.open(run);
     if (room.isEmpty()) {
       return rows;
@@ -156,9 +156,9 @@ public record Lock(
             mode == RowLockMode.KEY_WRITE
                 ? run.context().schema().referencesTo(scan.table()).stream().map(Reference::child)
                 : Stream.empty();
-        transaction.enlarge(
+        transaction.liftLimits(
             Stream.concat(Stream.of(scan.table()), children).map(Table::spec).toList());
-        transaction.renewSnapshot(scan.table().spec());
+        transaction.statement().repeatIfOutdated(scan.table().spec());
 
         return Cursors.chain(Cursors.over(ahead.iterator(), slots, run), () -> rows);
       }
@@ -172,7 +172,7 @@ public record Lock(
       List<ValueSlot> slots,
       Execution run) {
     if (needsSnapshot) {
-      boolean unused = run.context().transaction().pinSnapshot(Set::of);
+      boolean unused = run.context().transaction().snapshot().pin(Set::of);
     }
     Iterator<Optional<@Nullable Object[]>> newest =
         (isTarget

@@ -5,7 +5,7 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.read.HomeSearch;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,11 +39,11 @@ public sealed interface ScanHomes {
       if (!isOfRelatives) {
         return named;
       }
-      StoreTransaction transaction = run.context().transaction();
+      SqlTransaction transaction = run.context().transaction();
       // A weak read chooses its moment by these homes.
       boolean isTied =
-          transaction.hasSnapshotOf(table.spec())
-              || (!transaction.isStrong() && transaction.moment().isEmpty());
+          transaction.snapshot().covers(table.spec())
+              || (!transaction.isStrong() && transaction.snapshot().moment().isEmpty());
       return isTied ? TableScan.reader(run).homesOf(table).ofRelatives(named) : table.homes();
     }
 
@@ -64,7 +64,7 @@ public sealed interface ScanHomes {
   record OfRows(IndexPath path, boolean mayBeAbsent) implements ScanHomes {
     @Override
     public List<String> names(Table table, Execution run) {
-      if (!run.context().transaction().hasSnapshotOf(table.spec())) {
+      if (!run.context().transaction().snapshot().covers(table.spec())) {
         return table.homes();
       }
       List<String> homes =

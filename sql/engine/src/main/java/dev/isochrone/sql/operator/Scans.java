@@ -10,7 +10,7 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -96,7 +96,7 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered) {
     if (all.isEmpty() || (all.size() == 1 && isPlainGet(all.get(0)))) {
       return;
     }
-    StoreTransaction transaction = run.context().transaction();
+    SqlTransaction transaction = run.context().transaction();
     if (!transaction.isStrong()) {
       new CopyReads(all, ordered, run).announce();
       return;
@@ -111,7 +111,7 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered) {
             .addAll(scan.homeRanges(run));
       }
     }
-    transaction.announce(reads);
+    transaction.statement().announce(reads);
   }
 
   private static boolean isPlainGet(TableScan scan) {

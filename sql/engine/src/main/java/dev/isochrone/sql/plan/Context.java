@@ -13,8 +13,8 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.workspace.Workspace;
@@ -51,7 +51,7 @@ public interface Context extends Environment {
   }
 
   /** The current transaction, which begins with its first use. */
-  StoreTransaction transaction();
+  SqlTransaction transaction();
 
   List<String> searchPath();
 

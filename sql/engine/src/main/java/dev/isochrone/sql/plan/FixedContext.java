@@ -10,7 +10,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.workspace.Workspace;
 import java.time.Instant;
@@ -61,7 +61,7 @@ public record FixedContext(Runnable onCheck) implements Context {
   }
 
   @Override
-  public StoreTransaction transaction() {
+  public SqlTransaction transaction() {
     throw noSession();
   }
 

@@ -13,10 +13,10 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Types;
@@ -53,10 +53,10 @@ public class StoredContext implements Context {
   }
 
   /** The session with a transaction beside its own. */
-  public static StoredContext in(StoreTransaction other, Context session) {
+  public static StoredContext in(SqlTransaction other, Context session) {
     return new StoredContext(session, session.schema(), session.searchPath()) {
       @Override
-      public StoreTransaction transaction() {
+      public SqlTransaction transaction() {
         return other;
       }
     };
@@ -154,7 +154,7 @@ public class StoredContext implements Context {
   }
 
   @Override
-  public StoreTransaction transaction() {
+  public SqlTransaction transaction() {
     return session.transaction();
   }
 

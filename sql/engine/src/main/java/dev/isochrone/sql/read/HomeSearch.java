@@ -19,6 +19,7 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Strays;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -46,14 +47,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link Strays} says when children can be away from their parent.
  */
 public record HomeSearch(
-    TableReader reader, StoreTransaction transaction, Context context, Table table) {
+    TableReader reader, SqlTransaction transaction, Context context, Table table) {
   private static final StoreTransaction.Options FROM_COPY =
-      new StoreTransaction.Options(
-          /* isReadCommitted= */ true,
-          ReadLevel.EVENTUAL,
-          WriteConcern.HOME,
-          /* isSingleStatement= */ true,
-          /* isOneRead= */ false);
+      StoreTransaction.Options.ofOwn(ReadLevel.EVENTUAL, WriteConcern.HOME);
 
   /** The homes that a lookup asks if all its rows are near. */
   static List<String> firstHomes(Lookup lookup, Region here) {
@@ -105,7 +101,7 @@ public record HomeSearch(
    */
   private List<String> ofChildren(List<Object> parents) {
     return Reference.ofHomes(context.schema(), table)
-        .filter(any -> transaction.hasSnapshotOf(table.spec()))
+        .filter(any -> transaction.snapshot().covers(table.spec()))
         .map(
             key ->
                 reader
@@ -158,13 +154,17 @@ public record HomeSearch(
 
   /** The home of each row of a lookup. */
   private List<String> locate(Lookup lookup) {
-    return transaction.locate(
-        () ->
-            Streams.stream(reader.find(table, lookup, Guard.NONE)).map(HomeKeys::homeOf).toList());
+    return transaction
+        .statement()
+        .readKeysOnly(
+            () ->
+                Streams.stream(reader.find(table, lookup, Guard.NONE))
+                    .map(HomeKeys::homeOf)
+                    .toList());
   }
 
   private boolean canLocate(Lookup lookup) {
-    return transaction.hasSnapshotOf(table.spec())
+    return transaction.snapshot().covers(table.spec())
         && context.store().canRead(table.spec())
         && TableReader.canUse(lookup.index(), transaction);
   }
@@ -235,14 +235,14 @@ public record HomeSearch(
     TableSpec spec = TableReader.spec(lookup.index());
     List<Key> keys = lookup.in(all().stream().filter(home -> !home.equals(near())).toList()).keys();
     if (keys.isEmpty()
-        || transaction.isClosed(spec)
+        || transaction.table(spec).isClosed()
         || !context.store().hasCopy(spec)
         || !context.store().canRead(table.spec())) {
       return List.of();
     }
     StoreTransaction copy = context.store().begin(FROM_COPY, context::checkCancelled);
     try {
-      List<Optional<Document>> rows = copy.get(spec, keys, Guard.NONE);
+      List<Optional<Document>> rows = copy.table(spec).get(keys, Guard.NONE);
       return IntStream.range(0, keys.size())
           .filter(i -> rows.get(i).isPresent())
           .mapToObj(i -> HomeKeys.homeOf(keys.get(i)))

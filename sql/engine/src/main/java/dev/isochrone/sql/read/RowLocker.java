@@ -14,10 +14,11 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.ChunkReader;
 import dev.isochrone.sql.store.LockedRow;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.ChunkReader;
+import dev.isochrone.sql.transaction.SqlTransaction;
+import dev.isochrone.sql.transaction.UsedTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Locks the rows of a table as PostgreSQL does. The store locks keys, also those without a row, so
  * this class gives back the locks that PostgreSQL would not have taken.
  */
-public record RowLocker(StoreTransaction transaction, Table table) {
+public record RowLocker(SqlTransaction transaction, Table table) {
   /** Keeps the work linear if many rows of a statement have holders. */
   private static final int TRIED_PER_TAKEN = 16;
 
@@ -70,7 +71,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
   /** Like {@link #lockFound}, for rows that the transaction has not written since it read them. */
   public List<Optional<@Nullable Object[]>> lockForEdit(
       List<@Nullable Object[]> found, RowLockMode mode) {
-    return transaction.readsNewest(table.spec())
+    return rows().readsNewest()
         ? Lists.transform(found, Optional::of)
         : lockFound(found, mode, LockWait.WAIT);
   }
@@ -88,7 +89,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
       LockWait wait,
       Predicate<@Nullable Object[]> isWanted,
       boolean isAnyWanted) {
-    boolean canUnlock = transaction.canUnlock(table.spec());
+    boolean canUnlock = rows().canUnlock();
     LockWait first =
         (isAnyWanted && wait == LockWait.WAIT) ? LockWait.WAIT_IF_PRESENT : LockWait.SKIP_LOCKED;
     LockedRow locked = lock(List.of(key), mode, canUnlock ? first : wait).get(0);
@@ -114,7 +115,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
 
   /** Locks the keys of new rows. Returns the position of a key that has a row already, or -1. */
   public int claim(List<Key> keys) {
-    LockWait first = transaction.canUnlock(table.spec()) ? LockWait.SKIP_LOCKED : LockWait.WAIT;
+    LockWait first = rows().canUnlock() ? LockWait.SKIP_LOCKED : LockWait.WAIT;
     List<LockedRow> rows = lock(keys, RowLockMode.WRITE, first);
     if (Iterables.any(rows, LockedRow::isSkipped)) {
       giveBack(keys, rows, any -> true); // Waiting with later keys in hand could deadlock.
@@ -134,13 +135,13 @@ public record RowLocker(StoreTransaction transaction, Table table) {
    */
   public void lockKeys(List<@Nullable Object[]> lockedRows) {
     List<Key> keys = Lists.transform(lockedRows, RowCodec::keyOf);
-    if (transaction.canUnlock(table.spec())) {
+    if (rows().canUnlock()) {
       List<LockedRow> tried = lock(keys, RowLockMode.KEY_WRITE, LockWait.SKIP_LOCKED);
       if (tried.stream().noneMatch(LockedRow::isSkipped)) {
         return;
       }
       giveBack(keys, tried, any -> true);
-      transaction.unlock(table.spec(), HomeKeys.replicas(table, keys));
+      rows().unlock(HomeKeys.replicas(table, keys));
     }
     List<Optional<@Nullable Object[]>> newest =
         lockFound(lockedRows, RowLockMode.KEY_WRITE, LockWait.WAIT);
@@ -156,7 +157,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
    * for one only with the rows before it in hand.
    */
   private List<LockedRow> lockInOrder(List<Key> keys, RowLockMode mode, boolean isSorted) {
-    if (keys.size() < 2 || !transaction.canUnlock(table.spec())) {
+    if (keys.size() < 2 || !rows().canUnlock()) {
       return lock(keys, mode, LockWait.WAIT);
     }
     Map<Key, Bytes> encoded = Maps.toMap(keys, KeyTuple::encode);
@@ -189,7 +190,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
     List<LockedRow> rows =
         (table.isGlobal() && mode.waitsFor(mode))
             ? lockReplicas(keys, mode, wait)
-            : transaction.lock(table.spec(), keys, mode, wait);
+            : rows().lock(keys, mode, wait);
     if (wait == LockWait.NOWAIT
         && rows.stream().anyMatch(row -> row.isSkipped() && row.document().isPresent())) {
       throw SqlState.LOCK_NOT_AVAILABLE.error(
@@ -203,11 +204,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
     List<List<LockedRow>> byHome = new ArrayList<>();
     for (String home : table.homes()) {
       byHome.add(
-          transaction.lock(
-              table.spec(),
-              keys.stream().map(key -> HomeKeys.withHome(key, home)).toList(),
-              mode,
-              wait));
+          rows().lock(keys.stream().map(key -> HomeKeys.withHome(key, home)).toList(), mode, wait));
     }
     List<LockedRow> rows = new ArrayList<>(byHome.get(0));
     List<Key> useless = new ArrayList<>();
@@ -223,7 +220,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
       }
       useless.addAll(rows.get(i).isSkipped() ? taken : List.of());
     }
-    transaction.unlock(table.spec(), useless);
+    rows().unlock(useless);
     return rows;
   }
 
@@ -235,7 +232,7 @@ public record RowLocker(StoreTransaction transaction, Table table) {
       }
     }
     if (!unwanted.isEmpty()) {
-      transaction.unlock(table.spec(), HomeKeys.replicas(table, unwanted));
+      rows().unlock(HomeKeys.replicas(table, unwanted));
     }
   }
 
@@ -243,6 +240,10 @@ public record RowLocker(StoreTransaction transaction, Table table) {
   public Optional<@Nullable Object[]> decode(Key key, LockedRow row) {
     ChunkReader chunks = new ChunkReader(transaction, table.spec(), Guard.LOCK);
     return row.document().map(stored -> table.codec().decode(key, chunks.read(key, stored)));
+  }
+
+  private UsedTable rows() {
+    return transaction.table(table.spec());
   }
 
   private SqlException changed() {

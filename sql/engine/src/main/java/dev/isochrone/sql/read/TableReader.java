@@ -4,6 +4,7 @@ import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.ContiguousSet;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
@@ -17,12 +18,13 @@ import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.ChunkReader;
+import dev.isochrone.sql.store.RowScan;
+import dev.isochrone.sql.store.RowScan.Order;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
-import dev.isochrone.sql.store.StoreTransaction.Order;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.transaction.ChunkReader;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -53,10 +55,10 @@ public final class TableReader {
   /** Without push-down, each value of the home column costs a scan of its home. */
   private static final int HOME_VALUES_MAX = 16;
 
-  private final StoreTransaction transaction;
+  private final SqlTransaction transaction;
   private final Context context;
 
-  public TableReader(StoreTransaction transaction, Context context) {
+  public TableReader(SqlTransaction transaction, Context context) {
     this.transaction = transaction;
     this.context = context;
   }
@@ -90,7 +92,8 @@ public final class TableReader {
       return findByTokens(lookup)
           .orElseGet(() -> scan(table, homeRanges(table, lookup.homes()), guard));
     } else if (index.isPerCopy()) {
-      Iterator<Row> rows = transaction.scan(table.spec(), LookupRanges.filter(lookup), guard);
+      Iterator<Row> rows =
+          transaction.table(table.spec()).scan(RowScan.of(LookupRanges.filter(lookup)), guard);
       return Iterators.filter(
           decode(table, cancellable(rows), guard), LookupRanges.matcher(lookup)::test);
     } else if (!index.isKey()) {
@@ -121,10 +124,10 @@ public final class TableReader {
   }
 
   /** Whether {@link #findInOrder} works, and costs only as much as the rows that are taken. */
-  public static boolean canFindInOrder(Index index, StoreTransaction transaction) {
+  public static boolean canFindInOrder(Index index, SqlTransaction transaction) {
     return !index.isPerCopy()
         && canUse(index, transaction)
-        && transaction.canScanInOrder(spec(index));
+        && transaction.store().isOn(FormatFeature.ORDERED_READS);
   }
 
   /**
@@ -162,19 +165,19 @@ public final class TableReader {
     return Optional.of(
         ranges.isEmpty()
             ? Collections.emptyIterator()
-            : transaction.scanInOrder(spec(lookup.index()), ranges, order, Guard.NONE));
+            : transaction.table(spec(lookup.index())).scan(RowScan.of(ranges, order), Guard.NONE));
   }
 
   /** Entries agree with their rows only in a snapshot from after their build. */
-  public static boolean canUse(Index index, StoreTransaction transaction) {
-    return index.isKey() || index.isPerCopy() || !transaction.isBeforeIndex(spec(index));
+  public static boolean canUse(Index index, SqlTransaction transaction) {
+    return index.isKey() || index.isPerCopy() || !transaction.snapshot().isBeforeIndex(spec(index));
   }
 
   /** Returns the rows in the order of the keys. Each access decodes its row, which may be large. */
   public List<Optional<@Nullable Object[]>> get(Table table, List<Key> keys, Guard guard) {
     context.checkCancelled();
     List<Optional<Document>> documents =
-        keys.isEmpty() ? List.of() : transaction.get(table.spec(), keys, guard);
+        keys.isEmpty() ? List.of() : transaction.table(table.spec()).get(keys, guard);
     ChunkReader chunks = new ChunkReader(transaction, table.spec(), guard);
     return Lists.transform(
         ContiguousSet.closedOpen(0, keys.size()).asList(),
@@ -258,7 +261,8 @@ public final class TableReader {
    */
   private Iterator<@Nullable Object[]> findUnique(Table table, Lookup lookup, Key entry) {
     return transaction
-        .guessEntry(table.spec(), spec(lookup.index()), entry)
+        .table(table.spec())
+        .guessEntry(spec(lookup.index()), entry)
         .map(guess -> fetchByEntries(table, lookup, List.of(guess), Guard.NONE))
         .filter(Iterator::hasNext)
         .orElseGet(() -> rowsOf(table, lookup, entries(lookup, Guard.NONE), Guard.NONE));
@@ -277,7 +281,8 @@ public final class TableReader {
       Table table, Lookup lookup, List<Row> entries, Guard guard) {
     Index index = lookup.index();
     // The history of a unique entry keeps an erased row if another row has had the value, too.
-    if (lookup.isCovered() && !(index.isUnique() && transaction.isAsOf())) {
+    boolean isAsOf = transaction.stored().options().level().moment().isPresent();
+    if (lookup.isCovered() && !(index.isUnique() && isAsOf)) {
       return Iterators.transform(entries.iterator(), index::coveredRow);
     }
     var rows = get(table, entries.stream().map(EntryCodec::rowOf).toList(), guard);
@@ -341,7 +346,7 @@ public final class TableReader {
   }
 
   private Iterator<Row> read(TableSpec table, List<ScanRange> ranges, Guard guard) {
-    return cancellable(transaction.scan(table, ranges, guard));
+    return cancellable(transaction.table(table).scan(RowScan.of(ranges), guard));
   }
 
   private Iterator<Row> cancellable(Iterator<Row> rows) {
@@ -383,7 +388,7 @@ public final class TableReader {
           if (decoder == null || next % BATCH_KEYS_MAX == 0) {
             context.checkCancelled();
             int end = Math.min(keys.size(), next + BATCH_KEYS_MAX);
-            batch = transaction.get(table, keys.subList(next, end), guard);
+            batch = transaction.table(table).get(keys.subList(next, end), guard);
             decoder = decoders.get();
           }
           Optional<Document> found = batch.get(next % BATCH_KEYS_MAX);

@@ -18,10 +18,12 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Costs;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
+import dev.isochrone.sql.schema.TokenQuery;
 import dev.isochrone.sql.schema.TokenQuery.Term;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.RowScan;
+import dev.isochrone.sql.store.RowScan.Order;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
-import dev.isochrone.sql.store.StoreTransaction.Order;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * lazy merge. A clause that is far denser than another leaves the merge, because fetching the rows
  * is cheaper than passing its entries. A clause with a prefix or many tokens must be sorted first.
  */
-record TokenReader(StoreTransaction transaction, Context context, Lookup lookup) {
+record TokenReader(SqlTransaction transaction, Context context, Lookup lookup) {
   /** The tokens of a clause that each get their own scan. */
   private static final int MERGED_TOKENS_MAX = 4;
 
@@ -98,7 +100,7 @@ record TokenReader(StoreTransaction transaction, Context context, Lookup lookup)
     EntryCodec codec = lookup.index().entries();
     Order order = new Order(codec.skipped(), ScanDirection.ASCENDING, PAGE_ENTRIES);
     return Iterators.transform(
-        transaction.scanInOrder(codec.spec(), ranges(terms), order, Guard.NONE),
+        transaction.table(codec.spec()).scan(RowScan.of(ranges(terms), order), Guard.NONE),
         entry -> {
           context.checkCancelled();
           return new Posting(EntryCodec.rowBytes(entry.key()), EntryCodec.rowOf(entry));

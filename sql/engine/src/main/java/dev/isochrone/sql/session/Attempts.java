@@ -2,7 +2,8 @@ package dev.isochrone.sql.session;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.Snapshot;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,17 +20,17 @@ final class Attempts {
   private boolean isRunning;
 
   /** Null until the statement uses a table. */
-  private @Nullable StoreTransaction store;
+  private @Nullable SqlTransaction transaction;
 
   Attempts(SessionContext context) {
     this.context = context;
   }
 
-  /** Call it before each use of the store's transaction. */
-  void onUse(StoreTransaction used) {
-    if (isRunning && store == null) {
-      store = used;
-      used.beginAttempts();
+  /** Call it before each use of the transaction. */
+  void onUse(SqlTransaction used) {
+    if (isRunning && transaction == null) {
+      transaction = used;
+      used.statement().beginAttempts();
     }
   }
 
@@ -50,7 +51,7 @@ final class Attempts {
               || repeats == REPEATS_MAX
               || refusals > REFUSALS_MAX
               || !context.locks().undoSince(lockMark)
-              || !undo()) {
+              || (transaction != null && !transaction.statement().repeat())) {
             throw e;
           }
         }
@@ -62,28 +63,17 @@ final class Attempts {
     }
   }
 
-  /** See {@link StoreTransaction#pinSnapshot}. */
+  /** See {@link Snapshot#pin}. */
   boolean pinSnapshot(Supplier<Set<Region>> homes) {
-    return store == null || store.pinSnapshot(homes);
-  }
-
-  private boolean undo() {
-    StoreTransaction used = store;
-    if (used != null) {
-      if (!used.undoAttempt()) {
-        return false;
-      }
-      used.nextStatement();
-    }
-    return true;
+    return transaction == null || transaction.snapshot().pin(homes);
   }
 
   private void end() {
-    StoreTransaction used = store;
+    SqlTransaction used = transaction;
     isRunning = false;
-    store = null;
+    transaction = null;
     if (used != null) {
-      used.endAttempts();
+      used.statement().endAttempts();
     }
   }
 }

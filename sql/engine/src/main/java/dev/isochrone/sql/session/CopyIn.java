@@ -137,7 +137,7 @@ final class CopyIn {
   }
 
   private void onBatchFull() {
-    OptionalLong room = context.transaction().room(table.spec());
+    OptionalLong room = context.transaction().table(table.spec()).rowsLeft();
     if (room.isPresent() && ahead == null && rows == batch.size() && !firing.isStepwise()) {
       ahead = new RowSpool(context.memory());
     }
@@ -147,7 +147,7 @@ final class CopyIn {
       batch.forEach(ahead::add);
       aheadBytes += batchBytes;
       if (rows * table.keysPerRow() > room.orElse(0)) {
-        context.transaction().enlarge(List.of(table.spec()));
+        context.transaction().table(table.spec()).liftLimits();
         insertAhead();
       } else if (aheadBytes > TransactionLimits.BYTES_BEFORE_CLOSING_MAX) {
         insertAhead();

@@ -10,8 +10,8 @@ import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.DomainWork.Task;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Workspace;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Does the {@link DomainWork} of a gateway in another residency domain, as its delegate. */
 public final class DomainRun {
   private final SessionContext context;
-  private @Nullable SessionTransaction transaction;
+  private @Nullable SqlTransaction transaction;
   private @Nullable Task session;
 
   private DomainRun(Store store, Engine engine, String database, Runnable checkCancelled) {
@@ -90,7 +90,7 @@ public final class DomainRun {
   private void repeat(DomainWork work) {
     Workspace workspace = context.workspace();
     workspace.becomeDelegate();
-    transaction = SessionTransaction.beginOwn(context.store(), workspace, context::checkCancelled);
+    transaction = SqlTransaction.begin(context.store(), workspace, context::checkCancelled);
     DomainTasks tasks = new DomainTasks(context.library(), context);
     Schema former = workspace.schema();
     for (DomainWork.Step step : work.steps()) {

@@ -22,8 +22,8 @@ import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.verify.VerifyFunctions;
 import dev.isochrone.sql.view.ViewFunctions;
 import dev.isochrone.sql.workspace.Workspace;
@@ -31,7 +31,6 @@ import dev.isochrone.sql.write.ConflictFunctions;
 import dev.isochrone.sql.write.IndexFormulas;
 import dev.isochrone.sql.write.Notifications;
 import dev.isochrone.sql.write.Sequences;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -95,20 +94,20 @@ public final class Engine {
   }
 
   /** A context with the default settings, for a transaction that no session runs. */
-  public Context context(Store store, StoreTransaction transaction) {
+  public Context context(Store store, SqlTransaction transaction) {
     return context(store, transaction, StoreLocks.IGNORED, all -> all);
   }
 
   /** The same in the database of a table. The caller releases the locks. */
   public Context context(
-      Store store, StoreTransaction transaction, StoreLocks locks, TableName table) {
+      Store store, SqlTransaction transaction, StoreLocks locks, TableName table) {
     return context(store, transaction, locks, all -> all.around(table));
   }
 
   /** The same for a request, whose functions must end by its deadline. */
   public Context context(
       Store store,
-      StoreTransaction transaction,
+      SqlTransaction transaction,
       StoreLocks locks,
       TableName table,
       TimeLimit deadline) {
@@ -119,7 +118,7 @@ public final class Engine {
 
   /** A context in the database of a table, for long work that begins its own transactions. */
   public Context context(Store store, TableName table, Runnable check) {
-    StoreTransaction ended = SessionTransaction.beginOwn(store, WriteConcern.HOME, check);
+    SqlTransaction ended = SqlTransaction.beginBounded(store, WriteConcern.HOME, check);
     ended.rollBack();
     return new SessionContext(
         store,
@@ -139,7 +138,7 @@ public final class Engine {
   }
 
   private SessionContext context(
-      Store store, StoreTransaction transaction, StoreLocks locks, UnaryOperator<Schema> scope) {
+      Store store, SqlTransaction transaction, StoreLocks locks, UnaryOperator<Schema> scope) {
     return new SessionContext(
         store,
         locks,
@@ -156,8 +155,8 @@ public final class Engine {
    * session, it takes table locks and can be large. It is rolled back unless the work commits it.
    */
   public void transact(
-      Store store, TableName table, Runnable check, BiConsumer<Context, SessionTransaction> work) {
-    AtomicReference<SessionTransaction> open = new AtomicReference<>();
+      Store store, TableName table, Runnable check, BiConsumer<Context, SqlTransaction> work) {
+    AtomicReference<SqlTransaction> open = new AtomicReference<>();
     Settings settings =
         new Settings("", Map.of("lock_timeout", "1min", Border.SETTING, Border.LOCAL));
     SessionContext context =
@@ -176,10 +175,10 @@ public final class Engine {
             super.checkCancelled();
           }
         };
-    SessionTransaction transaction = SessionTransaction.beginOwn(store, context.workspace(), check);
+    SqlTransaction transaction = SqlTransaction.begin(store, context.workspace(), check);
     open.set(transaction);
     try {
-      transaction.setLockTimeout(settings.lockTimeout());
+      transaction.stored().setLockTimeout(settings.lockTimeout());
       work.accept(context, transaction);
     } finally {
       context.memory().release();

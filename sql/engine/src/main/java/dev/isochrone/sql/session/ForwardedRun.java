@@ -10,9 +10,8 @@ import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Parser;
-import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -150,7 +149,7 @@ public final class ForwardedRun {
     statements.lockTables(prepared);
     transactions.onQuery(prepared.command().isWrite(), /* isOneRead= */ false);
     Bytes answer = transactions.attempt(() -> run(prepared.command()), context.memory()::release);
-    SessionTransaction transaction = (SessionTransaction) transactions.store();
+    SqlTransaction transaction = transactions.store();
     transaction.runDeferredChecks(); // A trigger may need the session.
     if (!isCurrent.getAsBoolean()
         || transaction.mustSurvive() // Its commit can wait for longer than the gateway does.
@@ -180,7 +179,7 @@ public final class ForwardedRun {
     return new ForwardedStatement.Answer(tag, context.currentValues(), output).encode();
   }
 
-  private StoreTransaction storeTransaction() {
+  private SqlTransaction storeTransaction() {
     return transactions.store();
   }
 

@@ -19,7 +19,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.store.NamedLock;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Savepoint;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.EmbeddedSql;
@@ -27,6 +27,7 @@ import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.Statement;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.Notifications;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -80,7 +81,6 @@ final class NestedStatements implements Host {
   private boolean canCommit;
 
   private boolean isAltering;
-  private long savepoints;
 
   NestedStatements(SessionContext context, Settings settings) {
     this.context = context;
@@ -258,8 +258,8 @@ final class NestedStatements implements Host {
   }
 
   private <T> T nest(Supplier<T> statement) {
-    StoreTransaction transaction = context.transaction();
-    context.runner().ifPresent(any -> transaction.setLockTimeout(settings.lockTimeout()));
+    SqlTransaction transaction = context.transaction();
+    context.runner().ifPresent(any -> transaction.stored().setLockTimeout(settings.lockTimeout()));
     return withCommits(/* areAllowed= */ false, () -> transaction.nest(statement));
   }
 
@@ -293,7 +293,7 @@ final class NestedStatements implements Host {
       return session().start(prepared, new Object[0], Long.MAX_VALUE);
     } finally {
       // Takes the announced snapshot, which the outer statement would get otherwise.
-      StoreTransaction unused = context.transaction();
+      SqlTransaction unused = context.transaction();
     }
   }
 
@@ -341,14 +341,13 @@ final class NestedStatements implements Host {
 
   @Override
   public Optional<SqlException> tryWork(boolean isVolatile, Runnable work) {
-    Optional<StoreTransaction> transaction =
+    Optional<SqlTransaction> transaction =
         isVolatile
-            ? Optional.of(context.transaction()).filter(StoreTransaction::isOpen)
+            ? Optional.of(context.transaction()).filter(SqlTransaction::isOpen)
             : Optional.empty();
-    String savepoint = "block " + savepoints++;
     Settings.Snapshot before = settings.snapshot();
     int locks = context.locks().savepoint();
-    transaction.ifPresent(open -> open.savepoint(savepoint));
+    Optional<Savepoint> savepoint = transaction.map(SqlTransaction::savepoint);
     boolean couldCommit = canCommit;
     canCommit = false;
     try {
@@ -357,16 +356,16 @@ final class NestedStatements implements Host {
     } catch (SqlException e) {
       if (NEVER_CAUGHT.matcher(e.state().code()).matches()
           || !context.mayCatch(e)
-          || !transaction.map(StoreTransaction::isOpen).orElse(true)) {
+          || !transaction.map(SqlTransaction::isOpen).orElse(true)) {
         throw e;
       }
-      transaction.ifPresent(open -> open.rollBackTo(savepoint));
+      savepoint.ifPresent(Savepoint::rollBack);
       settings.restore(before);
       context.locks().rollBackTo(locks);
       return Optional.of(e);
     } finally {
       canCommit = couldCommit;
-      transaction.filter(StoreTransaction::isOpen).ifPresent(open -> open.release(savepoint));
+      savepoint.filter(any -> transaction.orElseThrow().isOpen()).ifPresent(Savepoint::release);
     }
   }
 }

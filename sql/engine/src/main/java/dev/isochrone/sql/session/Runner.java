@@ -23,7 +23,7 @@ import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.type.Type;
-import dev.isochrone.sql.write.ConstraintModes;
+import dev.isochrone.sql.write.CheckRunner;
 import dev.isochrone.sql.write.Notifications;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -253,7 +253,7 @@ record Runner(
     } else if (control instanceof Control.SetConstraints set) {
       warnIfAlone(/* needsBlock= */ true, "SET CONSTRAINTS");
       transactions.onQuery(/* isWrite= */ true, /* isOneRead= */ false);
-      ConstraintModes.set(context, set);
+      CheckRunner.setConstraints(context, set);
       return Optional.of("SET CONSTRAINTS");
     } else if (control instanceof Control.Reset reset) {
       reset

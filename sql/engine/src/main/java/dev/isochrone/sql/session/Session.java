@@ -12,12 +12,12 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Statement;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Encoding;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.workspace.SessionChannels;
@@ -104,7 +104,7 @@ public final class Session implements AutoCloseable {
     store.locks().onLoss(context.activity()::terminate);
   }
 
-  private StoreTransaction storeTransaction() {
+  private SqlTransaction storeTransaction() {
     return transactions.store();
   }
 

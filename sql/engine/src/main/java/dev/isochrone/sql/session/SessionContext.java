@@ -27,9 +27,9 @@ import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Encoding;
 import dev.isochrone.sql.type.Styles;
@@ -61,7 +61,7 @@ class SessionContext implements Context {
   private final Engine engine;
   private final Settings settings;
   private final SessionActivity activity;
-  private final Supplier<StoreTransaction> transaction;
+  private final Supplier<SqlTransaction> transaction;
   private final BiConsumer<SqlException, Boolean> notices;
   private final Map<Integer, Long> currentValues = new HashMap<>();
   private final Multiset<Integer> sequenceUses = HashMultiset.create();
@@ -105,7 +105,7 @@ class SessionContext implements Context {
       UnaryOperator<Schema> scope,
       Settings settings,
       int pid,
-      Supplier<StoreTransaction> transaction,
+      Supplier<SqlTransaction> transaction,
       BiConsumer<SqlException, Boolean> notices) {
     this.store = store;
     this.locks = new SessionLocks(locks, settings::lockTimeout, this::checkCancelled);
@@ -332,7 +332,7 @@ class SessionContext implements Context {
   }
 
   @Override
-  public StoreTransaction transaction() {
+  public SqlTransaction transaction() {
     return transaction.get();
   }
 

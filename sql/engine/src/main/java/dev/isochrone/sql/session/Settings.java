@@ -10,10 +10,10 @@ import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Database;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Encoding;
 import dev.isochrone.sql.type.Styles;
 import dev.isochrone.sql.type.Zones;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ final class Settings {
       Duration statementTimeout,
       Duration lockTimeout,
       long workBytes,
-      SessionTransaction.Reach reach) {}
+      SqlTransaction.Reach reach) {}
 
   private final String user;
   private final Map<String, String> initial = new HashMap<>();
@@ -144,7 +144,7 @@ final class Settings {
     return now.workBytes();
   }
 
-  SessionTransaction.Reach reach() {
+  SqlTransaction.Reach reach() {
     return now.reach();
   }
 
@@ -300,7 +300,7 @@ final class Settings {
             statementTimeout().isZero() ? runMax : Comparators.min(statementTimeout(), runMax),
             lockTimeout().isZero() ? lockWaitMax : Comparators.min(lockTimeout(), lockWaitMax),
             workBytes(),
-            new SessionTransaction.Reach(/* pushesDown= */ true, /* isLocal= */ true, styles()));
+            new SqlTransaction.Reach(/* pushesDown= */ true, /* isLocal= */ true, styles()));
   }
 
   void restore(Snapshot snapshot) {
@@ -372,7 +372,7 @@ final class Settings {
         SettingValues.duration(valueIn(current, "statement_timeout")),
         SettingValues.duration(valueIn(current, "lock_timeout")),
         SettingValues.workBytes(valueIn(current, "work_mem")),
-        new SessionTransaction.Reach(
+        new SqlTransaction.Reach(
             valueIn(current, Setting.PUSH_DOWN).equals("on"),
             valueIn(current, Setting.REGIONS).equals("local"),
             stylesIn(current)));

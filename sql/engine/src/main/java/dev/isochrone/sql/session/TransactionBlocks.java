@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
@@ -11,10 +12,11 @@ import dev.isochrone.sql.ddl.TemporaryObjects;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Savepoint;
 import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Interval;
 import dev.isochrone.sql.type.Types;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,24 +55,22 @@ final class TransactionBlocks {
     FAILED
   }
 
-  private record Savepoint(String name, long mark, int locks, Settings.Snapshot settings) {
-    /** Unlike the name, it is unique. */
-    String id() {
-      return Long.toString(mark);
-    }
-  }
+  private record Named(String name, long mark, int locks, Settings.Snapshot settings) {}
 
   private final SessionContext context;
   private final Settings settings;
   private final Portals portals;
   private final Attempts attempts;
-  private final List<Savepoint> savepoints = new ArrayList<>();
+  private final List<Named> savepoints = new ArrayList<>();
+
+  /** One for each of those, at the same index. It counts only while {@link #store} is not null. */
+  private final List<Savepoint> inStore = new ArrayList<>();
 
   /** The tags of the DDL that has taken effect at once, with the mark of the last of each. */
   private final Map<String, Long> definitions = new TreeMap<>();
 
   private State state = State.IDLE;
-  private @Nullable SessionTransaction store;
+  private @Nullable SqlTransaction store;
   private Optional<ReadLevel> asOf = Optional.empty();
 
   /** Those of the transactions that have ended. */
@@ -106,7 +106,7 @@ final class TransactionBlocks {
 
   /** The round trips between regions of all transactions so far. */
   long roundTrips() {
-    return roundTrips + (store == null ? 0 : store.roundTrips());
+    return roundTrips + (store == null ? 0 : store.stored().roundTrips());
   }
 
   void onRoundTrip() {
@@ -198,34 +198,42 @@ final class TransactionBlocks {
     }
   }
 
-  StoreTransaction store() {
-    SessionTransaction open = store;
+  SqlTransaction store() {
+    SqlTransaction open = store;
     if (open == null) {
       Runnable check = context::checkCancelled;
       open =
-          new SessionTransaction(
+          new SqlTransaction(
               context.store(),
-              context.workspace(),
               context.store().begin(options(), check),
+              context.workspace(),
               settings::reach,
               check);
-      store = open;
-
       settings.freeze(STORE_SETTINGS);
-      for (Savepoint savepoint : savepoints) {
-        open.savepoint(savepoint.id());
-      }
+      repeatSavepoints(open);
+      store = open;
       if (!isAlone && !isReadCommitted() && isReadOnly()) {
-        open.pinAll(settings.reach().isLocal());
+        open.snapshot().pinAll(settings.reach().isLocal());
       }
     }
     if (needsSnapshot) {
       needsSnapshot = false;
-      open.nextStatement();
-      open.setLockTimeout(settings.lockTimeout());
+      open.statement().renew();
+      open.stored().setLockTimeout(settings.lockTimeout());
     }
     attempts.onUse(open);
     return open;
+  }
+
+  /** Gives a transaction that begins late the savepoints that the session has already. */
+  private void repeatSavepoints(SqlTransaction open) {
+    inStore.clear();
+    try {
+      savepoints.forEach(any -> inStore.add(open.savepoint()));
+    } catch (SqlException e) {
+      open.rollBack();
+      throw e;
+    }
   }
 
   private StoreTransaction.Options options() {
@@ -385,7 +393,7 @@ final class TransactionBlocks {
   }
 
   void rollBack() {
-    StoreTransaction open = store;
+    SqlTransaction open = store;
     portals.closeSince(beginMark);
     try {
       if (open != null) {
@@ -419,11 +427,24 @@ final class TransactionBlocks {
       if (store != null && savepoints.isEmpty()) {
         store.rollBack(); // Other transactions need not wait for this client's ROLLBACK.
       } else if (store != null) {
-        store.abortTo(savepoints.get(savepoints.size() - 1).id());
+        abortToLastSavepoint(store);
       }
       context
           .locks()
           .rollBackTo(savepoints.isEmpty() ? 0 : savepoints.get(savepoints.size() - 1).locks());
+    }
+  }
+
+  /** Frees the locks and tables of a statement that has failed. */
+  private void abortToLastSavepoint(SqlTransaction open) {
+    try {
+      if (open.isOpen()) {
+        Iterables.getLast(inStore).rollBack();
+      } else {
+        open.rollBack();
+      }
+    } catch (SqlException e) {
+      open.rollBack();
     }
   }
 
@@ -438,10 +459,9 @@ final class TransactionBlocks {
       // A rollback must not free the locks of rows that a cursor has yet to return.
       portals.drainLocking();
     }
-    Savepoint savepoint =
-        new Savepoint(name, ++mark, context.locks().savepoint(), settings.snapshot());
+    Named savepoint = new Named(name, ++mark, context.locks().savepoint(), settings.snapshot());
     if (store != null) {
-      store.savepoint(savepoint.id());
+      inStore.add(store.savepoint());
     }
     savepoints.add(savepoint);
     settings.freeze(Setting.MODES);
@@ -451,7 +471,8 @@ final class TransactionBlocks {
     checkInBlock("RELEASE SAVEPOINT");
     int index = indexOf(name);
     if (store != null) {
-      store.release(savepoints.get(index).id());
+      inStore.get(index).release();
+      inStore.subList(index, inStore.size()).clear();
     }
     settings.restoreReadOnly(savepoints.get(index).settings());
     savepoints.subList(index, savepoints.size()).clear();
@@ -460,14 +481,15 @@ final class TransactionBlocks {
   void rollBackTo(String name) {
     checkInBlock("ROLLBACK TO SAVEPOINT");
     int index = indexOf(name);
-    Savepoint savepoint = savepoints.get(index);
+    Named savepoint = savepoints.get(index);
     if (store != null) {
       if (!store.isOpen()) {
         throw SqlState.SERIALIZATION_FAILURE
             .error("the whole transaction was rolled back, so its savepoints are gone")
             .withHint("Run ROLLBACK, and repeat the transaction.");
       }
-      store.rollBackTo(savepoint.id());
+      inStore.get(index).rollBack();
+      inStore.subList(index + 1, inStore.size()).clear();
     }
     savepoints.subList(index + 1, savepoints.size()).clear();
     settings.restore(savepoint.settings());

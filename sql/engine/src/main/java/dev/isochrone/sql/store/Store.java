@@ -10,9 +10,9 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.activity.Backends;
+import dev.isochrone.sql.activity.Listeners;
 import dev.isochrone.sql.activity.LockState;
 import dev.isochrone.sql.activity.NodeActivity;
-import dev.isochrone.sql.error.SqlException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -35,68 +35,48 @@ public interface Store {
   /** Whether the caller has any right to a table. The catalog leaves out the others. */
   boolean canSee(TableSpec table);
 
-  default StoreAccess access() {
-    return StoreAccess.OPEN;
-  }
+  StoreAccess access();
 
   /** Whether the caller has the right to drop a table. */
-  default boolean canDrop(TableSpec table) {
-    return true;
-  }
+  boolean canDrop(TableSpec table);
 
   /** Whether some rows of a table belong to subjects. */
-  default boolean hasSubjects(TableSpec table) {
-    return false;
-  }
+  boolean hasSubjects(TableSpec table);
 
-  default StoreErasures erasures(Runnable checkCancelled) {
-    throw SqlException.notSupported("an erasure in this store");
-  }
+  StoreErasures erasures(Runnable checkCancelled);
 
   /** Whether each entry of an index has the home of its row. A move of rows ends that. */
-  default boolean sharesHomes(TableSpec index, TableSpec table) {
-    return true;
-  }
+  boolean sharesHomes(TableSpec index, TableSpec table);
 
   /** Whether this region encrypts its disks. */
-  default boolean isEncrypted() {
-    return false;
-  }
+  boolean isEncrypted();
 
   /** Notes in the audit log that a statement was refused, because the caller can't see a table. */
-  default void recordDenial(TableSpec table) {}
+  void recordDenial(TableSpec table);
 
   /** The table and advisory locks of this connection. A caller must close them in the end. */
-  default StoreLocks locks() {
-    return StoreLocks.IGNORED;
-  }
+  StoreLocks locks();
 
   /** Checks and audits a statement's own request for a lock. */
-  default void admit(NamedLock lock) {}
+  void admit(NamedLock lock);
 
   /** Refuses a caller who may write no row of a table, before a statement locks it as a writer. */
-  default void checkWriter(int tableId) {}
+  void checkWriter(int tableId);
 
   /** Commits a repair of a table's indexes if the caller may make it, and audits it. */
-  default void auditRepair(TableSpec table, Runnable commit) {
-    commit.run();
-  }
+  void auditRepair(TableSpec table, Runnable commit);
 
   /** The region of this node. */
   Region region();
 
   /** The region in which the user has connected. */
-  default Region userRegion() {
-    return region();
-  }
+  Region userRegion();
 
   /** Counts a statement that writes rows of a tenant which follows its users. */
-  default void onTenantWrite(TableSpec tenants, Key tenant) {}
+  void onTenantWrite(TableSpec tenants, Key tenant);
 
   /** Whether the cluster has other regions that take forwarded statements. */
-  default boolean canForward() {
-    return false;
-  }
+  boolean canForward();
 
   /**
    * Has a node of another region run a statement, at most once. Fails with 40003 if a write gets no
@@ -104,10 +84,7 @@ public interface Store {
    *
    * @return empty if nothing was sent; no bytes if the statement has had no effect
    */
-  default Optional<Bytes> forward(
-      Region home, Bytes statement, boolean isWrite, Runnable checkCancelled) {
-    return Optional.empty();
-  }
+  Optional<Bytes> forward(Region home, Bytes statement, boolean isWrite, Runnable checkCancelled);
 
   /** The time of this node's hybrid clock. */
   HlcTimestamp now();
@@ -155,9 +132,7 @@ public interface Store {
   void checkHeirs(TableSpec table);
 
   /** The number of a region's partitions. */
-  default int partitionCount(Region region) {
-    return 1;
-  }
+  int partitionCount(Region region);
 
   /** Whether this region stores all rows of a table that are inside the {@link Border}. */
   boolean hasCopy(TableSpec table);
@@ -176,9 +151,7 @@ public interface Store {
 
   Setbacks setbacks();
 
-  default ConflictLog conflicts(Runnable checkCancelled) {
-    throw SqlException.notSupported("conflict records in this store");
-  }
+  ConflictLog conflicts(Runnable checkCancelled);
 
   /** Draws values of a sequence from the pool that all users of a counter share. */
   ValuePool.Drawn draw(
@@ -190,20 +163,17 @@ public interface Store {
    */
   boolean awaitHeirs(Region region, HlcTimestamp upTo, Runnable checkCancelled);
 
-  StoreNotifications notifications();
+  /** Checks and audits a {@code LISTEN}, and returns the listeners of this node. */
+  Listeners listen();
 
   /** Whether the caller may see what other callers do. */
   boolean canMonitor();
 
   /** What this connection holds and awaits. Any thread may ask. */
-  default LockState lockState() {
-    return LockState.NONE;
-  }
+  LockState lockState();
 
   /** The backends of the cluster, among them the sessions of this node. */
-  default Backends backends(NodeActivity local, Runnable checkCancelled) {
-    return new Backends.Alone(local);
-  }
+  Backends backends(NodeActivity local, Runnable checkCancelled);
 
   /**
    * The first rows of a table's partitions, which are a random choice of its partition keys.

@@ -14,8 +14,8 @@ import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.IndexWriter;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,11 +52,11 @@ record IndexRepair(Context context, Index index) {
     List<Key> unused = inBatches(entries, ROWS_MAX, 1, this::remove);
   }
 
-  private List<Key> remove(StoreTransaction transaction, List<Row> entries) {
+  private List<Key> remove(SqlTransaction transaction, List<Row> entries) {
     TableSpec spec = index.entries().spec();
     List<Key> keys = entries.stream().map(Row::key).toList();
     var rows = lock(transaction, entries.stream().map(EntryCodec::rowOf).toList());
-    List<Optional<Document>> newest = transaction.get(spec, keys, Guard.LOCK);
+    List<Optional<Document>> newest = transaction.table(spec).get(keys, Guard.LOCK);
     List<Key> surplus =
         IntStream.range(0, keys.size())
             .filter(i -> newest.get(i).equals(Optional.of(entries.get(i).document())))
@@ -67,17 +67,17 @@ record IndexRepair(Context context, Index index) {
                         .isEmpty())
             .mapToObj(keys::get)
             .toList();
-    transaction.write(spec, Lists.transform(surplus, StoreTransaction.Write::delete));
+    transaction.table(spec).write(Lists.transform(surplus, StoreTransaction.Write::delete));
     return surplus;
   }
 
-  private List<Optional<@Nullable Object[]>> lock(StoreTransaction transaction, List<Key> rows) {
+  private List<Optional<@Nullable Object[]>> lock(SqlTransaction transaction, List<Key> rows) {
     return new TableReader(transaction, context).get(index.table(), rows, Guard.LOCK);
   }
 
   /** Commits the work for each batch, and joins the results. A conflict halves its batch. */
   private <T> List<Key> inBatches(
-      List<T> all, int size, int attempt, BiFunction<StoreTransaction, List<T>, List<Key>> work) {
+      List<T> all, int size, int attempt, BiFunction<SqlTransaction, List<T>, List<Key>> work) {
     List<Key> results = new ArrayList<>();
     for (List<T> batch : Lists.partition(all, size)) {
       try {
@@ -93,16 +93,13 @@ record IndexRepair(Context context, Index index) {
     return results;
   }
 
-  private List<Key> commit(Function<StoreTransaction, List<Key>> work) {
-    StoreTransaction transaction =
-        SessionTransaction.beginOwn(context.store(), WriteConcern.HOME, context::checkCancelled);
-    try {
-      transaction.setLockTimeout(LOCK_WAIT_MAX);
+  private List<Key> commit(Function<SqlTransaction, List<Key>> work) {
+    try (var transaction =
+        SqlTransaction.beginBounded(context.store(), WriteConcern.HOME, context::checkCancelled)) {
+      transaction.stored().setLockTimeout(LOCK_WAIT_MAX);
       List<Key> result = work.apply(transaction);
       context.store().auditRepair(index.spec(), transaction::commit);
       return result;
-    } finally {
-      transaction.rollBack();
     }
   }
 }

@@ -8,7 +8,6 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.WriteConcern;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
@@ -19,16 +18,16 @@ import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.ChunkReader;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.transaction.ChunkReader;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.verify.Finding.Problem;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.IndexWriter;
 import dev.isochrone.sql.write.ReferenceReader;
 import dev.isochrone.sql.write.RowProgress;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -55,7 +54,7 @@ public final class Verification {
   private final Context context;
   private final Table table;
   private final boolean repairs;
-  private final StoreTransaction snapshot;
+  private final SqlTransaction transaction;
   private final Map<List<Object>, Finding> findings = new LinkedHashMap<>();
 
   /** The number of entries that agree with a row, by the id of the index's table and by group. */
@@ -65,8 +64,8 @@ public final class Verification {
     this.context = context;
     this.table = table;
     this.repairs = repairs;
-    this.snapshot =
-        SessionTransaction.beginOwn(context.store(), WriteConcern.HOME, context::checkCancelled);
+    this.transaction =
+        SqlTransaction.beginBounded(context.store(), WriteConcern.HOME, context::checkCancelled);
   }
 
   /** Checks the valid indexes, and the replicas of a global table. A repair changes no row. */
@@ -100,17 +99,15 @@ public final class Verification {
   }
 
   private List<Finding> run(Consumer<Verification> check) {
-    try {
-      snapshot.pinAll(/* isLocal= */ false);
+    try (transaction) {
+      transaction.snapshot().pinAll(/* isLocal= */ false);
       check.accept(this);
       return List.copyOf(findings.values());
-    } finally {
-      snapshot.rollBack();
     }
   }
 
   private void checkForeignKeys() {
-    TableReader reader = new TableReader(snapshot, context);
+    TableReader reader = new TableReader(transaction, context);
     List<Reference> references =
         context.schema().referencesFrom(table).stream()
             .filter(each -> each.key().isValid())
@@ -172,7 +169,7 @@ public final class Verification {
   private void compareEntries(Index index, List<Row> wanted) {
     TableSpec spec = index.entries().spec();
     List<Optional<Document>> stored =
-        snapshot.get(spec, wanted.stream().map(Row::key).toList(), Guard.NONE);
+        transaction.table(spec).get(wanted.stream().map(Row::key).toList(), Guard.NONE);
     List<Key> missing = new ArrayList<>();
     for (int i = 0; i < wanted.size(); i++) {
       Row entry = wanted.get(i);
@@ -217,7 +214,7 @@ public final class Verification {
   /** The entries whose rows are absent, or have other values. */
   private List<Row> withoutRows(Index index, List<Row> entries) {
     List<Key> keys = entries.stream().map(EntryCodec::rowOf).toList();
-    List<Optional<Document>> rows = snapshot.get(table.spec(), keys, Guard.NONE);
+    List<Optional<Document>> rows = transaction.table(table.spec()).get(keys, Guard.NONE);
     return IntStream.range(0, keys.size())
         .filter(
             i ->
@@ -233,7 +230,7 @@ public final class Verification {
   private void compareReplicas(List<Key> keys) {
     var byRow =
         Lists.partition(
-            snapshot.get(table.spec(), HomeKeys.replicas(table, keys), Guard.NONE),
+            transaction.table(table.spec()).get(HomeKeys.replicas(table, keys), Guard.NONE),
             table.homes().size());
     for (int i = 0; i < keys.size(); i++) {
       List<Optional<Document>> replicas = byRow.get(i);
@@ -268,13 +265,13 @@ public final class Verification {
   }
 
   private Iterator<Row> scan(TableSpec stored) {
-    return snapshot.scan(stored, ScanRange.ALL, Guard.NONE);
+    return transaction.table(stored).scan(RowScan.ALL, Guard.NONE);
   }
 
   /** Empty if a chunk is missing. */
   private Optional<@Nullable Object[]> decode(Row stored) {
     context.checkCancelled();
-    return new ChunkReader(snapshot, table.spec(), Guard.NONE)
+    return new ChunkReader(transaction, table.spec(), Guard.NONE)
         .find(stored.key(), stored.document())
         .map(whole -> table.codec().decode(stored.key(), whole));
   }

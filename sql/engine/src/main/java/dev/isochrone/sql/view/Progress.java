@@ -8,8 +8,10 @@ import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.schema.Materialization;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -30,7 +32,7 @@ public record Progress(HlcTimestamp moment, Bytes token, int sourceId, int linea
   public static final Key KEY = StateRows.key(ID);
 
   /** Empty before the first refresh has committed. */
-  static Optional<Progress> read(StoreTransaction transaction, Materialization view, Guard guard) {
+  static Optional<Progress> read(SqlTransaction transaction, Materialization view, Guard guard) {
     return StateRows.get(transaction, view, List.of(ID), guard)
         .get(0)
         .map(

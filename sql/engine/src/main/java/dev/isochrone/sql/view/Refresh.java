@@ -21,8 +21,8 @@ import dev.isochrone.sql.schema.Protection.Flag;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.RowWriter;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +37,7 @@ public final class Refresh {
   private final Context context;
   private final Table table;
   private final Materialization view;
-  private final SessionTransaction transaction;
+  private final SqlTransaction transaction;
   private final RowWriter writer;
   private long count;
 
@@ -46,7 +46,7 @@ public final class Refresh {
     this.context = context;
     this.table = table;
     this.view = table.materialization().orElseThrow();
-    this.transaction = (SessionTransaction) context.transaction();
+    this.transaction = context.transaction();
     this.writer = RowWriter.forRefresh(library, context);
   }
 
@@ -77,16 +77,16 @@ public final class Refresh {
   private void replaceRows() {
     checkSources(context, table);
     Optional<Progress> unused = Progress.read(transaction, view, Guard.LOCK);
-    transaction.nextStatement();
+    transaction.statement().renew();
     transaction.truncate(Set.of(table));
     // The query needs a snapshot of its own, which suits the homes of its tables.
-    transaction.nextStatement();
+    transaction.statement().renew();
     int lineage = context.store().lineage();
     int sourceId = 0;
     if (view.isContinuous()) {
       Incremental query = Incremental.of(library, context, view);
       sourceId = query.source().spec().id();
-      if (transaction.hasHeld(query.source().spec())) {
+      if (transaction.table(query.source().spec()).isHeld()) {
         throw SqlException.notSupported(
                 "filling a continuous view in a transaction that has written its source")
             .withHint("Commit first.");
@@ -99,7 +99,10 @@ public final class Refresh {
           .forEachRemaining(rows -> count += writer.insert(table, rows).size());
     }
     HlcTimestamp moment =
-        transaction.moment().orElseGet(() -> HlcTimestamp.of(context.now().toEpochMilli(), 0));
+        transaction
+            .snapshot()
+            .moment()
+            .orElseGet(() -> HlcTimestamp.of(context.now().toEpochMilli(), 0));
     fillState(List.of(new Progress(moment, Bytes.EMPTY, sourceId, lineage).toRow()));
   }
 
@@ -130,6 +133,6 @@ public final class Refresh {
   }
 
   private void fillState(List<StoreTransaction.Row> rows) {
-    rows.forEach(row -> transaction.put(view.state().spec(), row));
+    rows.forEach(row -> transaction.table(view.state().spec()).put(row));
   }
 }

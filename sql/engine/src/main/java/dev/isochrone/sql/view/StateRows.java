@@ -21,6 +21,7 @@ import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.spill.ValueCodec;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,9 +58,10 @@ public final class StateRows {
   }
 
   static List<Optional<List<?>>> get(
-      StoreTransaction transaction, Materialization view, List<UUID> ids, Guard guard) {
+      SqlTransaction transaction, Materialization view, List<UUID> ids, Guard guard) {
     return transaction
-        .get(view.state().spec(), Lists.transform(ids, StateRows::key), guard)
+        .table(view.state().spec())
+        .get(Lists.transform(ids, StateRows::key), guard)
         .stream()
         .map(found -> found.<List<?>>map(StateRows::values))
         .toList();

@@ -9,10 +9,9 @@ import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Workspace;
-import dev.isochrone.sql.write.SessionTransaction;
 import java.time.Duration;
 import java.util.function.Function;
 
@@ -28,7 +27,7 @@ public final class ViewKeeper {
   /** The context of a transaction that no session runs. */
   @FunctionalInterface
   public interface Contexts {
-    Context of(Store store, StoreTransaction transaction, StoreLocks locks, TableName table);
+    Context of(Store store, SqlTransaction transaction, StoreLocks locks, TableName table);
   }
 
   private final Library library;
@@ -92,7 +91,7 @@ public final class ViewKeeper {
   }
 
   private <T> T inTransaction(Table view, Function<Context, T> work) {
-    StoreTransaction transaction = SessionTransaction.beginOwn(store, workspace, checkCancelled);
+    SqlTransaction transaction = SqlTransaction.begin(store, workspace, checkCancelled);
     Context context = contexts.of(store, transaction, store.locks(), view.spec().name());
     try {
       T result = work.apply(context);

@@ -21,9 +21,9 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.view.Incremental.Share;
 import dev.isochrone.sql.write.RowWriter;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public final class ViewStep {
   private final Context context;
   private final Table table;
   private final Materialization view;
-  private final StoreTransaction transaction;
+  private final SqlTransaction transaction;
   private final Incremental query;
 
   /** The changed rows of the source, as they were before the first change and after the last. */
@@ -119,9 +119,9 @@ public final class ViewStep {
         || !tryLock(context, table)) {
       return Result.IDLE;
     }
-    transaction.nextStatement();
+    transaction.statement().renew();
     apply();
-    transaction.put(view.state().spec(), reached.toRow());
+    transaction.table(view.state().spec()).put(reached.toRow());
     return after.isEmpty() ? Result.IDLE : Result.APPLIED;
   }
 
@@ -200,9 +200,9 @@ public final class ViewStep {
       states = minus == null ? states : Incremental.add(states, minus.values(), -1);
       states = plus == null ? states : Incremental.add(states, plus.values(), 1);
       if (query.hasEnded(states)) {
-        transaction.delete(view.state().spec(), StateRows.key(group));
+        transaction.table(view.state().spec()).delete(StateRows.key(group));
       } else {
-        transaction.put(view.state().spec(), StateRows.row(group, states));
+        transaction.table(view.state().spec()).put(StateRows.row(group, states));
         sums.put(
             group, new Share(group, requireNonNull(plus == null ? minus : plus).keys(), states));
       }

@@ -10,7 +10,8 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.spill.PrivateRows;
 import dev.isochrone.sql.spill.Scratch;
-import dev.isochrone.sql.store.StoreTransaction.Order;
+import dev.isochrone.sql.store.RowScan;
+import dev.isochrone.sql.store.RowScan.Order;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.store.StoreTransaction.Write;
 import java.util.ArrayList;
@@ -49,18 +50,8 @@ public record Overlay(PrivateRows rows, boolean isWhole) {
     return found;
   }
 
-  public Iterator<Row> scan(List<ScanRange> ranges, long mark, Supplier<Iterator<Row>> stored) {
-    return Iterators.concat(sources(ranges, ScanDirection.ASCENDING, mark, stored).iterator());
-  }
-
-  public Iterator<Row> scanInOrder(
-      List<ScanRange> ranges, Order order, long mark, Supplier<Iterator<Row>> stored) {
-    return Iterators.mergeSorted(
-        sources(ranges, order.direction(), mark, stored), order.comparator());
-  }
-
-  private List<Iterator<Row>> sources(
-      List<ScanRange> ranges, ScanDirection direction, long mark, Supplier<Iterator<Row>> stored) {
+  public Iterator<Row> scan(RowScan scan, long mark, Supplier<Iterator<Row>> stored) {
+    ScanDirection direction = scan.order().map(Order::direction).orElse(ScanDirection.ASCENDING);
     List<Iterator<Row>> sources = new ArrayList<>();
     if (!isWhole) {
       sources.add(
@@ -68,13 +59,15 @@ public record Overlay(PrivateRows rows, boolean isWhole) {
               ? stored.get()
               : Iterators.filter(stored.get(), row -> rows.find(row.key(), mark).isEmpty()));
     }
-    for (ScanRange range : ranges) {
+    for (ScanRange range : scan.ranges()) {
       sources.add(
           Iterators.transform(
               Iterators.filter(rows.scan(range, direction, mark), Overlay::isPut),
               put -> new Row(put.key(), put.document().orElseThrow())));
     }
-    return sources;
+    return scan.order().isPresent()
+        ? Iterators.mergeSorted(sources, scan.order().get().comparator())
+        : Iterators.concat(sources.iterator());
   }
 
   /** What a commit must store, with the writes from before the table was closed. */

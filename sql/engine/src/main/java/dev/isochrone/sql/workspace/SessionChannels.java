@@ -81,7 +81,7 @@ public final class SessionChannels {
   }
 
   public void listen(SessionActivity session, int database, String channel) {
-    Listeners listeners = store.notifications().listen();
+    Listeners listeners = store.listen();
     if (wanted.size() >= CHANNELS_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
           "a session can listen on at most %s channels", CHANNELS_MAX);
@@ -118,9 +118,7 @@ public final class SessionChannels {
   @CanIgnoreReturnValue
   public Optional<TableSpec> flush(StoreTransaction transaction) {
     Optional<TableSpec> queue =
-        unsent.isEmpty()
-            ? Optional.empty()
-            : store.notifications().write(transaction, unsent, domains);
+        unsent.isEmpty() ? Optional.empty() : transaction.notify(unsent, domains);
     restore(new Mark(wanted, 0));
     return queue;
   }

@@ -21,6 +21,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.spill.PrivateRows;
 import dev.isochrone.sql.spill.Scratch;
+import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.LockName;
@@ -29,10 +30,13 @@ import dev.isochrone.sql.store.StagedCommit;
 import dev.isochrone.sql.store.StagedCommit.Role;
 import dev.isochrone.sql.store.StagedCommit.Upload;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Write;
+import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
 import dev.isochrone.sql.syntax.LockMode;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,14 +54,7 @@ import org.jspecify.annotations.Nullable;
  * What the open transaction of a session has beyond an ordinary transaction of the store: its edits
  * of the schema, the tables that it has closed, and their rows. Not thread-safe.
  *
- * <pre>
- *   table                    its rows are                          the commit uploads
- *   open                     in the store, and its transaction     a patch, if it is staged
- *   closed                   there, and in an overlay              a patch
- *   truncated or rewritten   in an overlay                         a replacement
- *   new                      in an overlay                         a new table
- *   temporary                in an overlay that stays              nothing
- * </pre>
+ * <p>The overview of the package {@code transaction} says which rows are here.
  */
 public final class Workspace {
 
@@ -70,6 +67,8 @@ public final class Workspace {
       int domainSteps,
       SessionChannels.Mark channels,
       Strays strays) {}
+
+  private static final Schema NO_TABLES = Schema.of(new StoredTables(0, List.of()));
 
   private final Store store;
   private final Supplier<Schema> committed;
@@ -117,6 +116,21 @@ public final class Workspace {
     this.notices = notices;
     this.domainLog = new DomainLog(store, this);
     this.channels = new SessionChannels(store);
+  }
+
+  /** A workspace that stays empty: it knows no table, and has no files. */
+  public static Workspace none(Store store) {
+    return new Workspace(
+        store,
+        () -> NO_TABLES,
+        () -> new Scratch(Workspace::noFile, 0),
+        new SessionLocks(StoreLocks.IGNORED, () -> Duration.ZERO, () -> {}),
+        () -> {},
+        notice -> {});
+  }
+
+  private static SpillFile noFile() {
+    throw new IllegalStateException("this workspace takes no rows");
   }
 
   /** An empty workspace for a transaction beside that of the session. */
@@ -403,9 +417,8 @@ public final class Workspace {
     temporary.sequences().retain(mark.definitions().schema());
   }
 
-  /** The same, but it opens the tables that were closed since. */
-  public void rollBackTo(Mark mark) {
-    undo(mark);
+  /** Opens the tables that were closed after a mark. Their writes must be undone. */
+  public void reopenSince(Mark mark) {
     List<TableSpec> later = closed.values().stream().skip(mark.closedCount()).toList();
     if (!later.isEmpty()) {
       later.forEach(table -> closed.remove(table.id()));
@@ -431,7 +444,7 @@ public final class Workspace {
     List<Upload> all =
         last.schema().stored().withIds(Sets.union(used, overlays.keySet())).stream()
             .filter(table -> !Temporary.has(table))
-            .map(table -> uploadOf(table, () -> transaction.written(last.stored(table))))
+            .map(table -> uploadOf(table, () -> transaction.table(last.stored(table)).written()))
             .toList();
     boolean isPatching =
         all.stream()

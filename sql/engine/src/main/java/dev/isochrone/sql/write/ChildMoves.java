@@ -13,6 +13,7 @@ import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.transaction.PendingChecks;
 import dev.isochrone.sql.workspace.Strays;
 import java.util.HashMap;
 import java.util.Iterator;

@@ -20,8 +20,8 @@ record ChildSearch(Context context, Reference reference) {
     TableReader reader = new TableReader(context.transaction(), context);
     return context
         .transaction()
+        .table(reference.parent().spec())
         .searchChildren(
-            reference.parent().spec(),
             HomeKeys.replicas(reference.parent(), parents.stream().map(RowCodec::keyOf).toList()),
             reference.child().spec(),
             guard -> isInForce() && hasMissedChildren(parents, reader, guard));

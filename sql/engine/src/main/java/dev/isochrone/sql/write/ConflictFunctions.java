@@ -121,6 +121,7 @@ public record ConflictFunctions(Context context, Table table) {
     MultiMasterStore store =
         context
             .transaction()
+            .stored()
             .multiMaster()
             .filter(any -> table.spec().isMultiMaster())
             .orElseThrow(
@@ -150,8 +151,10 @@ public record ConflictFunctions(Context context, Table table) {
     context.authority().current().require(table.object(), Privilege.UPDATE, Privilege.DELETE);
     try {
       ByteReader in = new ByteReader(id);
-      return context.transaction() instanceof SessionTransaction session
-          && session.keepSibling(table.spec(), KeyTuple.decode(in.bytes()), in.bytes(), in.u16());
+      return context
+          .transaction()
+          .table(table.spec())
+          .keepSibling(KeyTuple.decode(in.bytes()), in.bytes(), in.u16());
     } catch (FormatException e) {
       throw invalidId();
     }

@@ -64,7 +64,7 @@ public record Deletable(List<Key> locked, int referenced) {
     List<@Nullable Object[]> rows = new ArrayList<>();
     Streams.forEachPair(
         keys.stream(),
-        context.transaction().get(table.spec(), keys, Guard.NONE).stream(),
+        context.transaction().table(table.spec()).get(keys, Guard.NONE).stream(),
         (key, stored) ->
             stored.ifPresent(
                 document -> rows.add(table.codec().decode(key, Chunks.withNulls(document)))));

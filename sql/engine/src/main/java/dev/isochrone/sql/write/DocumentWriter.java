@@ -33,11 +33,11 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.ChunkReader;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
+import dev.isochrone.sql.transaction.ChunkReader;
 import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -126,7 +126,8 @@ public final class DocumentWriter {
     Table table = table(spec);
     List<Key> keys = List.copyOf(documents.keySet());
     List<Key> replicas = HomeKeys.replicas(table, keys);
-    List<Optional<Document>> stored = context.transaction().get(table.spec(), keys, Guard.LOCK);
+    List<Optional<Document>> stored =
+        context.transaction().table(table.spec()).get(keys, Guard.LOCK);
     // A batch can edit each row only once, and must fit the heap.
     if (Set.copyOf(replicas).size() < replicas.size()
         || Triggers.runsStatements(context, table)
@@ -177,7 +178,7 @@ public final class DocumentWriter {
   /** Locks rows without a wait. Returns false if another transaction holds one of them. */
   public boolean tryLock(TableSpec spec, List<Key> keys) {
     List<Key> all = HomeKeys.replicas(table(spec), keys).stream().distinct().toList();
-    return context.transaction().lock(spec, all, RowLockMode.WRITE, LockWait.NOWAIT).stream()
+    return context.transaction().table(spec).lock(all, RowLockMode.WRITE, LockWait.NOWAIT).stream()
         .noneMatch(LockedRow::isSkipped);
   }
 
@@ -197,7 +198,8 @@ public final class DocumentWriter {
     lockReplicas(table.spec(), List.of(key));
     return context
         .transaction()
-        .lock(table.spec(), List.of(key), RowLockMode.KEY_WRITE, LockWait.WAIT)
+        .table(table.spec())
+        .lock(List.of(key), RowLockMode.KEY_WRITE, LockWait.WAIT)
         .get(0)
         .document()
         .map(stored -> chunks(table).find(key, stored).orElseGet(() -> Chunks.withNulls(stored)))

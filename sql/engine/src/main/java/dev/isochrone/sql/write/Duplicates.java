@@ -13,8 +13,8 @@ import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.LockedRow;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the row that has the unique values of a new one. The writer of that row may need its index
  * entries, so this class holds none of them while it waits for the row.
  */
-record Duplicates(StoreTransaction transaction, Table table) {
+record Duplicates(SqlTransaction transaction, Table table) {
   /** A key of the table, or a unique entry of an index. */
   private record Value(Index index, Key key) {
     TableSpec spec() {
@@ -67,7 +67,7 @@ record Duplicates(StoreTransaction transaction, Table table) {
           return holder;
         }
       }
-    } while (transaction.canUnlock(table.spec()) && !claim(values, arbiters));
+    } while (transaction.table(table.spec()).canUnlock() && !claim(values, arbiters));
     return Optional.empty();
   }
 
@@ -87,11 +87,13 @@ record Duplicates(StoreTransaction transaction, Table table) {
                 .filter(entry -> EntryCodec.isUnique(entry) && KeyValues.fits(entry))
                 .toList();
         transaction
-            .prefetch(index.entries().spec(), entries)
+            .table(index.entries().spec())
+            .prefetch(entries)
             .forEach(entry -> keys.add(EntryCodec.rowOf(entry)));
       }
     }
-    var unused = transaction.prefetch(table.spec(), keys.stream().filter(KeyValues::fits).toList());
+    var unused =
+        transaction.table(table.spec()).prefetch(keys.stream().filter(KeyValues::fits).toList());
   }
 
   /** Locks all values in the order of an insert, or none if a row has taken that of an arbiter. */
@@ -146,7 +148,7 @@ record Duplicates(StoreTransaction transaction, Table table) {
     LockedRow entry = lock(value, RowLockMode.WRITE);
     boolean isLeftOver =
         !entry.isNew()
-            || !transaction.canUnlock(table.spec())
+            || !transaction.table(table.spec()).canUnlock()
             || rowOf(value.key(), entry)
                 .filter(row -> peek(row).filter(hasEntry).isEmpty())
                 .isPresent();
@@ -159,7 +161,10 @@ record Duplicates(StoreTransaction transaction, Table table) {
   /** The newest version of a row, without waiting for its holder. */
   private Optional<@Nullable Object[]> peek(Key row) {
     LockedRow newest =
-        transaction.lock(table.spec(), List.of(row), RowLockMode.NONE, LockWait.SKIP_LOCKED).get(0);
+        transaction
+            .table(table.spec())
+            .lock(List.of(row), RowLockMode.NONE, LockWait.SKIP_LOCKED)
+            .get(0);
     return new RowLocker(transaction, table).decode(row, newest);
   }
 
@@ -168,10 +173,10 @@ record Duplicates(StoreTransaction transaction, Table table) {
   }
 
   private LockedRow lock(Value value, RowLockMode mode) {
-    return transaction.lock(value.spec(), List.of(value.key()), mode, LockWait.WAIT).get(0);
+    return transaction.table(value.spec()).lock(List.of(value.key()), mode, LockWait.WAIT).get(0);
   }
 
   private void unlock(Value value) {
-    transaction.unlock(value.spec(), List.of(value.key()));
+    transaction.table(value.spec()).unlock(List.of(value.key()));
   }
 }

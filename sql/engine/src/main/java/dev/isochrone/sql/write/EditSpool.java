@@ -38,10 +38,8 @@ final class EditSpool implements AutoCloseable {
   }
 
   void add(RowEdit edit) {
-    // Only sessions release their memory. Other transactions keep the limits of an ordinary commit.
-    if (spilled == null
-        && bytes > batchBytesMax
-        && context.transaction() instanceof SessionTransaction) {
+    // Nothing releases the memory of a bounded transaction, but its limits keep it small.
+    if (spilled == null && bytes > batchBytesMax && !context.transaction().isBounded()) {
       spilled = open(context.memory());
       first.forEach(spilled::add);
       first.clear();

@@ -17,11 +17,12 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.DomainWork;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
+import dev.isochrone.sql.transaction.PendingChecks;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
@@ -139,7 +140,7 @@ final class ForeignKeys {
                 .isPresent();
     // During an upgrade or in a closed table, the removal of a parent may not learn that its child
     // has another key.
-    boolean hidesNewKeys = !context.transaction().canUnlock(reference.child().spec());
+    boolean hidesNewKeys = !context.transaction().table(reference.child().spec()).canUnlock();
     boolean isHomeKey = reference.isHomeKey(schema);
     // The parents of these children are locked and followed, but may be missing.
     List<@Nullable Object[]> rekeyed = new ArrayList<>();
@@ -166,7 +167,7 @@ final class ForeignKeys {
     var unused = lockParents(reference, rekeyed);
     // Many children wait in the log too, which bounds the memory of COPY.
     if (writer.isDeferred(check)
-        || (children.size() >= PendingChecks.BATCH_ROWS_MAX && writer.pending().isPresent())) {
+        || (children.size() >= CheckRunner.BATCH_ROWS_MAX && writer.pending().isPresent())) {
       writer.postpone(check, children);
       children.clear();
     }
@@ -291,23 +292,23 @@ final class ForeignKeys {
   }
 
   /** Closes the child table if the search for the children of so many parents is too large. */
-  static void closeChildrenOfMany(StoreTransaction transaction, Reference reference, long parents) {
-    if (parents > VALIDATED_PARENTS_MAX && transaction.isClosed(reference.parent().spec())) {
-      transaction.enlarge(List.of(reference.child().spec()));
-      transaction.nextStatement();
+  static void closeChildrenOfMany(SqlTransaction transaction, Reference reference, long parents) {
+    if (parents > VALIDATED_PARENTS_MAX
+        && transaction.table(reference.parent().spec()).isClosed()) {
+      transaction.table(reference.child().spec()).liftLimits();
+      transaction.statement().renew();
     }
   }
 
   /** Lets the commit fail if other residency domains have children. No action can reach those. */
   private void checkOtherDomains(Reference reference, EditSpool changes) {
     Table child = reference.child();
-    if (!(context.transaction() instanceof SessionTransaction session)
-        || changes.size() > VALIDATED_PARENTS_MAX) {
+    if (context.transaction().isBounded() || changes.size() > VALIDATED_PARENTS_MAX) {
       throw SqlException.notSupported(
           "removing keys of \"%s\" outside SQL, or more than %s at once, because \"%s\" refers to them from several residency domains"
               .formatted(reference.parent().name(), VALIDATED_PARENTS_MAX, child.name()));
     }
-    session.enlarge(List.of(child.spec()));
+    context.transaction().table(child.spec()).liftLimits();
     List<List<?>> keys = new ArrayList<>();
     forParents(
         changes,
@@ -318,7 +319,7 @@ final class ForeignKeys {
             DomainWork.Kind.REQUIRE_UNREFERENCED,
             child.oid(),
             List.of((long) reference.key().number(), keys));
-    session.domainLog().run(child, List.of(task), () -> {});
+    context.workspace().domainLog().run(child, List.of(task), () -> {});
   }
 
   private static void forParents(EditSpool changes, Consumer<List<@Nullable Object[]>> action) {
@@ -408,7 +409,7 @@ final class ForeignKeys {
 
   /** Returns a child as it is once a transaction that is removing it has ended. */
   private Optional<@Nullable Object[]> awaitRemoval(RowLocker locker, @Nullable Object[] child) {
-    if (!context.transaction().canUnlock(locker.table().spec())) {
+    if (!context.transaction().table(locker.table().spec()).canUnlock()) {
       return Optional.of(child);
     }
     Optional<@Nullable Object[]> now =

@@ -18,10 +18,10 @@ import dev.isochrone.sql.schema.IndexTokens;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
-import dev.isochrone.sql.store.WriteBatcher;
+import dev.isochrone.sql.transaction.SqlTransaction;
+import dev.isochrone.sql.transaction.WriteBatcher;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,11 +42,11 @@ import org.jspecify.annotations.Nullable;
 public final class IndexWriter {
   private final Index index;
   private final TableSpec spec;
-  private final StoreTransaction transaction;
+  private final SqlTransaction transaction;
   private final Context context;
   private final TableReader reader;
 
-  public IndexWriter(Index index, StoreTransaction transaction, Context context) {
+  public IndexWriter(Index index, SqlTransaction transaction, Context context) {
     this.index = index;
     this.spec = index.entries().spec();
     this.transaction = transaction;
@@ -101,7 +101,7 @@ public final class IndexWriter {
   private List<@Nullable Object[]> writeProvisionally(List<RowEdit> changes, RowEdit.Phase phase) {
     List<@Nullable Object[]> duplicates = new ArrayList<>();
     writeOwn(changes, phase, duplicates::add);
-    WriteBatcher batcher = new WriteBatcher(transaction, spec);
+    WriteBatcher batcher = new WriteBatcher(transaction.table(spec));
     for (@Nullable Object[] row : duplicates) {
       batcher.put(
           provisional(index.entry(row).orElseThrow())
@@ -115,7 +115,7 @@ public final class IndexWriter {
   void settle(List<Key> keys) {
     List<@Nullable Object[]> rows =
         reader.get(index.table(), keys, Guard.NONE).stream().flatMap(Optional::stream).toList();
-    WriteBatcher batcher = new WriteBatcher(transaction, spec);
+    WriteBatcher batcher = new WriteBatcher(transaction.table(spec));
     for (Index each : index.withClaims()) {
       rows.forEach(
           row ->
@@ -213,7 +213,7 @@ public final class IndexWriter {
       }
     }
     Map<Key, Key> holders = lock(Iterables.concat(removed, added));
-    WriteBatcher batcher = new WriteBatcher(transaction, spec);
+    WriteBatcher batcher = new WriteBatcher(transaction.table(spec));
     for (Row entry : removed) {
       // While the index is being filled, the entry may name a duplicate of this row.
       if (!EntryCodec.isUnique(entry.key())
@@ -236,7 +236,7 @@ public final class IndexWriter {
           continue;
         } else if (index.isClaims()) {
           // The commit must depend on the holder's absence, or a failover could bring it back.
-          var unused = transaction.get(index.spec(), List.of(holder), Guard.LOCK);
+          var unused = transaction.table(index.spec()).get(List.of(holder), Guard.LOCK);
         }
       }
       batcher.put(entry);
@@ -249,7 +249,7 @@ public final class IndexWriter {
    * can swap keys.
    */
   private void writeTokens(List<RowEdit> changes, RowEdit.Phase phase) {
-    WriteBatcher batcher = new WriteBatcher(transaction, spec);
+    WriteBatcher batcher = new WriteBatcher(transaction.table(spec));
     List<@Nullable Object[]> arrivals = new ArrayList<>();
     for (RowEdit change : changes) {
       @Nullable Object[] before = change.before();
@@ -315,7 +315,7 @@ public final class IndexWriter {
     if (!keys.isEmpty()) {
       Streams.forEachPair(
           keys.stream(),
-          transaction.get(spec, keys, Guard.LOCK).stream(),
+          transaction.table(spec).get(keys, Guard.LOCK).stream(),
           (key, found) ->
               found.ifPresent(
                   document -> holders.put(key, EntryCodec.rowOf(new Row(key, document)))));
@@ -328,11 +328,12 @@ public final class IndexWriter {
    * the first read takes no lock, because a writer of that row may be waiting for the entry.
    */
   private boolean holds(Key row, Key entry) {
-    if (transaction.canUnlock(spec)) {
+    if (transaction.table(spec).canUnlock()) {
       return new Duplicates(transaction, index.table()).isTaken(index, entry);
     }
     // The snapshot still has a row that another part of this statement has deleted.
-    return (!transaction.isHidden(index.spec(), row) && read(row, entry, Guard.NONE).isPresent())
+    return (!transaction.table(index.spec()).isHidden(row)
+            && read(row, entry, Guard.NONE).isPresent())
         || read(row, entry, Guard.LOCK).isPresent();
   }
 

@@ -9,8 +9,8 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.SessionChannels;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class Notifications {
       return "NOTIFY";
     } else if (statement instanceof Control.Listen listen) {
       requireLevel(context);
-      if (!(context.transaction() instanceof SessionTransaction)) {
+      if (context.transaction().isBounded()) {
         throw SqlException.notSupported("LISTEN outside a session");
       }
       channelsOf(context)
@@ -73,14 +73,15 @@ public final class Notifications {
     SessionChannels channels = channelsOf(context);
     channels.add(
         new Notification(context.schema().database().oid(), session.pid(), channel, payload));
-    if (!(context.transaction() instanceof SessionTransaction)) {
-      channels.flush(context.transaction()); // The engine does not see the commits of gRPC.
+    if (context.transaction().isBounded()) {
+      // The engine does not see the commits of gRPC.
+      channels.flush(context.transaction().stored());
     }
   }
 
   /** Begins the transaction, whose savepoints and end the channels follow. */
   private static SessionChannels channelsOf(Context context) {
-    StoreTransaction unused = context.transaction();
+    SqlTransaction unused = context.transaction();
     return context.workspace().channels();
   }
 

@@ -25,11 +25,15 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.ChunkWriter;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Constraint.Action;
+import dev.isochrone.sql.transaction.ChunkWriter;
+import dev.isochrone.sql.transaction.ConstraintId;
+import dev.isochrone.sql.transaction.PendingChecks;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.workspace.Nesting;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -180,7 +184,7 @@ public final class RowWriter {
    */
   public void prefetchConflicts(
       Table planned, List<@Nullable Object[]> rows, List<Index> arbiters) {
-    if (rows.size() > 1 && context.transaction().isClosed(planned.spec())) {
+    if (rows.size() > 1 && context.transaction().table(planned.spec()).isClosed()) {
       Table table = writable(planned);
       new Duplicates(context.transaction(), table)
           .prefetch(
@@ -237,7 +241,7 @@ public final class RowWriter {
   }
 
   Optional<PendingChecks> pending() {
-    return SessionTransaction.checksOf(context.transaction());
+    return context.transaction().checks();
   }
 
   boolean isDeferred(PendingChecks.Check check) {
@@ -246,7 +250,7 @@ public final class RowWriter {
 
   /** Leaves a check to {@link #pending}, which must be present. */
   void postpone(PendingChecks.Check check, List<@Nullable Object[]> rows) {
-    pending().orElseThrow().add(library, context, check, rows);
+    new CheckRunner(library, context, pending().orElseThrow()).add(check, rows);
   }
 
   /** Runs a postponed check, unless its constraint was dropped with the table at its other end. */
@@ -303,7 +307,7 @@ public final class RowWriter {
   private KeyPart hiddenKey(Table table) {
     UUID last = lastHiddenKey;
     lastHiddenKey =
-        (last != null && context.transaction().isClosed(table.spec()))
+        (last != null && context.transaction().table(table.spec()).isClosed())
             ? new UUID(last.getMostSignificantBits(), last.getLeastSignificantBits() + 1)
             : new UUID(context.random(), context.random());
     return new KeyPart.Uuid(lastHiddenKey);
@@ -331,7 +335,7 @@ public final class RowWriter {
 
   void apply(Table planned, List<RowEdit> changes, RowEdit.Phase phase) {
     Table table = writable(planned);
-    StoreTransaction transaction = context.transaction();
+    SqlTransaction transaction = context.transaction();
     homes.forgetParents(this::isEditedWithin);
     homes.onEdits(table, changes);
     if (phase.removes()) {
@@ -411,7 +415,7 @@ public final class RowWriter {
 
   private void removeRows(Table table, List<RowEdit> changes) {
     lockKeys(table, changes);
-    ChunkWriter batcher = new ChunkWriter(context.store(), context.transaction(), table.spec());
+    ChunkWriter batcher = new ChunkWriter(context.transaction(), table.spec());
     for (RowEdit change : changes) {
       if (change.before() != null && change.affectsKey()) {
         batcher.delete(HomeKeys.replicas(table, RowCodec.keyOf(change.before())));
@@ -428,7 +432,7 @@ public final class RowWriter {
       }
     }
     claimKeys(table, arriving);
-    ChunkWriter batcher = new ChunkWriter(context.store(), context.transaction(), table.spec());
+    ChunkWriter batcher = new ChunkWriter(context.transaction(), table.spec());
     for (RowEdit change : changes) {
       if (change.after() != null) {
         put(batcher, table, change.after());
@@ -458,9 +462,9 @@ public final class RowWriter {
         }
       }
     }
-    if (!rows.isEmpty() && !context.transaction().isClosed(table.spec())) {
+    if (!rows.isEmpty() && !context.transaction().table(table.spec()).isClosed()) {
       new RowLocker(context.transaction(), table).lockKeys(rows);
-      context.transaction().onKeysChanged(table.spec(), HomeKeys.replicas(table, former));
+      context.transaction().table(table.spec()).onKeysChanged(HomeKeys.replicas(table, former));
     }
   }
 
@@ -493,7 +497,7 @@ public final class RowWriter {
    */
   private void lockWithClaims(Table table, List<@Nullable Object[]> rows) {
     Index claims = table.primary().claims().orElse(null);
-    if (claims == null || !context.transaction().canUnlock(table.spec())) {
+    if (claims == null || !context.transaction().table(table.spec()).canUnlock()) {
       return;
     }
     List<Key> keys = Lists.transform(rows, RowCodec::keyOf);

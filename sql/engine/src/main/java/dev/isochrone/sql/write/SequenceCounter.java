@@ -21,6 +21,7 @@ import dev.isochrone.sql.schema.Stripes;
 import dev.isochrone.sql.store.Setbacks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.PrivateSchema;
 import java.util.List;
 import java.util.Map;
@@ -88,9 +89,8 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
     long steps =
         Math.max(definition.blockSteps(), Math.min(lead(), (long) wanted * definition.stripes()));
     WriteConcern concern = lead() == 0 ? WriteConcern.STANDBYS : WriteConcern.HOME;
-    StoreTransaction transaction =
-        SessionTransaction.beginOwn(context.store(), concern, context::checkCancelled);
-    try {
+    try (var transaction =
+        SqlTransaction.beginBounded(context.store(), concern, context::checkCancelled)) {
       State state = read(transaction, Guard.LOCK);
       long first = sequence.first(state.position());
       long further = Math.min(steps - 1, definition.stepsAfter(first));
@@ -112,8 +112,6 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
       throw e.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN
           ? unconfirmed(String.valueOf(e.getMessage()))
           : e;
-    } finally {
-      transaction.rollBack();
     }
   }
 
@@ -153,11 +151,12 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
     return sequence.definition().increment() > 0 ? value : ~value;
   }
 
-  State read(StoreTransaction transaction, Guard guard) {
+  State read(SqlTransaction transaction, Guard guard) {
     SequenceDefinition definition = sequence.definition();
     State stored =
         transaction
-            .get(sequence.spec(), List.of(key()), guard)
+            .table(sequence.spec())
+            .get(List.of(key()), guard)
             .get(0)
             .filter(row -> row.getLong(GENERATION) >= definition.restart().generation())
             .map(this::decode)
@@ -198,7 +197,7 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
   }
 
   /** Counts the steps of a block, after a checkpoint if one is due. The row must be locked. */
-  private State spend(StoreTransaction transaction, State state, long steps) {
+  private State spend(SqlTransaction transaction, State state, long steps) {
     if (lead() == 0) {
       return state;
     } else if (state.spent() + steps <= lead()) {
@@ -214,13 +213,16 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
       }
     }
     // Unlike this node's clock, a new snapshot is never older than the row.
-    transaction.nextStatement();
-    var unused = transaction.get(sequence.spec(), List.of(key()), Guard.NONE);
+    transaction.statement().renew();
+    var unused = transaction.table(sequence.spec()).get(List.of(key()), Guard.NONE);
     return new State(
-        state.position(), state.setbacks(), steps, transaction.moment().orElseThrow().packed());
+        state.position(),
+        state.setbacks(),
+        steps,
+        transaction.snapshot().moment().orElseThrow().packed());
   }
 
-  void write(StoreTransaction transaction, State state, long last) {
+  void write(SqlTransaction transaction, State state, long last) {
     Document counter =
         Document.of(
             Map.of(
@@ -229,7 +231,7 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
                 SETBACKS, state.setbacks(),
                 SPENT, state.spent(),
                 CHECKPOINT, state.checkpoint()));
-    transaction.put(sequence.spec(), new StoreTransaction.Row(key(), counter));
+    transaction.table(sequence.spec()).put(new StoreTransaction.Row(key(), counter));
   }
 
   private SqlException unconfirmed(String detail) {

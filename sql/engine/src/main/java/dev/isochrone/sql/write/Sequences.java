@@ -23,9 +23,9 @@ import dev.isochrone.sql.schema.Stripes;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Setbacks;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.PrivateSequences;
 import java.util.List;
 import java.util.Optional;
@@ -182,17 +182,14 @@ public final class Sequences {
       return own.get().position(sequence);
     }
     checkReachable(context, sequence);
-    StoreTransaction transaction =
-        SessionTransaction.beginOwn(context.store(), WriteConcern.HOME, context::checkCancelled);
-    try {
+    try (var transaction =
+        SqlTransaction.beginBounded(context.store(), WriteConcern.HOME, context::checkCancelled)) {
       return furthest(context, stored(context, sequence), transaction, Guard.NONE);
-    } finally {
-      transaction.rollBack();
     }
   }
 
   private static SequenceDefinition.Restart furthest(
-      Context context, Sequence sequence, StoreTransaction transaction, Guard guard) {
+      Context context, Sequence sequence, SqlTransaction transaction, Guard guard) {
     SequenceDefinition definition = sequence.definition();
     return SequenceCounter.all(context, sequence).stream()
         .map(counter -> counter.read(transaction, guard).position())
@@ -231,18 +228,15 @@ public final class Sequences {
       return new SequenceDefinition.Restart(
           old.generation(), sequence.definition().later(old.value(), value), /* isCalled= */ true);
     }
-    StoreTransaction transaction =
-        SessionTransaction.beginOwn(
-            context.store(), WriteConcern.STANDBYS, context::checkCancelled);
-    try {
+    try (var transaction =
+        SqlTransaction.beginBounded(
+            context.store(), WriteConcern.STANDBYS, context::checkCancelled)) {
       SequenceCounter.State state = counter.read(transaction, Guard.LOCK);
       SequenceDefinition.Restart position = state.position();
       long last = sequence.definition().later(position.value(), value);
       counter.write(transaction, state, last);
       transaction.commit();
       return new SequenceDefinition.Restart(position.generation(), last, /* isCalled= */ true);
-    } finally {
-      transaction.rollBack();
     }
   }
 
@@ -283,7 +277,7 @@ public final class Sequences {
         };
     SqlObject object = find(context, schema(context), oid, Privilege.UPDATE).object();
     if (Temporary.has(object.spec()) || context.workspace().definitions().involves(object)) {
-      StoreTransaction unused = context.transaction(); // Only its end commits or undoes the edit.
+      SqlTransaction unused = context.transaction(); // Only its end commits or undoes the edit.
 
       context.workspace().edit(any -> {}, edit);
     } else {

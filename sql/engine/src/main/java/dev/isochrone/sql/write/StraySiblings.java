@@ -10,9 +10,9 @@ import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Locality;
 import dev.isochrone.sql.schema.RowCodec;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Strays;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * claims, because the children of one parent share a home. This class looks into the other homes
  * while they can have {@link Strays}, and otherwise reads nothing.
  */
-public record StraySiblings(Index index, StoreTransaction transaction, Context context) {
+public record StraySiblings(Index index, SqlTransaction transaction, Context context) {
   /** Whether only the common home of siblings keeps the values of an index unique. */
   public static boolean concern(Index index) {
     Locality locality = index.table().locality().orElse(null);

@@ -268,7 +268,7 @@ public final class Triggers {
         if (trigger.appliesTo(edit, context)
             && !writer
                 .pending()
-                .map(all -> all.defer(library, context, trigger, edit))
+                .map(all -> new CheckRunner(library, context, all).defer(trigger, edit))
                 .orElse(false)) {
           long number = trigger.part().number();
           numbers.add(number);

@@ -9,7 +9,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
-import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.TestSession;
 import java.util.List;
 import java.util.stream.Stream;
@@ -301,7 +301,7 @@ class UndropTest {
   @CanIgnoreReturnValue
   private List<String> undrop(String name) {
     Context context =
-        engine.context(store, SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {}));
+        engine.context(store, SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {}));
     Undrop undrop = Undrop.run(engine.library(), context, oldest(name));
     return Stream.concat(undrop.notes().stream(), undrop.validate().stream()).toList();
   }

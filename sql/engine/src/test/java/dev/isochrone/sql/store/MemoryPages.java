@@ -45,10 +45,9 @@ final class MemoryPages extends AbstractIterator<Bytes> implements Computation.P
                 .anyMatch(prefix -> prefix.parts().size() == 1);
     this.rows =
         Lists.newArrayList(
-            transaction.scan(
-                computation.table(),
-                isWhole ? List.of(ScanRange.ALL) : computation.ranges(),
-                Guard.NONE));
+            transaction
+                .table(computation.table())
+                .scan(isWhole ? RowScan.ALL : RowScan.of(computation.ranges()), Guard.NONE));
     try {
       this.fragment = Fragment.decode(computation.fragment());
     } catch (FormatException e) {
@@ -99,7 +98,7 @@ final class MemoryPages extends AbstractIterator<Bytes> implements Computation.P
           "the rows are not colocated");
       return Iterators.transform(
           Iterators.filter(
-              transaction.scan(table, ScanRange.of(prefix), Guard.NONE),
+              transaction.table(table).scan(RowScan.of(List.of(ScanRange.of(prefix))), Guard.NONE),
               row -> !Chunks.isChunk(table, row.key())),
           row -> encode(table, row));
     }

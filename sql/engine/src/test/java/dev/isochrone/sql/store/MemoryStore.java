@@ -27,19 +27,19 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.table.DeclaredColumns;
-import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.activity.Backends;
 import dev.isochrone.sql.activity.Listeners;
-import dev.isochrone.sql.activity.Notification;
+import dev.isochrone.sql.activity.LockState;
+import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -183,7 +183,7 @@ public final class MemoryStore implements Store {
 
   @Override
   public boolean isOn(FormatFeature feature) {
-    return feature.isOn(formatLevel);
+    return feature == FormatFeature.ORDERED_READS ? canScanInOrder : feature.isOn(formatLevel);
   }
 
   /** The rows and entries that transactions have taken so far. */
@@ -325,24 +325,91 @@ public final class MemoryStore implements Store {
   }
 
   @Override
-  public StoreNotifications notifications() {
-    return new StoreNotifications() {
-      @Override
-      public Listeners listen() {
-        return listeners;
-      }
+  public Listeners listen() {
+    return listeners;
+  }
 
-      @Override
-      public Optional<TableSpec> write(
-          StoreTransaction transaction,
-          Collection<Notification> notifications,
-          Set<DomainName> domains) {
-        List<Notification> sent = List.copyOf(notifications);
-        ((MemoryTransaction) transaction)
-            .onEnd.add(() -> listeners.deliver(sent, HlcTimestamp.MAX));
-        return Optional.empty();
-      }
-    };
+  @Override
+  public StoreAccess access() {
+    return new OpenAccess();
+  }
+
+  @Override
+  public boolean canDrop(TableSpec table) {
+    return true;
+  }
+
+  @Override
+  public boolean hasSubjects(TableSpec table) {
+    return false;
+  }
+
+  @Override
+  public StoreErasures erasures(Runnable checkCancelled) {
+    throw SqlException.notSupported("an erasure in this store");
+  }
+
+  @Override
+  public boolean isEncrypted() {
+    return false;
+  }
+
+  @Override
+  public void recordDenial(TableSpec table) {}
+
+  @Override
+  public StoreLocks locks() {
+    return StoreLocks.IGNORED;
+  }
+
+  @Override
+  public void admit(NamedLock lock) {}
+
+  @Override
+  public void checkWriter(int tableId) {}
+
+  @Override
+  public void auditRepair(TableSpec table, Runnable commit) {
+    commit.run();
+  }
+
+  @Override
+  public Region userRegion() {
+    return region();
+  }
+
+  @Override
+  public void onTenantWrite(TableSpec tenants, Key tenant) {}
+
+  @Override
+  public boolean canForward() {
+    return false;
+  }
+
+  @Override
+  public Optional<Bytes> forward(
+      Region home, Bytes statement, boolean isWrite, Runnable checkCancelled) {
+    return Optional.empty();
+  }
+
+  @Override
+  public int partitionCount(Region region) {
+    return 1;
+  }
+
+  @Override
+  public ConflictLog conflicts(Runnable checkCancelled) {
+    throw SqlException.notSupported("conflict records in this store");
+  }
+
+  @Override
+  public LockState lockState() {
+    return LockState.NONE;
+  }
+
+  @Override
+  public Backends backends(NodeActivity local, Runnable checkCancelled) {
+    return new LocalBackends(local);
   }
 
   @Override

@@ -5,6 +5,7 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -13,13 +14,19 @@ import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.activity.Notification;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.ObjectDefinition.Entries;
 import dev.isochrone.sql.store.MemoryStore.RowId;
 import dev.isochrone.sql.store.MemoryStore.Version;
+import dev.isochrone.sql.store.RowScan.Order;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,6 +40,8 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,14 +52,12 @@ final class MemoryTransaction implements StoreTransaction {
   /** Encoded keys from {@code from} up to {@code to}, as they were read at a time. */
   private record Read(int table, Bytes from, Bytes to, long time) {}
 
-  private record Savepoint(String name, int undoSize) {}
-
   /** Delivers notifications. A staged commit ends this transaction by a rollback. */
-  final List<Runnable> onEnd = new ArrayList<>();
+  private final List<Runnable> onEnd = new ArrayList<>();
 
   private final MemoryStore store;
   private final Options options;
-  private final Set<Key> largeRows = new HashSet<>();
+
   private final Runnable checkCancelled;
   private final Map<Integer, NavigableMap<Bytes, Optional<Row>>> writes = new HashMap<>();
   private final Set<TableSpec> used = Sets.newIdentityHashSet();
@@ -59,6 +66,7 @@ final class MemoryTransaction implements StoreTransaction {
   private final List<RowId> locked = new ArrayList<>();
   private final Deque<Runnable> undo = new ArrayDeque<>();
   private final Deque<Savepoint> savepoints = new ArrayDeque<>();
+  private final Statement statement = new Statement();
   private @Nullable RowId awaited;
 
   /** The writes that unguarded reads see while later ones are hidden. */
@@ -77,31 +85,26 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   @Override
-  public boolean isStrong() {
-    return StoreTransaction.isStrong(options.level());
+  public Options options() {
+    return options;
   }
 
   @Override
-  public void nextStatement() {
-    store.beforeStatement.run();
-    if (options.isReadCommitted()) {
-      snapshot = -1;
-    }
+  public StoreTable table(TableSpec table) {
+    return new Table(table);
   }
 
   @Override
-  public <T> T hideWrites(Supplier<T> work) {
-    Map<Integer, NavigableMap<Bytes, Optional<Row>>> copy = new HashMap<>();
-    writes.forEach((table, rows) -> copy.put(table, new TreeMap<>(rows)));
-    return seeing(copy, writeCount, work);
+  public StoreStatement statement() {
+    return statement;
   }
 
   @Override
-  public <T> T nest(Supplier<T> statement) {
+  public <T> T nest(Supplier<T> work) {
     long outer = snapshot;
-    nextStatement();
+    statement.renew();
     try {
-      return seeing(writes, Long.MAX_VALUE, statement);
+      return seeing(writes, Long.MAX_VALUE, work);
     } finally {
       snapshot = options.isReadCommitted() ? outer : snapshot;
     }
@@ -121,13 +124,7 @@ final class MemoryTransaction implements StoreTransaction {
     }
   }
 
-  @Override
-  public boolean isHidden(TableSpec table, Key key) {
-    return writeNumbers.getOrDefault(new RowId(table.id(), KeyTuple.encode(key)), 0L) > lastVisible;
-  }
-
-  @Override
-  public List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
+  private List<Optional<Document>> get(TableSpec table, List<Key> keys, Guard guard) {
     synchronized (store) {
       List<Optional<Document>> found = new ArrayList<>();
       for (Key key : keys) {
@@ -149,18 +146,7 @@ final class MemoryTransaction implements StoreTransaction {
     }
   }
 
-  @Override
-  public Iterator<Row> scan(TableSpec table, ScanRange range, Guard guard) {
-    return counted(rowsIn(table, range, guard).iterator());
-  }
-
-  @Override
-  public boolean canScanInOrder(TableSpec table) {
-    return store.canScanInOrder;
-  }
-
-  @Override
-  public Iterator<Row> scanInOrder(
+  private Iterator<Row> scanInOrder(
       TableSpec table, List<ScanRange> ranges, Order order, Guard guard) {
     Preconditions.checkState(store.canScanInOrder);
     List<Iterator<Row>> each = new ArrayList<>();
@@ -194,37 +180,21 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   @Override
-  public boolean isValidated() {
-    return isStrong() && !options.isReadCommitted();
+  public void lockAhead(Map<TableSpec, List<Key>> keys) {}
+
+  @Override
+  public void setLockTimeout(Duration timeout) {}
+
+  @Override
+  public Optional<MultiMasterStore> multiMaster() {
+    return Optional.empty();
   }
 
   @Override
-  public void announce(Map<TableSpec, List<ScanRange>> announced) {}
-
-  @Override
-  public boolean canCompute(TableSpec table) {
-    return writes(table).isEmpty();
-  }
-
-  @Override
-  public boolean hasSnapshotOf(TableSpec table) {
-    return true;
-  }
-
-  @Override
-  public boolean isBeforeIndex(TableSpec entries) {
-    HlcTimestamp filledAt = Entries.fillOf(entries).orElse(HlcTimestamp.MAX);
-    return !isStrong() && filledAt.isAfter(options.level().moment().orElseGet(store::now));
-  }
-
-  @Override
-  public Computation.Pages compute(Computation computation) {
-    return new MemoryPages(this, computation);
-  }
-
-  @Override
-  public Optional<HlcTimestamp> moment() {
-    return snapshot < 0 ? Optional.empty() : Optional.of(new HlcTimestamp(snapshot));
+  public Optional<TableSpec> notify(Collection<Notification> all, Set<DomainName> domains) {
+    List<Notification> sent = List.copyOf(all);
+    onEnd.add(() -> store.listen().deliver(sent, HlcTimestamp.MAX));
+    return Optional.empty();
   }
 
   @Override
@@ -297,15 +267,6 @@ final class MemoryTransaction implements StoreTransaction {
     return holder == this;
   }
 
-  @Override
-  public void write(TableSpec table, List<Write> writes) {
-    for (Write write : writes) {
-      Optional<Row> row = write.document().map(document -> new Row(write.key(), document));
-      row.ifPresent(put -> store.validate(table, put));
-      write(table, write.key(), row);
-    }
-  }
-
   private void write(TableSpec table, Key key, Optional<Row> row) {
     checkUsable(table);
     used.add(table);
@@ -335,36 +296,33 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   @Override
-  public Set<Key> largeRows() {
-    return largeRows;
+  public Savepoint savepoint() {
+    int size = undo.size();
+    Savepoint savepoint =
+        new Savepoint() {
+          @Override
+          public void rollBack() {
+            endSavepointsAfter(this);
+            while (undo.size() > size) {
+              undo.pop().run();
+            }
+          }
+
+          @Override
+          public void release() {
+            endSavepointsAfter(this);
+            savepoints.pop();
+          }
+        };
+    savepoints.push(savepoint);
+    return savepoint;
   }
 
-  @Override
-  public void savepoint(String name) {
-    savepoints.push(new Savepoint(name, undo.size()));
-  }
-
-  @Override
-  public void rollBackTo(String savepoint) {
-    int size = popTo(savepoint).undoSize();
-    while (undo.size() > size) {
-      undo.pop().run();
-    }
-  }
-
-  @Override
-  public void release(String savepoint) {
-    savepoints.remove(popTo(savepoint));
-  }
-
-  private Savepoint popTo(String name) {
-    if (savepoints.stream().noneMatch(each -> each.name().equals(name))) {
-      throw SqlState.INVALID_SAVEPOINT_SPECIFICATION.error("savepoint \"%s\" does not exist", name);
-    }
-    while (!savepoints.element().name().equals(name)) {
+  private void endSavepointsAfter(Savepoint savepoint) {
+    Preconditions.checkState(savepoints.contains(savepoint), "the savepoint has ended");
+    while (!savepoints.element().equals(savepoint)) {
       savepoints.pop();
     }
-    return savepoints.element();
   }
 
   @Override
@@ -416,13 +374,6 @@ final class MemoryTransaction implements StoreTransaction {
     return new Size(Math.max(writtenRows(), locked.size()), 0);
   }
 
-  @Override
-  public List<Write> written(TableSpec table) {
-    return writes(table).entrySet().stream()
-        .map(each -> new Write(keyOf(each.getKey()), each.getValue().map(Row::document)))
-        .toList();
-  }
-
   private static Key keyOf(Bytes tuple) {
     try {
       return KeyTuple.decode(tuple);
@@ -438,7 +389,7 @@ final class MemoryTransaction implements StoreTransaction {
         throw SqlState.SERIALIZATION_FAILURE.error("a table has changed");
       }
       validateReads();
-      snapshot = isValidated() ? store.time : snapshot;
+      snapshot = options.isValidated() ? store.time : snapshot;
     }
   }
 
@@ -469,6 +420,172 @@ final class MemoryTransaction implements StoreTransaction {
       locked.forEach(store.locks::remove);
       locked.clear();
       store.notifyAll();
+    }
+  }
+
+  /** It serves the nested statements, too, and never runs again. */
+  private final class Statement implements StoreStatement, Snapshot {
+    @Override
+    public void renew() {
+      store.beforeStatement.run();
+      if (options.isReadCommitted()) {
+        snapshot = -1;
+      }
+    }
+
+    @Override
+    public Snapshot snapshot() {
+      return this;
+    }
+
+    @Override
+    public <T> T hideWrites(Supplier<T> work) {
+      Map<Integer, NavigableMap<Bytes, Optional<Row>>> copy = new HashMap<>();
+      writes.forEach((table, rows) -> copy.put(table, new TreeMap<>(rows)));
+      return seeing(copy, writeCount, work);
+    }
+
+    @Override
+    public <T> T readKeysOnly(Supplier<T> gets) {
+      return gets.get();
+    }
+
+    @Override
+    public void beginAttempts() {}
+
+    @Override
+    public boolean undoAttempt() {
+      return false;
+    }
+
+    @Override
+    public void endAttempts() {}
+
+    @Override
+    public Optional<HlcTimestamp> moment() {
+      return snapshot < 0 ? Optional.empty() : Optional.of(new HlcTimestamp(snapshot));
+    }
+
+    @Override
+    public boolean announce(Map<TableSpec, List<ScanRange>> ranges, BooleanSupplier isSuitable) {
+      return isSuitable.getAsBoolean();
+    }
+
+    @Override
+    public boolean covers(TableSpec table) {
+      return true;
+    }
+
+    @Override
+    public boolean isBeforeIndex(TableSpec entries) {
+      HlcTimestamp filledAt = Entries.fillOf(entries).orElse(HlcTimestamp.MAX);
+      return !options.isStrong()
+          && filledAt.isAfter(options.level().moment().orElseGet(store::now));
+    }
+
+    @Override
+    public boolean isLagging(TableSpec table, ScanRange range) {
+      return false;
+    }
+
+    @Override
+    public boolean pin(Supplier<Set<Region>> homes) {
+      return true;
+    }
+
+    @Override
+    public void pinAll(boolean isLocal) {}
+  }
+
+  /** Its locks have one mode, and last until the end. */
+  private final class Table implements StoreTable {
+    private final TableSpec table;
+
+    Table(TableSpec table) {
+      this.table = table;
+    }
+
+    @Override
+    public List<Optional<Document>> get(List<Key> keys, Guard guard) {
+      return MemoryTransaction.this.get(table, keys, guard);
+    }
+
+    @Override
+    public Iterator<Row> scan(RowScan scan, Guard guard) {
+      if (scan.order().isPresent()) {
+        return scanInOrder(table, scan.ranges(), scan.order().get(), guard);
+      }
+      return counted(
+          Iterators.concat(
+              Iterators.transform(
+                  scan.ranges().iterator(), range -> rowsIn(table, range, guard).iterator())));
+    }
+
+    @Override
+    public List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait onLocked) {
+      return Lists.transform(get(keys, Guard.LOCK), LockedRow::held);
+    }
+
+    @Override
+    public void write(List<Write> all) {
+      for (Write write : all) {
+        Optional<Row> row = write.document().map(document -> new Row(write.key(), document));
+        row.ifPresent(put -> store.validate(table, put));
+        MemoryTransaction.this.write(table, write.key(), row);
+      }
+    }
+
+    @Override
+    public boolean isHidden(Key key) {
+      return writeNumbers.getOrDefault(new RowId(table.id(), KeyTuple.encode(key)), 0L)
+          > lastVisible;
+    }
+
+    @Override
+    public Optional<Row> guessEntry(TableSpec entries, Key key) {
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean canCompute() {
+      return writes(table).isEmpty();
+    }
+
+    @Override
+    public Computation.Pages compute(Computation computation) {
+      return new MemoryPages(MemoryTransaction.this, computation);
+    }
+
+    @Override
+    public boolean canUnlock() {
+      return false;
+    }
+
+    @Override
+    public void unlock(List<Key> keys) {
+      throw new AssertionError("it can't unlock");
+    }
+
+    @Override
+    public List<Key> lockUnerased(List<Key> keys) {
+      var unused = get(keys, Guard.LOCK);
+      return keys;
+    }
+
+    @Override
+    public void onKeysChanged(List<Key> former) {}
+
+    @Override
+    public Guard searchChildren(
+        List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {
+      return Guard.VALIDATE;
+    }
+
+    @Override
+    public List<Write> written() {
+      return writes(table).entrySet().stream()
+          .map(each -> new Write(keyOf(each.getKey()), each.getValue().map(Row::document)))
+          .toList();
     }
   }
 }

@@ -5,16 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.WriteConcern;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.store.MemoryStore;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
-import dev.isochrone.sql.write.SessionTransaction;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.TestSession;
 import java.util.List;
 import java.util.function.Predicate;
@@ -178,19 +177,19 @@ class VerificationTest {
     TableSpec table = Schema.of(store.tables()).table(TableName.parse(name)).orElseThrow().spec();
     List<Row> before = scan(table, isLost);
     sql.run(statements);
-    StoreTransaction undo = begin();
-    scan(table, isLost).forEach(row -> undo.delete(table, row.key()));
-    before.forEach(row -> undo.put(table, row));
+    SqlTransaction undo = begin();
+    scan(table, isLost).forEach(row -> undo.table(table).delete(row.key()));
+    before.forEach(row -> undo.table(table).put(row));
     undo.commit();
   }
 
   private List<Row> scan(TableSpec table, Predicate<Key> filter) {
-    return Streams.stream(begin().scan(table, ScanRange.ALL, Guard.NONE))
+    return Streams.stream(begin().table(table).scan(RowScan.ALL, Guard.NONE))
         .filter(row -> filter.test(row.key()))
         .toList();
   }
 
-  private StoreTransaction begin() {
-    return SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+  private SqlTransaction begin() {
+    return SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {});
   }
 }

@@ -9,15 +9,16 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.request.WriteConcern;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
@@ -110,8 +111,8 @@ class DocumentWriterTest {
   @Test
   void delete_rowHasLostAChunk_makesItsTableReadableAgain() {
     session.run("UPDATE t SET j = to_jsonb(repeat('x', 1100000))");
-    StoreTransaction damage = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
-    damage.delete(spec(), Key.of(1, "j.1.chunk"));
+    SqlTransaction damage = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {});
+    damage.table(spec()).delete(Key.of(1, "j.1.chunk"));
     damage.commit();
     assertThat(session.stateOf("TABLE t")).isEqualTo("40001");
 
@@ -132,8 +133,8 @@ class DocumentWriterTest {
 
     var table = Schema.of(store.tables()).table(spec().name()).orElseThrow();
     var index = table.indexes().stream().filter(each -> !each.isKey()).findAny().orElseThrow();
-    StoreTransaction reader = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
-    assertThat(reader.scan(index.entries().spec(), ScanRange.ALL, Guard.NONE))
+    SqlTransaction reader = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {});
+    assertThat(reader.table(index.entries().spec()).scan(RowScan.ALL, Guard.NONE))
         .toIterable()
         .hasSameSizeAs(table.homes());
   }
@@ -175,7 +176,7 @@ class DocumentWriterTest {
   void put_checkWithAnEndlessFunction_endsAtTheDeadline() {
     session.run(
         "CREATE FUNCTION spin() RETURNS bool LANGUAGE plpgsql AS 'BEGIN LOOP END LOOP; END'; ALTER TABLE t ADD CHECK (spin()) NOT VALID");
-    StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    SqlTransaction transaction = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {});
     var writer =
         new DocumentWriter(
             engine.library(),
@@ -194,7 +195,7 @@ class DocumentWriterTest {
   }
 
   private void run(Consumer<DocumentWriter> request) {
-    StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    SqlTransaction transaction = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {});
     DocumentWriter writer =
         new DocumentWriter(engine.library(), engine.context(store, transaction));
     request.accept(writer);

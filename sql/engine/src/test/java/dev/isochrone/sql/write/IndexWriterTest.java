@@ -13,9 +13,10 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.testing.ForSeeds;
 import java.util.Arrays;
@@ -163,10 +164,11 @@ class IndexWriterTest {
 
   private List<Row> entries(List<ScanRange> ranges) {
     EntryCodec codec = index().entries();
-    var order = new StoreTransaction.Order(codec.skipped(), ScanDirection.ASCENDING, 1);
-    StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    var order = new RowScan.Order(codec.skipped(), ScanDirection.ASCENDING, 1);
+    SqlTransaction transaction = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {});
     List<Row> entries =
-        Lists.newArrayList(transaction.scanInOrder(codec.spec(), ranges, order, Guard.NONE));
+        Lists.newArrayList(
+            transaction.table(codec.spec()).scan(RowScan.of(ranges, order), Guard.NONE));
     transaction.rollBack();
     return entries;
   }
@@ -232,7 +234,7 @@ class IndexWriterTest {
     Schema schema = engine.schemaOf(store.tables());
     Table table = schema.tables().get(0);
     assertThat(store.tables().all()).hasSameSizeAs(table.specs());
-    StoreTransaction transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    SqlTransaction transaction = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {});
     List<@Nullable Object[]> rows =
         Lists.newArrayList(
             new TableReader(transaction, engine.context(store, transaction))
@@ -242,7 +244,7 @@ class IndexWriterTest {
       if (!index.isKey()) {
         // Duplicates in a unique index would be two expected entries with one key.
         List<Row> expected = rows.stream().flatMap(row -> index.entry(row).stream()).toList();
-        assertThat(transaction.scan(index.entries().spec(), ScanRange.ALL, Guard.NONE))
+        assertThat(transaction.table(index.entries().spec()).scan(RowScan.ALL, Guard.NONE))
             .toIterable()
             .containsExactlyInAnyOrderElementsOf(expected);
       }

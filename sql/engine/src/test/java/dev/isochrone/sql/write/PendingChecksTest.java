@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import dev.isochrone.model.request.WriteConcern;
-import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.testing.ForSeeds;
 import java.util.List;
 import java.util.Random;
@@ -82,8 +83,8 @@ class PendingChecksTest {
 
   private List<StoreTransaction.Row> committedEntries() {
     Index index = (Index) Schema.of(store.tables()).relation("public", "c_n_key").orElseThrow();
-    StoreTransaction reader = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
-    return Lists.newArrayList(reader.scan(index.entries().spec(), ScanRange.ALL, Guard.NONE));
+    SqlTransaction reader = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {});
+    return Lists.newArrayList(reader.table(index.entries().spec()).scan(RowScan.ALL, Guard.NONE));
   }
 
   @ParameterizedTest

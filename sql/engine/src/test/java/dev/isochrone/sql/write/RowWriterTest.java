@@ -13,6 +13,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -107,7 +108,7 @@ class RowWriterTest {
     RowWriter writer =
         new RowWriter(
             engine.library(),
-            engine.context(store, SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {})));
+            engine.context(store, SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {})));
 
     SqlException error =
         catchThrowableOfType(
@@ -128,7 +129,7 @@ class RowWriterTest {
     RowWriter writer =
         new RowWriter(
             engine.library(),
-            engine.context(store, SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {})));
+            engine.context(store, SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {})));
 
     assertThat(
             writer.findConflict(planned, new Object[] {1L}, planned.indexes(), RowLockMode.WRITE))

@@ -8,6 +8,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Stripes;
 import dev.isochrone.sql.store.MemoryStore;
 import dev.isochrone.sql.store.Setbacks;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.testing.ForSeeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +104,7 @@ class SequencesTest {
     europe.run("CREATE SEQUENCE s MAXVALUE 4000001;" + REGIONAL + "; SELECT nextval('s')");
     int oid = Integer.parseInt(europe.run("SELECT 's'::regclass::oid").get(0));
     store.cutOffStandbys();
-    var transaction = SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {});
+    var transaction = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {});
     Sequences.skipPast(TestSession.node(1).context(store, transaction), oid, 1_000_000);
     long afterJump = next(europe, "s");
     store.failOver();

@@ -14,6 +14,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.testing.ForSeeds;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -307,7 +308,7 @@ class StraysTest {
     @Override
     public void undropTable(String table) {
       Context context =
-          engine.context(store, SessionTransaction.beginOwn(store, WriteConcern.HOME, () -> {}));
+          engine.context(store, SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {}));
       var unused = Undrop.run(engine.library(), context, lastDropped(table)).validate();
     }
 

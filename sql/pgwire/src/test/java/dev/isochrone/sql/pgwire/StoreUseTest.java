@@ -10,7 +10,10 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.store.Snapshot;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreStatement;
+import dev.isochrone.sql.store.StoreTable;
 import dev.isochrone.sql.store.StoreTransaction;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,19 +52,27 @@ class StoreUseTest {
       return call(memory, method, arguments);
     }
     begun.add((StoreTransaction.Options) arguments[0]);
-    Object transaction = call(memory, method, arguments);
+    var transaction = (StoreTransaction) call(memory, method, arguments);
+    return watch(StoreTransaction.class, transaction, transaction);
+  }
+
+  /** Notes the calls of a transaction, and of the objects that it returns. */
+  private Object watch(Class<?> type, Object target, StoreTransaction transaction) {
     return Reflection.newProxy(
-        StoreTransaction.class,
+        type,
         (self, step, values) -> {
           steps.add(step.getName());
           if (step.getName().equals("guessEntry")) {
-            return staleEntry(
-                (StoreTransaction) transaction, (TableSpec) values[1], (Key) values[2]);
+            return staleEntry(transaction, (TableSpec) values[0], (Key) values[1]);
           }
           if (step.getName().equals("commit") && !failures.isEmpty()) {
             throw failures.remove().error("as planned");
           }
-          return call(transaction, step, values);
+          Object result = call(target, step, values);
+          return Set.of(StoreTable.class, StoreStatement.class, Snapshot.class)
+                  .contains(step.getReturnType())
+              ? watch(step.getReturnType(), result, transaction)
+              : result;
         });
   }
 
@@ -71,7 +83,8 @@ class StoreUseTest {
         key,
         any ->
             transaction
-                .get(entries, List.of(key), StoreTransaction.Guard.NONE)
+                .table(entries)
+                .get(List.of(key), StoreTransaction.Guard.NONE)
                 .get(0)
                 .map(found -> new StoreTransaction.Row(key, found)));
   }
@@ -107,9 +120,9 @@ class StoreUseTest {
   void pointRead_limitedToOneRow_pinsNoSnapshot() throws IOException {
     client.query(
         "BEGIN ISOLATION LEVEL READ COMMITTED; DECLARE one CURSOR FOR SELECT n FROM t WHERE k = 1");
-    assertThat(steps).doesNotContain("pinSnapshot");
+    assertThat(steps).doesNotContain("pin");
     client.query("DECLARE many CURSOR FOR TABLE t");
-    assertThat(steps).contains("pinSnapshot");
+    assertThat(steps).contains("pin");
   }
 
   @Test

@@ -26,6 +26,7 @@ import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.Deletable;
 import dev.isochrone.sql.write.DocumentWriter;
 import dev.isochrone.zone.data.grpc.DefinedWrites;
@@ -78,10 +79,11 @@ final class DocumentStatement {
             ReadLevel.of(Consistency.STRONG),
             WriteConcern.HOME,
             /* isSingleStatement= */ false,
-            /* isOneRead= */ false);
+            /* isOneRead= */ false,
+            /* isDump= */ false);
     NodeTransaction joined = store.begin(options, checkDeadline);
-    this.context = joined.context();
-    this.grants = joined.grants();
+    this.context = joined.context;
+    this.grants = joined.grants;
     this.transaction = transaction;
     this.waiter = new Waiter(deadline.ticker(), () -> {});
     this.deadline = deadline;
@@ -89,7 +91,7 @@ final class DocumentStatement {
     this.session =
         engine.context(
             store,
-            joined,
+            SqlTransaction.bounded(store, joined),
             OwnerLocks.ofTransaction(
                 context, transaction, new Waiter(deadline.ticker(), checkDeadline)),
             table,
@@ -154,7 +156,7 @@ final class DocumentStatement {
     if (!locks.lockForTransaction(tableLock, /* waits= */ false)) {
       throw SqlErrors.of(Refusal.of(RefusalCode.LOCKED, "a session has locked the table"));
     }
-    session.transaction().setLockTimeout(EXPIRY_LOCK_WAIT_MAX);
+    session.transaction().stored().setLockTimeout(EXPIRY_LOCK_WAIT_MAX);
     Deletable candidates = writer.lockDeletable(table, versions.keySet());
     if (candidates.locked().isEmpty()) {
       return new DefinedWrites.Expired(0, candidates.referenced());

@@ -11,6 +11,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.ObjectDefinition.Entries;
+import dev.isochrone.sql.store.Snapshot;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.Moments;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,7 +31,7 @@ import java.util.stream.Stream;
  * Chooses the moment of a weak transaction, and tells what its statement can use then:
  * docs/adr/0161. It judges by the replicas of this node; each read checks again. Not thread-safe.
  */
-final class LocalCopies {
+final class LocalCopies implements Snapshot {
   /** A statement avoids an older copy if it can. */
   private static final Duration LAG_MAX = Duration.ofSeconds(5);
 
@@ -57,7 +59,8 @@ final class LocalCopies {
     this.isSingleStatement = options.isSingleStatement();
   }
 
-  Optional<HlcTimestamp> moment() {
+  @Override
+  public Optional<HlcTimestamp> moment() {
     return level.moment().or(plain::moment);
   }
 
@@ -73,8 +76,9 @@ final class LocalCopies {
     }
   }
 
-  /** See {@link StoreTransaction#announceIf}. */
-  boolean announce(Map<TableSpec, List<ScanRange>> reads, BooleanSupplier check) {
+  @Override
+  public boolean announce(Map<TableSpec, List<ScanRange>> wanted, BooleanSupplier isSuitable) {
+    Map<TableSpec, List<ScanRange>> reads = context.possible(wanted);
     Optional<HlcTimestamp> before = plain.moment();
     usable.clear();
     reads.forEach((table, ranges) -> announced.put(table.id(), ranges));
@@ -89,7 +93,7 @@ final class LocalCopies {
               ? chooseIfNeeded(reads.keySet())
               : choose(reads.keySet()));
     }
-    boolean holds = check.getAsBoolean();
+    boolean holds = isSuitable.getAsBoolean();
     if (!holds) {
       plain.setMoment(before);
     }
@@ -145,12 +149,23 @@ final class LocalCopies {
         : ranges.stream().distinct().map(range -> plain.safeTime(table, range));
   }
 
-  boolean isLagging(TableSpec table, ScanRange range) {
+  /** The moment never moves. */
+  @Override
+  public boolean pin(Supplier<Set<Region>> homes) {
+    return true;
+  }
+
+  @Override
+  public void pinAll(boolean isLocal) {}
+
+  @Override
+  public boolean isLagging(TableSpec table, ScanRange range) {
     return !isRecent(span(table, context.homes(table, range)));
   }
 
   /** Whether the rows of a table have the homes that reads of their parents find. */
-  boolean hasSnapshotOf(TableSpec table) {
+  @Override
+  public boolean covers(TableSpec table) {
     return hasMomentFor(table) && isAfter(validatedAt) && !publishedAt.isAfter(readAt());
   }
 
@@ -161,8 +176,9 @@ final class LocalCopies {
         && moments.check(table, moment()).isEmpty();
   }
 
-  boolean canUse(TableSpec index) {
-    return usable.computeIfAbsent(
+  @Override
+  public boolean isBeforeIndex(TableSpec index) {
+    return !usable.computeIfAbsent(
         index.id(),
         any ->
             hasMomentFor(index)

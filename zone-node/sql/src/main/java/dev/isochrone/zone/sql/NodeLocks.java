@@ -1,7 +1,5 @@
 package dev.isochrone.zone.sql;
 
-import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -14,8 +12,8 @@ import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.store.LockedRow;
-import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTable;
+import dev.isochrone.sql.store.StoreTransaction.Savepoint;
 import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.transaction.coordinator.LockRequest;
 import dev.isochrone.zone.transaction.coordinator.LockedRows;
@@ -26,13 +24,11 @@ import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,24 +44,20 @@ final class NodeLocks {
   /** Waiting for the writers of a parent can deadlock, so only later repairs do it. */
   private static final int IMPATIENT_REPAIRS = 2;
 
-  private record Savepoint(String name, int lockMark, int searchCount) {}
-
-  private record Search(List<PlacedKey> parents, TableSpec children, Predicate<Guard> hasOrphans) {}
+  private record Search(
+      List<PlacedKey> parents, TableSpec children, Predicate<Transaction.View> hasOrphans) {}
 
   private final Transaction transaction;
   private final Locking locking;
   private final ConnectionTransactions connection;
   private final Waiter waiter;
   private final Supplier<Duration> timeout;
-  private final Deque<Savepoint> savepoints = new ArrayDeque<>();
+
+  /** The searches for children that the commit may have to repeat. A rollback removes the last. */
   private final List<Search> searches = new ArrayList<>();
-  private Optional<Transaction.View> children = Optional.empty();
 
-  /** The earliest time at which the statement has seen a row that it skipped. */
-  private HlcTimestamp skippedAt = HlcTimestamp.MAX;
-
-  /** The locks before it are those of earlier statements. */
-  private int statementMark;
+  /** Without that of {@link #undo}. */
+  private int savepointCount;
 
   /** Null unless the running statement can be repeated, and has something to undo. */
   private @Nullable StatementUndo undo;
@@ -84,25 +76,9 @@ final class NodeLocks {
     this.timeout = timeout;
   }
 
-  void nextStatement() {
-    statementMark = undo == null ? locking.mark() : undo.lockMark();
-    children = Optional.empty();
-    skippedAt = HlcTimestamp.MAX;
-  }
-
-  /** See {@link StoreTransaction#nest}. */
-  <T> T nest(Supplier<T> statement) {
-    int outerMark = statementMark;
-    Optional<Transaction.View> outerChildren = children;
-    HlcTimestamp outerSkippedAt = skippedAt;
-    nextStatement();
-    try {
-      return statement.get();
-    } finally {
-      statementMark = outerMark;
-      children = outerChildren;
-      skippedAt = outerSkippedAt;
-    }
+  /** The locks of a statement that begins now, and of its earlier attempts, come after this. */
+  int statementMark() {
+    return undo == null ? locking.mark() : undo.lockMark();
   }
 
   /** Does nothing if they have begun. */
@@ -166,84 +142,42 @@ final class NodeLocks {
     return parts;
   }
 
-  /** Locks rows that the statement may have found in this view. */
-  List<LockedRow> lock(
-      List<PlacedKey> keys, RowLockMode mode, LockWait onLocked, Transaction.View view) {
-    HlcTimestamp seenAt =
-        skippedAt
-            .min(view.snapshot().orElse(HlcTimestamp.MAX))
-            .min(children.flatMap(Transaction.View::snapshot).orElse(HlcTimestamp.MAX));
-    List<LockedRow> rows = new ArrayList<>(keys.size());
-    for (LockedRows part : lockParts(keys, mode, onLocked)) {
-      skippedAt = part.skipped().isEmpty() ? skippedAt : skippedAt.min(part.at());
-      for (Transaction.Row row : part.rows()) {
-        StoredKey key = keys.get(rows.size()).stored();
-        rows.add(
-            new LockedRow(
-                row.document(),
-                part.granted().contains(key),
-                part.skipped().contains(key),
-                part.keyChangedAt().isAfter(seenAt)));
-      }
-    }
-    return rows;
-  }
-
-  /** Locks all keys without a wait, or none if one has a holder or a row. */
-  void lockIfUnused(List<PlacedKey> keys) {
-    List<PlacedKey> further =
-        keys.stream().filter(key -> locking.modeOf(key) == RowLockMode.NONE).toList();
-    if (lockParts(further, RowLockMode.WRITE, LockWait.SKIP_LOCKED).stream()
-        .anyMatch(
-            part ->
-                !part.skipped().isEmpty()
-                    || part.rows().stream().anyMatch(row -> row.document().isPresent()))) {
-      unlock(further);
-    }
-  }
-
-  void unlock(List<PlacedKey> keys) {
-    if (!keys.isEmpty()) {
-      Step.Ok unused = SqlErrors.valueOf(await(locking.unlock(keys, statementMark)));
-    }
-  }
-
-  /** See {@link StoreTransaction#searchChildren}. */
-  Guard searchChildren(List<PlacedKey> parents, TableSpec table, Predicate<Guard> hasOrphans) {
+  /** Returns the view for {@link StoreTable#searchChildren}. */
+  Transaction.View searchChildren(
+      List<PlacedKey> parents, TableSpec table, Predicate<Transaction.View> hasOrphans) {
     var unused =
         lockParts(
             parents.stream().filter(key -> locking.modeOf(key) != RowLockMode.KEY_WRITE).toList(),
             RowLockMode.KEY_WRITE,
             LockWait.WAIT);
     searches.add(new Search(parents, table, hasOrphans));
-    children = Optional.of(locking.searchChildren(parents, table));
-    return Guard.CHILDREN;
+    return locking.searchChildren(parents, table);
   }
 
-  Transaction.View childrenView() {
-    return children.orElseThrow();
-  }
+  /** A rollback tells the listener the mark after which it frees the locks. */
+  Savepoint savepoint(IntConsumer onRollBack) {
+    int depth = savepointCount;
+    String name = "level " + depth;
+    SqlErrors.throwIfRefused(transaction.savepoint(name));
+    savepointCount++;
+    int lockMark = locking.mark();
+    int searchCount = searches.size();
+    return new Savepoint() {
+      @Override
+      public void rollBack() {
+        SqlErrors.throwIfRefused(transaction.rollBackTo(name));
+        savepointCount = depth + 1;
+        onRollBack.accept(lockMark);
+        searches.subList(searchCount, searches.size()).clear();
+        var unused = waiter.uncancellable().await(locking.unlockSince(lockMark));
+      }
 
-  void savepoint(String name) {
-    savepoints.push(new Savepoint(name, locking.mark(), searches.size()));
-  }
-
-  void rollBackTo(String name) {
-    Savepoint savepoint = popTo(name);
-    statementMark = Math.min(statementMark, savepoint.lockMark());
-    searches.subList(savepoint.searchCount(), searches.size()).clear();
-    var unused = waiter.uncancellable().await(locking.unlockSince(savepoint.lockMark()));
-  }
-
-  void release(String name) {
-    savepoints.remove(popTo(name));
-  }
-
-  private Savepoint popTo(String name) {
-    while (!savepoints.element().name().equals(name)) {
-      savepoints.pop();
-    }
-    return savepoints.element();
+      @Override
+      public void release() {
+        SqlErrors.throwIfRefused(transaction.release(name));
+        savepointCount = depth;
+      }
+    };
   }
 
   /**
@@ -337,9 +271,9 @@ final class NodeLocks {
   /** After a conflict, the next snapshot is pinned in more regions. */
   private boolean findsOrphans(Search search) {
     for (int attempt = 1; ; attempt++) {
-      children = Optional.of(locking.searchChildren(search.parents(), search.children()));
+      Transaction.View view = locking.searchChildren(search.parents(), search.children());
       try {
-        return search.hasOrphans().test(Guard.CHILDREN);
+        return search.hasOrphans().test(view);
       } catch (SqlException e) {
         if (!e.isConflict() || attempt == REPAIRS_MAX) {
           throw e;
@@ -387,7 +321,7 @@ final class NodeLocks {
       return waiter.await(statement);
     } catch (SqlException e) {
       locking.cancel();
-      if (savepoints.isEmpty() || !Waiter.endsSoon(statement)) {
+      if (savepointCount == 0 || !Waiter.endsSoon(statement)) {
         transaction.rollBack();
       }
       throw e;

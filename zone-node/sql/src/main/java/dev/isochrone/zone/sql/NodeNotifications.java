@@ -23,8 +23,7 @@ import dev.isochrone.sql.activity.Listeners;
 import dev.isochrone.sql.activity.Notification;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
-import dev.isochrone.sql.store.StoreNotifications;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Write;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
 import dev.isochrone.zone.transaction.protocol.Refusals;
@@ -36,31 +35,30 @@ import java.util.Set;
 
 /** Writes a caller's notifications as rows of a queue: docs/adr/0176. Calls block. */
 record NodeNotifications(
-    NodeStores stores, TableGrants grants, DirectoryChanges changes, Waiter waiter)
-    implements StoreNotifications {
+    NodeStores stores, TableGrants grants, DirectoryChanges changes, Waiter waiter) {
   /** Even with the largest payloads, a row fits a document. */
   private static final int PER_ROW_MAX = 64;
 
   private static final int CREATIONS_MAX = 10;
   private static final String FIELD = "notifications";
 
-  @Override
-  public Listeners listen() {
+  Listeners listen() {
     admit("Sql/Listen", AuditLevel.ALL);
     return stores.listeners();
   }
 
-  @Override
-  public Optional<TableSpec> write(
-      StoreTransaction transaction,
+  /** Returns the queue. Its rows get this home if they may. */
+  TableSpec write(
+      NodeTransaction transaction,
+      Optional<Region> wantedHome,
       Collection<Notification> notifications,
       Set<DomainName> domains) {
     admit("Sql/Notify", AuditLevel.WRITES);
     StoreContext context = stores.context();
-    NodeTransaction own = (NodeTransaction) transaction;
-    TableSpec queue = own.afterMigrations(() -> queueOf(narrowest(domains)));
+    TableSpec queue = // A migration is like a lock.
+        transaction.closed.repeat(List::of, transaction.waiter, () -> queueOf(narrowest(domains)));
     Region home =
-        own.firstHome()
+        wantedHome
             .filter(region -> context.directory().mayHold(queue, region))
             .orElse(context.gateway().localRegion());
     long sent = stores.nextSendTime();
@@ -69,9 +67,9 @@ record NodeNotifications(
       Key key =
           Key.of(
               home.name(), context.node().self().id().name(), sent, (long) i, (long) parts.size());
-      transaction.put(queue, new StoreTransaction.Row(key, encode(parts.get(i))));
+      transaction.table(queue).write(List.of(new Write(key, Optional.of(encode(parts.get(i))))));
     }
-    return Optional.of(queue);
+    return queue;
   }
 
   private void admit(String call, AuditLevel level) {

@@ -28,6 +28,7 @@ import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.audit.AuditTrail;
 import dev.isochrone.server.directory.FetchedDirectory;
 import dev.isochrone.sql.activity.Backends;
+import dev.isochrone.sql.activity.Listeners;
 import dev.isochrone.sql.activity.LockState;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.error.SqlException;
@@ -39,7 +40,6 @@ import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreAccess;
 import dev.isochrone.sql.store.StoreErasures;
 import dev.isochrone.sql.store.StoreLocks;
-import dev.isochrone.sql.store.StoreNotifications;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
@@ -375,7 +375,11 @@ final class NodeStore implements Store {
   }
 
   @Override
-  public StoreNotifications notifications() {
+  public Listeners listen() {
+    return notifications().listen();
+  }
+
+  private NodeNotifications notifications() {
     return new NodeNotifications(stores, grants, changes, waiter(() -> {}));
   }
 
@@ -413,7 +417,7 @@ final class NodeStore implements Store {
   @Override
   public NodeTransaction begin(StoreTransaction.Options options, Runnable checkCancelled) {
     return new NodeTransaction(
-        grants, transactions, locks, closed, options, waiter(checkCancelled), seen);
+        notifications(), transactions, locks, closed, options, waiter(checkCancelled), seen);
   }
 
   @Override

@@ -38,6 +38,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.IndexFilter;
+import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Row;
@@ -295,10 +296,7 @@ final class PlainRows {
 
   /** The same for disjoint ranges, in the order of their keys. */
   Iterator<Row> scanInOrder(
-      TableSpec table,
-      List<ScanRange> ranges,
-      StoreTransaction.Order order,
-      Optional<ReadLevel> wanted) {
+      TableSpec table, List<ScanRange> ranges, RowScan.Order order, Optional<ReadLevel> wanted) {
     int rowsExpected = Math.min(order.rowsExpected(), PagedRows.FIRST_PAGE_ROWS);
     return Iterators.mergeSorted(
         Lists.transform(

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * move there. Not thread-safe.
  */
 final class StatementUndo {
-  /** The savepoints of sessions have numbers as names. */
+
   private static final String SAVEPOINT = "statement";
 
   private final Transaction transaction;

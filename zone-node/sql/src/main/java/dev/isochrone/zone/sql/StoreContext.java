@@ -1,5 +1,7 @@
 package dev.isochrone.zone.sql;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -42,6 +44,8 @@ import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -206,6 +210,16 @@ public record StoreContext(
     } else if (Routes.lastPatch(found).isAfter(Routes.lastPatch(table))) {
       requireDefinition(table);
     }
+  }
+
+  /** The ranges in which a table can have rows. The table must be current. */
+  List<ScanRange> possible(TableSpec table, List<ScanRange> ranges) {
+    requireCurrent(table);
+    return ranges.stream().filter(range -> !homes(table, range).isEmpty()).toList();
+  }
+
+  Map<TableSpec, List<ScanRange>> possible(Map<TableSpec, List<ScanRange>> reads) {
+    return ImmutableMap.copyOf(Maps.transformEntries(reads, this::possible));
   }
 
   /** The table under its present name. Fails with 40001 if it is gone. */

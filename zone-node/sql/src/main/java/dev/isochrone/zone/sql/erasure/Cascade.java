@@ -23,11 +23,11 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.view.Refresh;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.EditBatcher;
 import dev.isochrone.sql.write.RowWriter;
-import dev.isochrone.sql.write.SessionTransaction;
 import dev.isochrone.zone.sql.SqlErrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,7 +151,7 @@ public record Cascade(
           (context, transaction) -> {
             context.locks().lockTable(current(planned).spec(), LockMode.EXCLUSIVE);
             Table view = current(planned);
-            transaction.close(view);
+            transaction.closeTable(view);
             Refresh.run(engine.library(), context, view);
             transaction.commit();
           });
@@ -189,11 +189,11 @@ public record Cascade(
   }
 
   /** Runs work in a transaction, and again after a conflict. */
-  public void transact(BiConsumer<Context, SessionTransaction> work) {
+  public void transact(BiConsumer<Context, SqlTransaction> work) {
     transact(store, work);
   }
 
-  private void transact(Store through, BiConsumer<Context, SessionTransaction> work) {
+  private void transact(Store through, BiConsumer<Context, SqlTransaction> work) {
     for (int attempt = 1; ; attempt++) {
       try {
         engine.transact(through, reach.root().spec().name(), checkCancelled, work);

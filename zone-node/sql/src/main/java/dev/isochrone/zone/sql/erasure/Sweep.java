@@ -158,7 +158,7 @@ final class Sweep {
           (context, transaction) ->
               Streams.forEachPair(
                   keys.stream(),
-                  transaction.get(table.spec(), keys, Guard.NONE).stream(),
+                  transaction.table(table.spec()).get(keys, Guard.NONE).stream(),
                   (key, found) ->
                       found.ifPresent(any -> rows.remove(NamedRows.identity(table, key)))));
     }
@@ -189,13 +189,14 @@ final class Sweep {
     cascade.transact(
         (context, transaction) -> {
           var holders =
-              transaction.get(
-                  claims.spec(), Lists.transform(entries, EntryCodec::rowOf), Guard.LOCK);
-          var present = transaction.get(spec, Lists.transform(entries, Row::key), Guard.LOCK);
+              transaction
+                  .table(claims.spec())
+                  .get(Lists.transform(entries, EntryCodec::rowOf), Guard.LOCK);
+          var present = transaction.table(spec).get(Lists.transform(entries, Row::key), Guard.LOCK);
           for (int i = 0; i < entries.size(); i++) {
             if (holders.get(i).isEmpty()
                 && present.get(i).equals(Optional.of(entries.get(i).document()))) {
-              transaction.delete(spec, entries.get(i).key());
+              transaction.table(spec).delete(entries.get(i).key());
             }
           }
           transaction.commit();
@@ -226,7 +227,7 @@ final class Sweep {
     } else if (!others.isEmpty()) {
       cascade.transact(
           (context, transaction) ->
-              others.retainAll(transaction.lockUnerased(table.spec(), others)));
+              others.retainAll(transaction.table(table.spec()).lockUnerased(others)));
     }
     return others.isEmpty();
   }

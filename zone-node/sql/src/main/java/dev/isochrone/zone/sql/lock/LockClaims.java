@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -54,10 +53,6 @@ final class LockClaims {
 
   boolean isEmpty() {
     return weak.isEmpty() && strong.isEmpty();
-  }
-
-  Optional<Claim> strongOf(TransactionId owner) {
-    return Optional.ofNullable(strong.get(owner));
   }
 
   Collection<Claim> strong() {

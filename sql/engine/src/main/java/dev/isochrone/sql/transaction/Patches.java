@@ -1,4 +1,4 @@
-package dev.isochrone.sql.write;
+package dev.isochrone.sql.transaction;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;

@@ -1,4 +1,4 @@
-package dev.isochrone.sql.store;
+package dev.isochrone.sql.transaction;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
@@ -41,23 +41,23 @@ public final class ChunkReader {
           Math.max(Chunks.ROW_BYTES_MAX, Ints.saturatedCast(Runtime.getRuntime().maxMemory() / 16)),
           /* fair= */ true);
 
-  private final StoreTransaction transaction;
+  private final SqlTransaction transaction;
   private final TableSpec table;
   private final Guard guard;
   private final Function<List<Key>, List<Optional<Document>>> source;
 
   /** Takes the guard with which the rows are read. The lock of a row covers its chunks. */
-  public ChunkReader(StoreTransaction transaction, TableSpec table, Guard guard) {
+  public ChunkReader(SqlTransaction transaction, TableSpec table, Guard guard) {
     this(
         transaction,
         table,
         guard,
-        transaction.chunkSource(table, guard == Guard.LOCK ? Guard.CLOSED : guard));
+        transaction.table(table).chunkSource(guard == Guard.LOCK ? Guard.CLOSED : guard));
   }
 
   /** The same for chunks from another source. */
   public ChunkReader(
-      StoreTransaction transaction,
+      SqlTransaction transaction,
       TableSpec table,
       Guard guard,
       Function<List<Key>, List<Optional<Document>>> source) {

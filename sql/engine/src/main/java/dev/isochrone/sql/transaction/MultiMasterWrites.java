@@ -1,4 +1,4 @@
-package dev.isochrone.sql.write;
+package dev.isochrone.sql.transaction;
 
 import com.google.common.collect.Maps;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -31,15 +31,11 @@ final class MultiMasterWrites {
     this.transaction = transaction;
   }
 
-  /** Empty for a table with homes, and for one that the staged commit fills. */
+  /** Empty during an upgrade, while the store takes the table's writes itself. */
   Optional<UnsentRows> of(TableSpec table) {
-    return (!table.isMultiMaster() || workspace.overlayOf(table).isPresent())
-        ? Optional.empty()
-        : transaction
-            .multiMaster()
-            .map(
-                store ->
-                    tables.computeIfAbsent(table.id(), id -> new UnsentRows(store, workspace)));
+    return transaction
+        .multiMaster()
+        .map(store -> tables.computeIfAbsent(table.id(), id -> new UnsentRows(store, workspace)));
   }
 
   /** Commits the rest of the transaction first, because only that can fail as a whole. */

@@ -1,4 +1,4 @@
-package dev.isochrone.sql.store;
+package dev.isochrone.sql.transaction;
 
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -35,16 +35,15 @@ public final class ChunkWriter {
   /** Shorter values stay in their row, and with them all that a key could have. */
   private static final int VALUE_BYTES_MIN = 16 << 10;
 
-  private final Store store;
-  private final StoreTransaction transaction;
+  private final SqlTransaction transaction;
   private final TableSpec table;
   private final WriteBatcher batcher;
 
-  public ChunkWriter(Store store, StoreTransaction transaction, TableSpec table) {
-    this.store = store;
+  public ChunkWriter(SqlTransaction transaction, TableSpec table) {
+
     this.transaction = transaction;
     this.table = table;
-    this.batcher = new WriteBatcher(transaction, table);
+    this.batcher = new WriteBatcher(transaction.table(table));
   }
 
   /** Writes a row under the keys of its replicas. */
@@ -85,7 +84,7 @@ public final class ChunkWriter {
     return table.attributes().hasDefinition()
         && !table.isMultiMaster()
         && table.key().size() < TableSpec.KEY_COLUMNS_MAX
-        && store.isOn(FormatFeature.LARGE_VALUES);
+        && transaction.store().isOn(FormatFeature.LARGE_VALUES);
   }
 
   /** The present version of a row, if it may have references. */
@@ -95,7 +94,7 @@ public final class ChunkWriter {
       return Optional.empty();
     }
     flush();
-    return transaction.get(table, replicas.subList(0, 1), Guard.LOCK).get(0);
+    return transaction.table(table).get(replicas.subList(0, 1), Guard.LOCK).get(0);
   }
 
   /** Returns the row with references. */

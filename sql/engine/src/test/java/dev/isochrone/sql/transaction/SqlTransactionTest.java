@@ -1,9 +1,10 @@
-package dev.isochrone.sql.write;
+package dev.isochrone.sql.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.MemoryStore;
+import dev.isochrone.sql.write.TestSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("ci")
-class SessionTransactionTest {
+class SqlTransactionTest {
   /** With its index entries, a table of so many rows is too large for a transaction. */
   private static final String FILL =
       "INSERT INTO t SELECT n, n, n FROM generate_series(1, 45000) n";

@@ -1,7 +1,7 @@
-package dev.isochrone.sql.store;
+package dev.isochrone.sql.transaction;
 
 import dev.isochrone.model.key.Key;
-import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Write;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,13 +14,11 @@ public final class WriteBatcher {
   /** Small, because no limit of memory counts the writes that wait here. */
   private static final int BYTES_MAX = 32 << 10;
 
-  private final StoreTransaction transaction;
-  private final TableSpec table;
+  private final UsedTable table;
   private final List<Write> waiting = new ArrayList<>();
   private long bytes;
 
-  public WriteBatcher(StoreTransaction transaction, TableSpec table) {
-    this.transaction = transaction;
+  public WriteBatcher(UsedTable table) {
     this.table = table;
   }
 
@@ -42,7 +40,7 @@ public final class WriteBatcher {
 
   public void flush() {
     if (!waiting.isEmpty()) {
-      transaction.write(table, List.copyOf(waiting));
+      table.write(List.copyOf(waiting));
       waiting.clear();
       bytes = 0;
     }

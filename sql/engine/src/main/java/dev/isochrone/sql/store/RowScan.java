@@ -1,0 +1,53 @@
+package dev.isochrone.sql.store;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyPart;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rows of a table that a scan asks for. It returns at least these, each once.
+ *
+ * @param ranges disjoint. Without an order, a range is cheap only within a partition key
+ * @param order if it is empty, the rows have no useful order
+ * @param filter for the indexes of a multi-master table, which each copy derives
+ */
+public record RowScan(List<ScanRange> ranges, Optional<Order> order, Optional<IndexFilter> filter) {
+  public static final RowScan ALL = of(List.of(ScanRange.ALL));
+
+  /**
+   * An order by key. With {@code ORDERED_READS}, a scan costs only as much as the rows that its
+   * caller takes.
+   *
+   * @param skipped the number of leading key components that the order ignores, such as an index's
+   *     bucket. The prefix of each range has them
+   * @param rowsExpected how many rows the caller probably takes; it may take more
+   */
+  public record Order(int skipped, ScanDirection direction, int rowsExpected) {
+    public Comparator<Row> comparator() {
+      return Comparator.comparing(row -> position(row.key().parts()), direction.<Bytes>order());
+    }
+
+    private Bytes position(List<KeyPart> key) {
+      return KeyTuple.encode(new Key(key.subList(skipped, key.size())));
+    }
+  }
+
+  public static RowScan of(List<ScanRange> ranges) {
+    return new RowScan(ranges, Optional.empty(), Optional.empty());
+  }
+
+  public static RowScan of(List<ScanRange> ranges, Order order) {
+    return new RowScan(ranges, Optional.of(order), Optional.empty());
+  }
+
+  public static RowScan of(IndexFilter filter) {
+    return new RowScan(ALL.ranges(), Optional.empty(), Optional.of(filter));
+  }
+}

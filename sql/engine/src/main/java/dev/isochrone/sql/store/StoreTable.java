@@ -1,0 +1,48 @@
+package dev.isochrone.sql.store;
+
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** A table in a {@link StoreTransaction}: its rows, and what only the store can do with them. */
+public interface StoreTable extends TableRows {
+  /** An entry of one of its unique indexes that may be outdated, if finding it takes no request. */
+  Optional<Row> guessEntry(TableSpec entries, Key key);
+
+  /** Whether the partitions have the table's rows as the transaction sees them. */
+  boolean canCompute();
+
+  /** Runs a fragment over its rows. It needs {@link #canCompute} for all tables of the fragment. */
+  Computation.Pages compute(Computation computation);
+
+  /** Whether it can give back single locks, and the mode NONE takes no lock. */
+  boolean canUnlock();
+
+  /**
+   * Gives back the statement's last lock of each of these rows, unless the transaction has written
+   * it. It needs {@link #canUnlock}.
+   */
+  void unlock(List<Key> keys);
+
+  /** Locks rows of a transactional table. Returns the keys whose newest version is no erasure. */
+  List<Key> lockUnerased(List<Key> keys);
+
+  /** Notes that an update has given rows other keys than these. */
+  void onKeysChanged(List<Key> former);
+
+  /**
+   * Prepares the search for the children of rows that the transaction has locked and removed. With
+   * the guard that it returns, reads find all children, and no further one survives the commit.
+   *
+   * @param hasOrphans searches again with a guard, if the commit is in doubt
+   */
+  Guard searchChildren(List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans);
+
+  /** The last write of each row, for a {@link StagedCommit}. */
+  List<Write> written();
+}

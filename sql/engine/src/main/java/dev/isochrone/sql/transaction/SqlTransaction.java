@@ -1,0 +1,463 @@
+package dev.isochrone.sql.transaction;
+
+import static dev.isochrone.model.request.TransactionLimits.TRUNCATED_ROWS_MAX;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Joiner;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.store.DomainWork;
+import dev.isochrone.sql.store.RowScan;
+import dev.isochrone.sql.store.Snapshot;
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Options;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.store.StoreTransaction.Savepoint;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import dev.isochrone.sql.type.Styles;
+import dev.isochrone.sql.workspace.Workspace;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction of SQL: a transaction of the store, a {@link Workspace} and {@link PendingChecks},
+ * which commit and roll back together. The package has the overview. Not thread-safe.
+ */
+public final class SqlTransaction implements AutoCloseable {
+  /**
+   * What the session's settings allow.
+   *
+   * @param isLocal whether a request to another region is an error
+   */
+  public record Reach(boolean pushesDown, boolean isLocal, Styles styles) {
+    static final Reach ALL =
+        new Reach(/* pushesDown= */ true, /* isLocal= */ false, Styles.DEFAULT);
+  }
+
+  /** What a rollback restores outside the store. */
+  record Mark(Workspace.Mark workspace, PendingChecks.State checks) {}
+
+  private final Store store;
+  private final StoreTransaction stored;
+  private final Workspace workspace;
+  private final Supplier<Reach> reach;
+  private final Runnable checkCancelled;
+  private final PendingChecks checks = new PendingChecks(this);
+  private final MultiMasterWrites unsent;
+  private final Set<Key> largeRows = new HashSet<>();
+
+  /** By id, with the definition of the last use. All definitions of a table share its use. */
+  private final Map<Integer, UsedTable> tables = new HashMap<>();
+
+  /** The innermost one. It belongs to the store's innermost statement. */
+  private RunningStatement statement;
+
+  /** If true, the workspace and the pending checks stay empty. Set before the first use. */
+  private boolean isBounded;
+
+  /** Whether any of {@link #tables} is held. */
+  private boolean holdsRows;
+
+  private boolean mustSurvive;
+
+  /** A commit may search for children again. If that closed a table, it would wait for itself. */
+  private boolean isCommitting;
+
+  public SqlTransaction(
+      Store store,
+      StoreTransaction stored,
+      Workspace workspace,
+      Supplier<Reach> reach,
+      Runnable checkCancelled) {
+    this.store = store;
+    this.stored = stored;
+    this.workspace = workspace;
+    this.reach = reach;
+    this.checkCancelled = checkCancelled;
+    this.unsent = new MultiMasterWrites(workspace, stored);
+    this.statement = new RunningStatement(this, stored.statement(), /* outer= */ null);
+  }
+
+  /** Begins a transaction of READ COMMITTED beside that of the session. The workspace is empty. */
+  public static SqlTransaction begin(Store store, Workspace workspace, Runnable checkCancelled) {
+    StoreTransaction stored = beginInStore(store, WriteConcern.HOME, checkCancelled);
+    return new SqlTransaction(store, stored, workspace, () -> Reach.ALL, checkCancelled);
+  }
+
+  /** The same for a transaction that {@link #isBounded}. */
+  public static SqlTransaction beginBounded(
+      Store store, WriteConcern concern, Runnable checkCancelled) {
+    return bounded(store, beginInStore(store, concern, checkCancelled));
+  }
+
+  /** Lets statements run in a transaction of the store, which its caller may also use and end. */
+  public static SqlTransaction bounded(Store store, StoreTransaction stored) {
+    var bounded =
+        new SqlTransaction(store, stored, Workspace.none(store), () -> Reach.ALL, () -> {});
+    bounded.isBounded = true;
+    return bounded;
+  }
+
+  private static StoreTransaction beginInStore(
+      Store store, WriteConcern concern, Runnable checkCancelled) {
+    Options options = Options.ofOwn(ReadLevel.of(Consistency.STRONG), concern);
+    StoreTransaction stored = store.begin(options, checkCancelled);
+    stored.statement().renew();
+    return stored;
+  }
+
+  /** Whether it keeps the limits of the store's transaction, closes no table and defers nothing. */
+  public boolean isBounded() {
+    return isBounded;
+  }
+
+  public boolean isStrong() {
+    return stored.options().isStrong();
+  }
+
+  public boolean isValidated() {
+    return stored.options().isValidated();
+  }
+
+  /** See {@link StoreTransaction#isOpen}. */
+  public boolean isOpen() {
+    return stored.isOpen();
+  }
+
+  /** Whether it has written a table with {@code survive = 'region'}. */
+  public boolean mustSurvive() {
+    return mustSurvive;
+  }
+
+  /** For its options and figures. Rows, statements and savepoints must pass this class. */
+  public StoreTransaction stored() {
+    return stored;
+  }
+
+  Workspace workspace() {
+    return workspace;
+  }
+
+  public Store store() {
+    return store;
+  }
+
+  /** Empty if it is bounded, so that no check can wait. */
+  public Optional<PendingChecks> checks() {
+    return isBounded ? Optional.empty() : Optional.of(checks);
+  }
+
+  /**
+   * The keys of the rows, in any table, that it has read with large values. Rows are read before
+   * they change, so no other write needs to look for old chunks.
+   */
+  Set<Key> largeRows() {
+    return largeRows;
+  }
+
+  public RunningStatement statement() {
+    return statement;
+  }
+
+  /** That of the running statement, through which reads must be announced. */
+  public Snapshot snapshot() {
+    return stored.statement().snapshot();
+  }
+
+  /** See {@link StoreTransaction#nest}. */
+  public <T> T nest(Supplier<T> work) {
+    RunningStatement outer = statement;
+    try {
+      return stored.nest(
+          () -> {
+            statement = new RunningStatement(this, stored.statement(), outer);
+            return workspace.nesting().nest(work);
+          });
+    } finally {
+      statement = outer;
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // An equal definition only costs another object.
+  public UsedTable table(TableSpec spec) {
+    UsedTable table = tables.get(spec.id());
+    if (table == null || table.spec != spec) {
+      table = new UsedTable(this, spec, table == null ? new UsedTable.Use() : table.use);
+      tables.put(spec.id(), table);
+    }
+    return table;
+  }
+
+  /** Whether it reads a table from the copy in the store's region. */
+  public boolean readsCopy(TableSpec table) {
+    return !(isStrong() && table.placement().locality().isHomed()) && store.hasCopy(table);
+  }
+
+  /** See {@link StoreTransaction#lockAhead}. */
+  public void lockAhead(Map<TableSpec, List<Key>> keys) {
+    long count = keys.values().stream().mapToLong(List::size).sum();
+    if (isBounded
+        || keys.keySet().stream()
+            .map(this::table)
+            .allMatch(table -> table.isOrdinary() && table.rowsLeft().orElse(0) > 2 * count)) {
+      keys.forEach((table, some) -> checkLocal(table, Lists.transform(some, ScanRange::of)));
+      stored.lockAhead(keys);
+    }
+  }
+
+  void checkLocal(TableSpec table, List<ScanRange> ranges) {
+    if (!reach.get().isLocal() || Temporary.has(table) || readsCopy(table)) {
+      return;
+    }
+    for (ScanRange range : ranges) {
+      Set<Region> others =
+          Sets.difference(store.homes(table, range.prefix()), Set.of(store.region()));
+      if (!others.isEmpty()) {
+        throw SqlState.INSUFFICIENT_PRIVILEGE
+            .error(
+                "isochrone.regions is 'local', but the statement needs %s for %s",
+                Joiner.on(", ").join(others), table.visibleName())
+            .withHint(
+                "Name the home in its conditions, or read the local copies with SET isochrone.consistency = 'snapshot'.");
+      }
+    }
+  }
+
+  boolean pushesDown() {
+    return reach.get().pushesDown()
+        && (reach.get().styles().equals(Styles.DEFAULT) || store.isOn(FormatFeature.SQL_OBJECTS));
+  }
+
+  @Nullable UnsentRows unsentRows(TableSpec table) {
+    return isBounded ? null : unsent.of(table).orElse(null);
+  }
+
+  void onHeld(UsedTable.Use use) {
+    use.isHeld = true;
+    holdsRows = true;
+  }
+
+  void onWrite(TableSpec table) {
+    workspace.domainLog().onWrite(table);
+    mustSurvive |= table.attributes().survivesRegion();
+  }
+
+  /** Only a transaction that writes or locks has limits. */
+  boolean mayCloseTables() {
+    return !isCommitting && (holdsRows || statement.isWriting());
+  }
+
+  /** Keeps others from writing a table. The snapshots of later statements have all its rows. */
+  public void closeTable(Table table) {
+    if (!workspace.close(table)) {
+      return;
+    } else if (isValidated()) {
+      stored.validate();
+    } else {
+      statement.onTableClosed();
+    }
+  }
+
+  /**
+   * Closes tables with their indexes, which lifts their limits. The statement may have to run
+   * again. An empty table is replaced instead of patched, so its rows are written only once. During
+   * an upgrade, other tables keep their limits.
+   */
+  public void liftLimits(List<TableSpec> specs) {
+    List<Table> wanted =
+        specs.stream()
+            .map(this::table)
+            .filter(UsedTable::isClosable)
+            .map(UsedTable::owner)
+            .distinct()
+            .filter(table -> store.isOn(FormatFeature.STAGED_COMMITS) || isReplaceable(table))
+            .toList();
+    // The holders of the tables' locks may be waiting for rows that this statement has locked.
+    if (!workspace.lock(wanted, !specs.stream().allMatch(statement::canRepeat))) {
+      throw statement.repeatAfterClosing(specs);
+    }
+    for (Table table : wanted) {
+      closeTable(table);
+      if (isReplaceable(table)) {
+        workspace.clear(table);
+        table.specs().forEach(each -> table(each).write(table(each).stored().written()));
+      }
+    }
+  }
+
+  /** Whether the table has no rows but those of this transaction, and none of them is hidden. */
+  private boolean isReplaceable(Table table) {
+    if (statement.hidesWrites() || Border.divides(table.spec())) {
+      return false;
+    }
+    try (SqlTransaction other = beginBounded(store, WriteConcern.HOME, checkCancelled)) {
+      return table.specs().stream()
+          .filter(spec -> !table(spec).use.isTruncated)
+          .map(spec -> other.table(workspace.definitions().stored(spec)))
+          .noneMatch(rows -> rows.scan(RowScan.ALL, Guard.VALIDATE).hasNext());
+    }
+  }
+
+  /** Removes all rows of these tables. No other table may refer to them. */
+  public void truncate(Set<Table> all) {
+    Set<Table> homed = Sets.filter(all, table -> table(table.spec()).unsent() == null);
+    Sets.difference(all, homed).forEach(table -> deleteUnsent(table(table.spec())));
+    homed.forEach(table -> checks.checkNoneFor(table, "TRUNCATE"));
+    List<UsedTable> parts =
+        homed.stream().flatMap(table -> table.specs().stream()).map(this::table).toList();
+    if (parts.stream().allMatch(SqlTransaction::canDeleteInStore)
+        && Iterators.advance(keysOf(parts, Guard.NONE), TRUNCATED_ROWS_MAX + 1)
+            <= TRUNCATED_ROWS_MAX) {
+      for (UsedTable part : parts) {
+        Lists.newArrayList(keysOf(List.of(part), Guard.VALIDATE)).forEach(part::delete);
+        part.use.isTruncated = true;
+      }
+    } else {
+      homed.forEach(this::closeTable);
+      for (Table table : homed) {
+        var task = new DomainWork.Task(DomainWork.Kind.TRUNCATE, table.oid(), List.of());
+        workspace.domainLog().run(table, List.of(task), () -> workspace.clear(table));
+      }
+    }
+    parts.forEach(part -> onHeld(part.use));
+  }
+
+  private static boolean canDeleteInStore(UsedTable table) {
+    return table.spec.attributes().isTransactional()
+        && table.isOrdinary()
+        && !Border.divides(table.spec);
+  }
+
+  private static Iterator<Key> keysOf(List<UsedTable> tables, Guard guard) {
+    var scans = Iterators.transform(tables.iterator(), table -> table.scan(RowScan.ALL, guard));
+    return Iterators.transform(Iterators.concat(scans), Row::key);
+  }
+
+  /** Unlike {@code DELETE}, it also removes rows that have siblings. */
+  private static void deleteUnsent(UsedTable table) {
+    Iterators.partition(keysOf(List.of(table), Guard.NONE), TRUNCATED_ROWS_MAX)
+        .forEachRemaining(
+            keys -> {
+              var unused = table.get(keys, Guard.LOCK);
+              requireNonNull(table.unsent())
+                  .write(table.spec, Lists.transform(keys, Write::delete));
+            });
+  }
+
+  /** Its rollback also opens the tables that were closed since, unless the reads are validated. */
+  public Savepoint savepoint() {
+    Savepoint inStore = stored.savepoint();
+    Mark mark = mark();
+    return new Savepoint() {
+      @Override
+      public void rollBack() {
+        inStore.rollBack();
+        undo(mark);
+        tables.values().forEach(table -> table.use.isTruncated = false); // The rows may be back.
+        if (!isValidated()) { // Only their closing protects the reads of closed tables.
+          workspace.reopenSince(mark.workspace());
+        }
+      }
+
+      @Override
+      public void release() {
+        inStore.release();
+      }
+    };
+  }
+
+  Mark mark() {
+    return new Mark(workspace.mark(), checks.state());
+  }
+
+  void undo(Mark mark) {
+    workspace.undo(mark.workspace());
+    checks.restore(mark.checks());
+  }
+
+  public void runDeferredChecks() {
+    checks.setModes(ConstraintModes.all(/* isDeferred= */ false));
+  }
+
+  public void commit() {
+    commit(() -> {});
+  }
+
+  /** See {@link StoreTransaction#commit}. A staged commit ignores the timeout. */
+  public void commit(Runnable checkTimeout) {
+    try {
+      runDeferredChecks();
+      workspace.channels().commit(() -> commitRows(checkTimeout));
+      workspace.onCommitted();
+    } finally {
+      rollBack();
+    }
+  }
+
+  private void commitRows(Runnable checkTimeout) {
+    workspace.channels().flush(stored).ifPresent(queue -> table(queue).use.isValidated = true);
+    unsent.commitAfter(
+        () -> {
+          isCommitting = true;
+          if (workspace.needsStages()) {
+            commitInStages();
+          } else {
+            stored.commit(checkTimeout);
+          }
+        });
+  }
+
+  private void commitInStages() {
+    if (!store.isOn(FormatFeature.STAGED_COMMITS)) {
+      Set<Integer> held = idsOf(table -> table.use.isHeld);
+      liftLimits(store.tables().all().stream().filter(spec -> held.contains(spec.id())).toList());
+    }
+    workspace.commit(stored, idsOf(table -> table.use.isValidated));
+  }
+
+  private Set<Integer> idsOf(Predicate<UsedTable> test) {
+    return new HashSet<>(Maps.filterValues(tables, test::test).keySet());
+  }
+
+  /** Does nothing if the transaction has ended. */
+  public void rollBack() {
+    checks.close();
+    try {
+      workspace.end();
+    } finally {
+      stored.rollBack();
+    }
+  }
+
+  /** Rolls back, unless it has committed. */
+  @Override
+  public void close() {
+    if (!isCommitting) { // A commit ends the transaction, also if it fails.
+      rollBack();
+    }
+  }
+}

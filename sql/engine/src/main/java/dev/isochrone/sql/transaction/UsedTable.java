@@ -1,0 +1,403 @@
+package dev.isochrone.sql.transaction;
+
+import static dev.isochrone.model.request.TransactionLimits.BYTES_BEFORE_CLOSING_MAX;
+import static dev.isochrone.model.request.TransactionLimits.ROWS_BEFORE_CLOSING_MAX;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.request.TransactionLimits;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.store.RowScan;
+import dev.isochrone.sql.store.StoreTable;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import dev.isochrone.sql.store.TableRows;
+import dev.isochrone.sql.workspace.Overlay;
+import dev.isochrone.sql.workspace.Workspace;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table in an {@link SqlTransaction}. It notes each use, closes the table before the store's
+ * transaction would pass its limits, and then gives the request to the {@link #rows} of the table's
+ * present kind. So a caller may keep it while the kind changes.
+ */
+public final class UsedTable implements TableRows {
+  /** What the transaction has done with a table, under any definition. */
+  static final class Use {
+    // No rollback resets these three, because the client may have acted on what it has seen.
+    /** Whether rows were written or locked. */
+    boolean isHeld;
+
+    /** Whether rows were read with a guard other than a lock. */
+    boolean isGuarded;
+
+    /** Whether the store validates some of its rows, so that a staged commit must close it. */
+    boolean isValidated;
+
+    /** Whether the store's transaction has deleted all stored rows. */
+    boolean isTruncated;
+  }
+
+  private final SqlTransaction transaction;
+  private final Workspace workspace;
+  final TableSpec spec;
+  final Use use;
+
+  UsedTable(SqlTransaction transaction, TableSpec spec, Use use) {
+    this.transaction = transaction;
+    this.workspace = transaction.workspace();
+    this.spec = spec;
+    this.use = use;
+  }
+
+  /** Where the table's next write goes, and where reads begin. */
+  private TableRows rows() {
+    Overlay overlay = workspace.overlayOf(spec).orElse(null);
+    UnsentRows unsent = unsent();
+    if (overlay != null) {
+      return new OverlaidRows(overlay);
+    }
+    return unsent == null ? stored() : new MultiMasterRows(unsent);
+  }
+
+  /** The table in the store's transaction, by the definition that the cluster knows. */
+  StoreTable stored() {
+    return transaction.stored().table(workspace.definitions().stored(spec));
+  }
+
+  /** Null unless its kind is multi-master. */
+  @Nullable UnsentRows unsent() {
+    return spec.isMultiMaster() && !isClosed() ? transaction.unsentRows(spec) : null;
+  }
+
+  /** Whether no other transaction can write it. That includes new and temporary tables. */
+  public boolean isClosed() {
+    return workspace.overlayOf(spec).isPresent();
+  }
+
+  /** Whether the store's transaction has its definition and rows as statements see them. */
+  boolean isOrdinary() {
+    return !isClosed() && !workspace.definitions().isEdited(spec);
+  }
+
+  boolean isClosable() {
+    return !transaction.isBounded() && spec.attributes().isTransactional() && !isClosed();
+  }
+
+  /** Whether it is closed, and the statement's snapshot has the newest versions of its rows. */
+  public boolean readsNewest() {
+    return isClosed() && !transaction.statement().predatesClosing();
+  }
+
+  /** Whether the transaction has written or locked its rows. */
+  public boolean isHeld() {
+    return use.isHeld;
+  }
+
+  /** Whether another's change of its definition would keep the transaction from committing. */
+  public boolean isDependency() {
+    return use.isHeld || use.isGuarded;
+  }
+
+  /** How many more rows it can take without being closed. Empty if closing lifts no limit. */
+  public OptionalLong rowsLeft() {
+    return (isClosable() && transaction.store().isOn(FormatFeature.STAGED_COMMITS))
+        ? OptionalLong.of(ROWS_BEFORE_CLOSING_MAX - transaction.stored().size().rows())
+        : OptionalLong.empty();
+  }
+
+  /** See {@link SqlTransaction#liftLimits}. */
+  public void liftLimits() {
+    transaction.liftLimits(List.of(spec));
+  }
+
+  /** Prepares a read or write of some rows or ranges. That may close the table. */
+  private void onUse(List<ScanRange> ranges, Guard guard) {
+    if (Temporary.has(spec)) {
+      return;
+    }
+    transaction.checkLocal(spec, ranges);
+    if (guard == Guard.LOCK) {
+      transaction.onHeld(use);
+    } else if (guard != Guard.NONE) {
+      use.isGuarded = true;
+    }
+    if ((guard != Guard.NONE || transaction.isValidated()) && spec.attributes().isTransactional()) {
+      use.isValidated = true;
+      // Written tables go first, which leaves room for the parents of their rows.
+      long rowsMax = use.isHeld ? ROWS_BEFORE_CLOSING_MAX : TransactionLimits.ROWS_MAX;
+      if (transaction.mayCloseTables()
+          && transaction.stored().size().rows() + ranges.size() > rowsMax) {
+        liftLimits();
+      }
+    }
+  }
+
+  @Override
+  public List<Optional<Document>> get(List<Key> keys, Guard guard) {
+    if (guard != Guard.LOCK || unsent() == null) {
+      onUse(Lists.transform(keys, ScanRange::of), guard);
+    }
+    return rows().get(keys, guard);
+  }
+
+  @Override
+  public Iterator<Row> scan(RowScan scan, Guard guard) {
+    workspace.domainLog().onScan(spec);
+    onUse(scan.ranges(), guard);
+    Iterator<Row> rows = rows().scan(scan, guard);
+    return mayClose(guard) ? new ClosingScan(this, rows, () -> scan(scan, guard)) : rows;
+  }
+
+  /** Whether a scan counts against the limits, and can close the table instead of passing them. */
+  private boolean mayClose(Guard guard) {
+    RunningStatement statement = transaction.statement();
+    return (guard == Guard.VALIDATE
+            || (statement.isWriting() && transaction.isValidated() && !statement.hidesWrites()))
+        && rowsLeft().isPresent();
+  }
+
+  @Override
+  public List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait onLocked) {
+    onUse(Lists.transform(keys, ScanRange::of), Guard.LOCK);
+    return rows().lock(keys, mode, onLocked);
+  }
+
+  /** Long lists belong in a {@link WriteBatcher}. */
+  @Override
+  public void write(List<Write> writes) {
+    if (unsent() == null) {
+      transaction.onWrite(spec);
+      // The store would refuse documents with columns that it does not know yet.
+      if (workspace.definitions().isEdited(spec) && !isClosed()) {
+        transaction.closeTable(owner());
+      } else if (transaction.stored().size().bytes()
+              + writes.stream().mapToLong(Write::estimateBytes).sum()
+          > BYTES_BEFORE_CLOSING_MAX) {
+        liftLimits();
+      }
+      onUse(Lists.transform(writes, write -> ScanRange.of(write.key())), Guard.LOCK);
+    }
+    rows().write(writes);
+  }
+
+  public void put(Row row) {
+    write(List.of(Write.put(row)));
+  }
+
+  public void delete(Key key) {
+    write(List.of(Write.delete(key)));
+  }
+
+  @Override
+  public boolean isHidden(Key key) {
+    return transaction.statement().hidesWrites() && rows().isHidden(key);
+  }
+
+  /** The table of SQL whose rows or entries it has. */
+  Table owner() {
+    return workspace
+        .schema()
+        .table(spec.attributes().links().owner().orElse(spec.name()))
+        .filter(table -> table.specs().stream().anyMatch(each -> each.id() == spec.id()))
+        .orElseThrow(
+            () ->
+                SqlState.SERIALIZATION_FAILURE.error(
+                    "table %s has changed meanwhile", spec.label()));
+  }
+
+  /** Reads stored rows of a closed table, and keeps them for the statement's next locks. */
+  public List<Row> prefetch(List<Key> keys) {
+    Map<Key, Optional<Document>> rows = new HashMap<>();
+    if (!workspace.hasAllRows(spec)) {
+      transaction.checkLocal(spec, Lists.transform(keys, ScanRange::of));
+      Streams.forEachPair(keys.stream(), stored().get(keys, Guard.CLOSED).stream(), rows::put);
+    }
+    transaction.statement().prefetched().put(spec.id(), rows);
+    return rows.entrySet().stream()
+        .flatMap(row -> row.getValue().map(found -> new Row(row.getKey(), found)).stream())
+        .toList();
+  }
+
+  /** Gets the chunks of rows that are read with a guard, even if it is rewritten meanwhile. */
+  Function<List<Key>, List<Optional<Document>>> chunkSource(Guard guard) {
+    Overlay overlay = workspace.overlayOf(spec).orElse(null);
+    if (overlay == null) {
+      return keys -> get(keys, guard);
+    }
+    long mark = transaction.statement().markFor(guard);
+    return keys -> new OverlaidRows(overlay).get(keys, guard, mark);
+  }
+
+  /** See {@link UnsentRows#keepSibling}. */
+  public boolean keepSibling(Key key, Bytes context, int position) {
+    UnsentRows unsent = unsent();
+    return unsent != null && unsent.keepSibling(spec, key, context, position);
+  }
+
+  // The rest are methods of StoreTable. Each says when the store's answer is valid.
+
+  public Optional<Row> guessEntry(TableSpec entries, Key key) {
+    return (isOrdinary() && transaction.table(entries).isOrdinary())
+        ? stored().guessEntry(entries, key)
+        : Optional.empty();
+  }
+
+  public boolean canCompute() {
+    return transaction.pushesDown()
+        && !workspace.definitions().isEdited(spec)
+        && workspace
+            .overlayOf(spec)
+            .map(own -> !own.isWhole() && own.rows().isEmpty() && !transaction.isValidated())
+            .orElse(true)
+        && workspace.definitions().stored(spec).equals(spec)
+        && !(mayClose(Guard.NONE) && transaction.store().hasCopy(spec))
+        && stored().canCompute();
+  }
+
+  public Computation.Pages compute(Computation computation) {
+    workspace.domainLog().onScan(spec);
+    transaction.checkLocal(spec, computation.ranges());
+    if (transaction.isValidated()) {
+      use.isValidated = true;
+      computation.colocated().forEach(other -> transaction.table(other).use.isValidated = true);
+    }
+    return stored().compute(computation);
+  }
+
+  public boolean canUnlock() {
+    return !isClosed() && transaction.stored().table(spec).canUnlock();
+  }
+
+  public void unlock(List<Key> keys) {
+    if (canUnlock()) {
+      stored().unlock(keys);
+    }
+  }
+
+  public List<Key> lockUnerased(List<Key> keys) {
+    return stored().lockUnerased(keys);
+  }
+
+  public void onKeysChanged(List<Key> former) {
+    if (isOrdinary()) {
+      stored().onKeysChanged(former);
+    }
+  }
+
+  public Guard searchChildren(List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {
+    // Before the commit, DDL may give the rows another layout.
+    Predicate<Guard> isUnreplaced =
+        any -> !workspace.hasAllRows(spec) && !workspace.hasAllRows(children);
+    return isOrdinary() && transaction.table(children).isOrdinary()
+        ? stored().searchChildren(parents, children, isUnreplaced.and(hasOrphans))
+        : Guard.VALIDATE;
+  }
+
+  /** A closed table. Its writes go to an overlay, above the store's rows. It needs no locks. */
+  private class OverlaidRows implements TableRows {
+    final RunningStatement statement = transaction.statement();
+    private final Overlay overlay;
+
+    OverlaidRows(Overlay overlay) {
+      this.overlay = overlay;
+    }
+
+    /** The guard for the store's rows. */
+    Guard below(Guard guard) {
+      return guard == Guard.NONE && (statement.hidesWrites() || !transaction.isValidated())
+          ? guard
+          : Guard.CLOSED;
+    }
+
+    @Override
+    public List<Optional<Document>> get(List<Key> keys, Guard guard) {
+      return get(keys, guard, statement.markFor(guard));
+    }
+
+    List<Optional<Document>> get(List<Key> keys, Guard guard, long mark) {
+      Map<Key, Optional<Document>> known = statement.prefetched().getOrDefault(spec.id(), Map.of());
+      return overlay.get(
+          keys,
+          mark,
+          rest ->
+              (guard == Guard.LOCK && known.keySet().containsAll(rest))
+                  ? rest.stream().map(key -> requireNonNull(known.get(key))).toList()
+                  : stored().get(rest, below(guard)));
+    }
+
+    @Override
+    public Iterator<Row> scan(RowScan scan, Guard guard) {
+      return overlay.scan(scan, statement.markFor(guard), () -> stored().scan(scan, below(guard)));
+    }
+
+    @Override
+    public List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait onLocked) {
+      boolean mayHaveMoved = statement.predatesClosing();
+      return get(keys, Guard.LOCK).stream()
+          .map(row -> new LockedRow(row, /* isNew= */ false, /* isSkipped= */ false, mayHaveMoved))
+          .toList();
+    }
+
+    @Override
+    public void write(List<Write> writes) {
+      overlay.rows().write(writes);
+    }
+
+    @Override
+    public boolean isHidden(Key key) {
+      return overlay.rows().isWrittenSince(key, statement.markFor(Guard.NONE))
+          || (!overlay.isWhole() && stored().isHidden(key));
+    }
+  }
+
+  /** A multi-master table. It has no locks, so a read for a write remembers what it has seen. */
+  private final class MultiMasterRows extends OverlaidRows {
+    private final UnsentRows unsent;
+
+    MultiMasterRows(UnsentRows unsent) {
+      super(unsent.overlay());
+      this.unsent = unsent;
+    }
+
+    @Override
+    Guard below(Guard guard) {
+      return guard;
+    }
+
+    @Override
+    public List<Optional<Document>> get(List<Key> keys, Guard guard) {
+      return guard == Guard.LOCK
+          ? unsent.getForWrite(spec, keys, statement.startMark())
+          : super.get(keys, guard);
+    }
+
+    @Override
+    public void write(List<Write> writes) {
+      unsent.checkSettled(writes);
+      unsent.write(spec, writes);
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package dev.isochrone.sql.write;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.primitives.Ints;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.spill.Memory;
+import dev.isochrone.sql.syntax.Control;
+import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.transaction.ConstraintId;
+import dev.isochrone.sql.transaction.ConstraintModes;
+import dev.isochrone.sql.transaction.PendingChecks;
+import dev.isochrone.sql.transaction.PendingChecks.Check;
+import dev.isochrone.sql.transaction.PendingChecks.Kind;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds to the {@link PendingChecks} of a transaction, and runs them. After its tag, a row of the
+ * log has a key and the values of its check's columns. For a trigger it is {@link RowEdit#toEntry}.
+ */
+public record CheckRunner(Library library, Context context, PendingChecks pending)
+    implements PendingChecks.Runner {
+  static final int BATCH_ROWS_MAX = 5_000;
+
+  void add(Check check, List<@Nullable Object[]> rows) {
+    pending.add(
+        this,
+        check,
+        rows,
+        (row, tag) ->
+            new Object[] {tag, RowCodec.keyOf(row), RowCodec.values(row, check.columns())});
+  }
+
+  /** Keeps an event for later, if its trigger is deferred. */
+  boolean defer(BoundTrigger trigger, RowEdit edit) {
+    Check check = Check.of(Kind.TRIGGER, trigger.table(), trigger.part());
+    if (pending.isDue(check)) {
+      return false;
+    }
+    pending.add(this, check, List.of(edit), RowEdit::toEntry);
+    return true;
+  }
+
+  @Override
+  public Memory newMemory() {
+    return context.memory().sibling();
+  }
+
+  @Override
+  public void fire(Predicate<Check> isDue) {
+    Map<Check, Long> due = pending.open(isDue);
+    Map<Object, BoundTrigger> byTag = new HashMap<>();
+    due.forEach(
+        (check, tag) -> {
+          Table table = context.schema().table(check.constraint().table()).orElse(null);
+          if (table != null
+              && table.definition().part(check.constraint().number()).orElse(null)
+                  instanceof Part.Trigger part) {
+            byTag.put(tag, BoundTrigger.of(library, context, table, part));
+          }
+        });
+    long end = pending.log().size();
+    pending.markDone(isDue);
+    for (long next = Collections.min(due.values()); next < end; ) {
+      // The triggers add to the log, so each batch is a copy.
+      for (var entry :
+          Batches.take(Iterators.limit(pending.log().from(next), Ints.saturatedCast(end - next)))) {
+        BoundTrigger trigger = byTag.get(entry[0]);
+        if (trigger != null) {
+          RowEdit edit = RowEdit.ofEntry(entry);
+          trigger.fire(context, edit.event(), edit, Map.of());
+        }
+        next++;
+      }
+    }
+  }
+
+  @Override
+  public void runDue() {
+    RowWriter writer = new RowWriter(library, context);
+    Map<Check, Long> due = pending.open(pending::isDue);
+    for (var rest = pending.log().from(Collections.min(due.values())); rest.hasNext(); ) {
+      ListMultimap<Object, @Nullable Object[]> byTag =
+          Multimaps.index(Iterators.limit(rest, BATCH_ROWS_MAX), entry -> requireNonNull(entry[0]));
+      due.forEach(
+          (check, tag) -> {
+            if (byTag.containsKey(tag)) {
+              writer.check(
+                  check, byTag.get(tag).stream().map(entry -> rowOf(check, entry)).toList());
+            }
+          });
+    }
+    pending.markDone(pending::isDue);
+    writer.finish();
+  }
+
+  /** A row of the check's table, whose other columns are null. */
+  private static @Nullable Object[] rowOf(Check check, @Nullable Object[] entry) {
+    @Nullable Object[] row = new Object[check.table().columns().size() + 1];
+    row[row.length - 1] = entry[1];
+    List<?> values = (List<?>) requireNonNull(entry[2]);
+    for (int i = 0; i < values.size(); i++) {
+      row[check.columns().get(i)] = values.get(i);
+    }
+    return row;
+  }
+
+  /** Runs {@code SET CONSTRAINTS} in a session, with the checks that it makes due. */
+  public static void setConstraints(Context context, Control.SetConstraints set) {
+    PendingChecks pending = context.transaction().checks().orElseThrow();
+    ConstraintModes modes =
+        set.names().isEmpty() ? ConstraintModes.all(set.isDeferred()) : pending.modes();
+    for (QualifiedName name : set.names()) {
+      for (var each : find(context, name).entrySet()) {
+        if (set.isDeferred() && !each.getValue().deferral().isDeferrable()) {
+          throw SqlState.WRONG_OBJECT_TYPE.error(
+              "constraint \"%s\" is not deferrable", each.getValue().name());
+        }
+        modes = modes.with(each.getKey(), set.isDeferred());
+      }
+    }
+    pending.setModes(modes);
+  }
+
+  /** All constraints with a name, in the first schema that has any. */
+  private static Map<ConstraintId, Part> find(Context context, QualifiedName name) {
+    Map<ConstraintId, Part> found = new HashMap<>();
+    for (String schema : name.schema().map(List::of).orElse(context.searchPath())) {
+      for (Table table : context.schema().tables()) {
+        table
+            .constraint(name.name())
+            .filter(
+                any -> table.schema().equals(schema) && context.authority().canSee(table.spec()))
+            .ifPresent(part -> found.put(ConstraintId.of(table, part), part));
+      }
+      if (!found.isEmpty()) {
+        return found;
+      }
+    }
+    throw SqlState.UNDEFINED_OBJECT.error("constraint \"%s\" does not exist", name.name());
+  }
+}

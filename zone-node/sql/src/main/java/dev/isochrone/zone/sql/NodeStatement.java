@@ -1,0 +1,356 @@
+package dev.isochrone.zone.sql;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.Links;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.store.Snapshot;
+import dev.isochrone.sql.store.StoreStatement;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.zone.routing.AwayRefusals;
+import dev.isochrone.zone.store.history.RowHistory;
+import dev.isochrone.zone.transaction.coordinator.LockedRows;
+import dev.isochrone.zone.transaction.coordinator.Locking;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.coordinator.WriteMark;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A statement of a {@link NodeTransaction}. It chooses the view of each read. Not thread-safe. */
+final class NodeStatement implements StoreStatement {
+  /** What the attempts of a statement share, also with the statements within it. */
+  private static final class Attempts {
+    /** Whether one has given up its snapshot because history was being copied. */
+    boolean hasMetCopying;
+  }
+
+  private final NodeTransaction owner;
+  private final Snapshot atLeaders = new LeaderSnapshot();
+
+  /** Its snapshot. Null exactly while the owner has no transaction of the node. */
+  private Transaction.@Nullable View view;
+
+  /** The snapshot of its last search for children. */
+  private Optional<Transaction.View> children = Optional.empty();
+
+  /** Reads without a guard don't see the writes after this mark, which is open. */
+  private Optional<WriteMark> hidden = Optional.empty();
+
+  /** The locks before it are those of earlier statements, so this one can't give them back. */
+  private int lockMark;
+
+  /** The earliest time at which it has seen a row that it skipped. */
+  private HlcTimestamp skippedAt = HlcTimestamp.MAX;
+
+  private boolean readsKeysOnly;
+
+  /** Null unless it or an outer statement may be undone, and run again. */
+  private @Nullable Attempts attempts;
+
+  NodeStatement(NodeTransaction owner) {
+    this.owner = owner;
+  }
+
+  NodeStatement newInner() {
+    NodeStatement inner = new NodeStatement(owner);
+    inner.attempts = attempts;
+    inner.takeSnapshot();
+    return inner;
+  }
+
+  @Override
+  public void renew() {
+    owner.copies.nextStatement();
+    owner.forgetIfEnded();
+    view = null;
+    if (owner.hasBegun()) {
+      takeSnapshot();
+    }
+  }
+
+  void takeSnapshot() {
+    view = transaction().newView();
+    lockMark = locks().statementMark();
+    children = Optional.empty();
+    skippedAt = HlcTimestamp.MAX;
+  }
+
+  private Transaction transaction() {
+    return owner.begun().transaction();
+  }
+
+  private NodeLocks locks() {
+    return owner.begun().locks();
+  }
+
+  @Override
+  public Snapshot snapshot() {
+    return owner.options().isStrong() ? atLeaders : owner.copies;
+  }
+
+  Transaction.View view() {
+    var unused = owner.begun(); // That takes the first snapshot.
+    return requireNonNull(view);
+  }
+
+  /** The view for a read. A guarded read also makes the commit depend on the table's definition. */
+  Transaction.View view(TableSpec table, Guard guard) {
+    if (guard != Guard.NONE) {
+      owner.held().dependOn(table);
+      return withAllWrites(table, guard);
+    }
+    Transaction.View all = withAllWrites(table, guard);
+    if (owner.options().level().consistency() == Consistency.LEASED) {
+      all.trustLeases();
+    }
+    return hidden.map(all::asOf).orElse(all);
+  }
+
+  private Transaction.View withAllWrites(TableSpec table, Guard guard) {
+    if (guard == Guard.CLOSED) {
+      return transaction().staging().closedView();
+    } else if (owner.options().isReadCommitted() ? guard == Guard.VALIDATE : isNewIndex(table)) {
+      return transaction().renewedView();
+    } else if (guard == Guard.CHILDREN) {
+      return children.orElseThrow();
+    }
+    return guard == Guard.PRESENCE ? transaction().newView() : view();
+  }
+
+  /** An index lacks entries at moments before it was built. */
+  private boolean isNewIndex(TableSpec table) {
+    return table.attributes().links().kind() == Links.Kind.INDEX
+        && owner
+            .begun()
+            .atBegin()
+            .table(table.name())
+            .filter(old -> old.id() == table.id() && old.versions().equals(table.versions()))
+            .isEmpty();
+  }
+
+  /**
+   * Outwaits the copying of history after a split, unless a new snapshot would do. A statement
+   * takes its first new snapshot at once, and later ones after a wait.
+   */
+  <T> Outcome<T> awaitRead(TableSpec table, Transaction.View in, Waiter.Attempt<T> read) {
+    boolean isImpatient = attempts != null && !attempts.hasMetCopying;
+    in.giveUpOn(
+        refusal ->
+            Refusals.isClosed(refusal)
+                || (isImpatient && Refusals.is(RowHistory.COPYING, refusal)));
+    while (true) {
+      Outcome<T> outcome =
+          owner.closed.read(table, owner.waiter, () -> TableWaits.unlessClosed(locks().run(read)));
+      if (!(outcome instanceof Outcome.Refused<T> refused)
+          || !Refusals.is(RowHistory.COPYING, refused.refusal())) {
+        return AwayRefusals.naming(table, outcome);
+      } else if (attempts != null) {
+        attempts.hasMetCopying = true;
+        return Outcome.refused(Refusals.SNAPSHOT_TOO_OLD);
+      }
+    }
+  }
+
+  /** Reads rows that fit into one answer, without locks. */
+  Outcome<List<Transaction.Row>> get(TableSpec table, Transaction.View in, List<PlacedKey> keys) {
+    return awaitRead(
+        table,
+        in,
+        deadline ->
+            readsKeysOnly
+                ? transaction().locate(in, keys, deadline)
+                : transaction().get(in, keys, deadline));
+  }
+
+  @Override
+  public <T> T readKeysOnly(Supplier<T> gets) {
+    boolean before = readsKeysOnly;
+    readsKeysOnly = owner.options().isValidated();
+    try {
+      return gets.get();
+    } finally {
+      readsKeysOnly = before;
+    }
+  }
+
+  @Override
+  public <T> T hideWrites(Supplier<T> work) {
+    Optional<WriteMark> before = hidden;
+    try (WriteMark mark = owner.held().markWrites()) {
+      hidden = Optional.of(mark);
+      return work.get();
+    } finally {
+      hidden = before;
+    }
+  }
+
+  boolean isHidden(PlacedKey key) {
+    return hidden.isPresent() && transaction().isWrittenSince(hidden.get(), key);
+  }
+
+  /** Locks rows of a table that the statement may have read. */
+  List<LockedRow> lock(TableSpec table, List<PlacedKey> keys, RowLockMode mode, LockWait onLocked) {
+    HlcTimestamp seenAt =
+        skippedAt
+            .min(view(table, Guard.LOCK).snapshot().orElse(HlcTimestamp.MAX))
+            .min(children.flatMap(Transaction.View::snapshot).orElse(HlcTimestamp.MAX));
+    List<LockedRow> rows = new ArrayList<>(keys.size());
+    for (LockedRows part : locks().lockParts(keys, mode, onLocked)) {
+      skippedAt = part.skipped().isEmpty() ? skippedAt : skippedAt.min(part.at());
+      for (Transaction.Row row : part.rows()) {
+        StoredKey key = keys.get(rows.size()).stored();
+        rows.add(
+            new LockedRow(
+                row.document(),
+                part.granted().contains(key),
+                part.skipped().contains(key),
+                part.keyChangedAt().isAfter(seenAt)));
+      }
+    }
+    return rows;
+  }
+
+  /** Locks all keys without a wait, or none if one has a holder or a row. */
+  void lockIfUnused(List<PlacedKey> keys) {
+    Locking locking = transaction().locking();
+    List<PlacedKey> further =
+        keys.stream().filter(key -> locking.modeOf(key) == RowLockMode.NONE).toList();
+    if (locks().lockParts(further, RowLockMode.WRITE, LockWait.SKIP_LOCKED).stream()
+        .anyMatch(
+            part ->
+                !part.skipped().isEmpty()
+                    || part.rows().stream().anyMatch(row -> row.document().isPresent()))) {
+      unlock(further);
+    }
+  }
+
+  void unlock(List<PlacedKey> keys) {
+    if (!keys.isEmpty()) {
+      Step.Ok unused = owner.valueOf(transaction().locking().unlock(keys, lockMark));
+    }
+  }
+
+  void onUnlockedSince(int mark) {
+    lockMark = Math.min(lockMark, mark);
+  }
+
+  /** Gives reads with the guard CHILDREN this snapshot. */
+  Guard readChildrenIn(Transaction.View search) {
+    children = Optional.of(search);
+    return Guard.CHILDREN;
+  }
+
+  boolean isAttempt() {
+    return attempts != null;
+  }
+
+  @Override
+  public void beginAttempts() {
+    attempts = owner.canUndo() ? new Attempts() : null;
+  }
+
+  @Override
+  public boolean undoAttempt() {
+    return attempts != null
+        && !owner.plain.hasWrites()
+        && owner.isOpen()
+        && (!owner.hasBegun() || locks().undoAttempt());
+  }
+
+  @Override
+  public void endAttempts() {
+    attempts = null;
+    if (owner.hasBegun()) {
+      locks().endAttempts();
+      transaction().forgetConflicts();
+    }
+  }
+
+  /** The snapshot of a strong statement. {@link LocalCopies} is that of a weak one. */
+  private final class LeaderSnapshot implements Snapshot {
+    @Override
+    public Optional<HlcTimestamp> moment() {
+      return Optional.ofNullable(view).flatMap(Transaction.View::snapshot);
+    }
+
+    @Override
+    public boolean announce(Map<TableSpec, List<ScanRange>> reads, BooleanSupplier isSuitable) {
+      Map<TableSpec, List<ScanRange>> ranges =
+          owner.context.possible(
+              Maps.filterKeys(reads, table -> table.attributes().isTransactional()));
+      if (!ranges.isEmpty()) {
+        Outcome<HlcTimestamp> time =
+            locks().await(transaction().prepare(view(), ranges, owner.waiter.deadline()));
+        Supplier<String> message =
+            () ->
+                "can't reach all rows of "
+                    + ranges.keySet().stream().map(TableSpec::visibleName).toList();
+        HlcTimestamp unused = SqlErrors.valueOf(AwayRefusals.naming(message, time));
+      }
+      return isSuitable.getAsBoolean();
+    }
+
+    @Override
+    public boolean covers(TableSpec table) {
+      return !(owner.options().isValidated() && owner.hasNewTies());
+    }
+
+    /** A writer takes the index and moves its snapshot, since its commit validates it anyway. */
+    @Override
+    public boolean isBeforeIndex(TableSpec entries) {
+      return owner.options().isValidated()
+          && moment().isPresent()
+          && transaction().rowCount() == 0
+          && owner
+              .context
+              .directory()
+              .table(entries.id())
+              .filter(now -> isNewIndex(now))
+              .isPresent();
+    }
+
+    @Override
+    public boolean isLagging(TableSpec table, ScanRange range) {
+      return false;
+    }
+
+    @Override
+    public boolean pin(Supplier<Set<Region>> homes) {
+      if (attempts == null || view == null) {
+        return true;
+      }
+      pinIn(Set.of());
+      return owner.context.origins(homes.get()).stream().allMatch(view()::isPinned);
+    }
+
+    @Override
+    public void pinAll(boolean isLocal) {
+      StoreContext context = owner.context;
+      pinIn(isLocal ? Set.of(context.gateway().localRegion()) : context.transactionalHomes());
+    }
+
+    private void pinIn(Set<Region> regions) {
+      var origins = owner.context.origins(regions);
+      Step.Ok unused = owner.valueOf(transaction().pin(view(), origins, owner.waiter.deadline()));
+    }
+  }
+}

@@ -1,0 +1,217 @@
+package dev.isochrone.zone.sql;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.fragment.Fragment;
+import dev.isochrone.sql.fragment.Outputs;
+import dev.isochrone.sql.store.Computation;
+import dev.isochrone.sql.store.RowScan;
+import dev.isochrone.sql.store.RowScan.Order;
+import dev.isochrone.sql.store.StoreTable;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.sql.fragment.FragmentPages;
+import dev.isochrone.zone.sql.fragment.Gather;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * A table in a {@link NodeTransaction}. This class checks the caller's grants and places the keys,
+ * and its subclasses reach the rows.
+ */
+abstract sealed class NodeTable implements StoreTable permits TransactionalTable, PlainTable {
+  final NodeTransaction owner;
+  final TableSpec table;
+
+  NodeTable(NodeTransaction owner, TableSpec table) {
+    this.owner = owner;
+    this.table = table;
+  }
+
+  abstract List<Optional<Document>> read(List<PlacedKey> keys, Guard guard);
+
+  abstract Iterator<Row> read(ScanRange range, Guard guard);
+
+  abstract Iterator<Row> readInOrder(List<ScanRange> ranges, Order order, Guard guard);
+
+  /** Keeps writes until the commit. */
+  abstract void buffer(List<Transaction.Write> writes);
+
+  static SqlException mixedWrites() {
+    return SqlException.notSupported("writing transactional and other tables in one statement");
+  }
+
+  ReadLevel level() {
+    return owner.options().level();
+  }
+
+  /** Leaves out the keys that no row can have. */
+  List<PlacedKey> place(List<Key> keys) {
+    List<PlacedKey> placed = new ArrayList<>(keys.size());
+    for (Key key : keys) {
+      owner.context.place(table, key).toOptional().ifPresent(placed::add);
+    }
+    return placed;
+  }
+
+  /** Reads the keys that a row can have, and answers with {@code absent} for the others. */
+  <T> List<T> ifPossible(List<Key> keys, T absent, Function<List<PlacedKey>, List<T>> read) {
+    owner.context.requireCurrent(table);
+    List<PlacedKey> possible = place(keys);
+    List<T> found = possible.isEmpty() ? List.of() : read.apply(possible);
+    owner.context.requireCurrent(table);
+    if (possible.size() == keys.size()) {
+      return found;
+    }
+    Map<Key, T> byKey = new HashMap<>();
+    Streams.forEachPair(possible.stream().map(PlacedKey::key), found.stream(), byKey::put);
+    return keys.stream().map(key -> byKey.getOrDefault(key, absent)).toList();
+  }
+
+  @Override
+  public List<Optional<Document>> get(List<Key> keys, Guard guard) {
+    owner.grants.get(table, keys, guard, level());
+    if (guard == Guard.LOCK) {
+      owner.closed.awaitOpen(table, owner.waiter);
+    }
+    return ifPossible(keys, Optional.empty(), placed -> read(placed, guard));
+  }
+
+  @Override
+  public Iterator<Row> scan(RowScan scan, Guard guard) {
+    List<ScanRange> ranges = scan.ranges();
+    Order order = scan.order().orElse(null);
+    if (order == null) {
+      return ranges.size() > 1 && (guard == Guard.NONE || guard == Guard.CLOSED) && canCompute()
+          ? scanAtOnce(ranges, guard)
+          : scanInTurn(ranges, guard);
+    } else if (!FormatFeature.ORDERED_READS.isOn(owner.context.node().formatLevel())) {
+      return Streams.stream(scanInTurn(ranges, guard)).sorted(order.comparator()).iterator();
+    }
+    owner.grants.scan(table, ranges, guard, level());
+    return readInOrder(owner.context.possible(table, ranges), order, guard);
+  }
+
+  private Iterator<Row> scanInTurn(List<ScanRange> ranges, Guard guard) {
+    return Iterators.concat(
+        Iterators.transform(
+            ranges.iterator(),
+            range -> {
+              owner.grants.scan(table, List.of(range), guard, level());
+              return owner.context.homes(table, range).isEmpty()
+                  ? Collections.emptyIterator()
+                  : read(range, guard);
+            }));
+  }
+
+  private Iterator<Row> scanAtOnce(List<ScanRange> ranges, Guard guard) {
+    var all = new Computation(table, ranges, List.of(), Fragment.ALL_ROWS, Long.MAX_VALUE);
+    return Iterators.transform(
+        Outputs.read(compute(all, guard), 2),
+        row -> decode((Bytes) requireNonNull(row[0]), (Bytes) requireNonNull(row[1])));
+  }
+
+  private static Row decode(Bytes key, Bytes document) {
+    try {
+      return new Row(KeyTuple.decode(key), DocumentCodec.fromVerifiedRecord(document));
+    } catch (FormatException e) {
+      throw SqlErrors.of(Scan.corrupt());
+    }
+  }
+
+  @Override
+  public Computation.Pages compute(Computation wanted) {
+    return compute(wanted, Guard.NONE);
+  }
+
+  private Computation.Pages compute(Computation wanted, Guard guard) {
+    owner.grants.scan(table, wanted.ranges(), guard, level());
+    List<ScanRange> ranges = owner.context.possible(table, wanted.ranges());
+    wanted.colocated().forEach(other -> owner.grants.scanBeside(other, table, ranges, level()));
+    try {
+      Transaction.View view = owner.statement().view(table, guard);
+      Gather gather =
+          new Gather(
+              owner.begun().transaction().beginFragment(view),
+              new Computation(
+                  table, ranges, wanted.colocated(), wanted.fragment(), wanted.rowsMax()),
+              owner.options().isStrong() ? Optional.empty() : Optional.of(owner.copies.readAt()));
+      return new FragmentPages(gather, () -> await(view, gather::next));
+    } catch (RefusedException e) {
+      throw SqlErrors.of(e.refusal());
+    }
+  }
+
+  <T> T await(Transaction.View view, Waiter.Attempt<T> read) {
+    return SqlErrors.valueOf(owner.statement().awaitRead(table, view, read));
+  }
+
+  @Override
+  public List<Key> lockUnerased(List<Key> keys) {
+    owner.grants.get(table, keys, Guard.LOCK, level());
+    owner.context.requireCurrent(table);
+    List<PlacedKey> placed =
+        keys.stream().map(key -> SqlErrors.valueOf(owner.context.place(table, key))).toList();
+    return lockAndRead(placed, RowLockMode.WRITE).stream()
+        .filter(row -> !row.isErased())
+        .map(Transaction.Row::key)
+        .toList();
+  }
+
+  List<Transaction.Row> lockAndRead(List<PlacedKey> keys, RowLockMode mode) {
+    var unused = owner.statement().view(table, Guard.LOCK);
+    return owner.begun().locks().lockParts(keys, mode, LockWait.WAIT).stream()
+        .flatMap(part -> part.rows().stream())
+        .toList();
+  }
+
+  /** Each row has its own check of grants, and its own audit record. */
+  @Override
+  public void write(List<Write> writes) {
+    List<Transaction.Write> placed = new ArrayList<>(writes.size());
+    for (Write write : writes) {
+      admit(write).ifPresent(key -> placed.add(new Transaction.Write(key, write.document())));
+    }
+    if (!placed.isEmpty()) {
+      owner.closed.awaitOpen(table, owner.waiter);
+      owner.context.requireCurrent(table);
+      buffer(placed);
+    }
+  }
+
+  /** Empty for the deletion of a key that no row can have. */
+  private Optional<PlacedKey> admit(Write write) {
+    if (write.document().isEmpty()) {
+      owner.grants.delete(table, List.of(write.key()));
+      return owner.context.place(table, write.key()).toOptional();
+    }
+    owner.grants.put(table, List.of(write.key()));
+    return Optional.of(SqlErrors.valueOf(owner.context.place(table, write.key())));
+  }
+}

@@ -1,0 +1,145 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.store.RowScan;
+import dev.isochrone.sql.store.RowScan.Order;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Options;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** A table that is not transactional. It has no locks, and its one write waits in PlainRows. */
+sealed class PlainTable extends NodeTable {
+  /** Any table in a weak transaction, which only reads, and at its own level. */
+  static final class LocalCopy extends PlainTable {
+    LocalCopy(NodeTransaction owner, TableSpec table) {
+      super(owner, table);
+    }
+
+    @Override
+    Optional<ReadLevel> levelFor(Guard guard) {
+      return Optional.of(level());
+    }
+
+    @Override
+    public boolean canCompute() {
+      return owner.copies.canCompute(table) && table.attributes().isTransactional();
+    }
+  }
+
+  PlainTable(NodeTransaction owner, TableSpec table) {
+    super(owner, table);
+  }
+
+  /** Empty for the table's default. */
+  Optional<ReadLevel> levelFor(Guard guard) {
+    Options options = owner.options();
+    if (options.isValidated() && !options.isDump() && !options.isSingleStatement()) {
+      throw PlainRows.notTransactional(table, "a serializable read");
+    }
+    return guard == Guard.CLOSED ? Optional.of(level()) : Optional.empty();
+  }
+
+  private void requireWritable() {
+    owner.requireStrong();
+    if (!owner.options().isSingleStatement()) {
+      throw PlainRows.notTransactional(table, "writing in a transaction of several statements");
+    } else if (owner.hasBegun() && owner.begun().transaction().rowCount() > 0) {
+      throw mixedWrites();
+    }
+  }
+
+  @Override
+  List<Optional<Document>> read(List<PlacedKey> placed, Guard guard) {
+    List<Key> keys = Lists.transform(placed, PlacedKey::key);
+    if (guard == Guard.NONE || guard == Guard.CLOSED) {
+      return owner.plain.get(table, keys, levelFor(guard));
+    }
+    requireWritable();
+    return owner.plain.getForWrite(table, keys);
+  }
+
+  @Override
+  public Iterator<Row> scan(RowScan scan, Guard guard) {
+    if (scan.filter().isEmpty()) {
+      return super.scan(scan, guard);
+    }
+    Optional<ReadLevel> chosen = levelFor(guard);
+    owner.grants.scan(table, scan.ranges(), guard, level());
+    return owner.plain.scan(table, scan.filter().get(), chosen);
+  }
+
+  @Override
+  Iterator<Row> read(ScanRange range, Guard guard) {
+    return owner.plain.scan(table, range, levelFor(guard));
+  }
+
+  @Override
+  Iterator<Row> readInOrder(List<ScanRange> ranges, Order order, Guard guard) {
+    return owner.plain.scanInOrder(table, ranges, order, levelFor(guard));
+  }
+
+  @Override
+  public List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait onLocked) {
+    requireWritable();
+    return Lists.transform(get(keys, Guard.LOCK), LockedRow::held);
+  }
+
+  @Override
+  void buffer(List<Transaction.Write> writes) {
+    requireWritable();
+    writes.forEach(write -> owner.plain.write(table, write.key().key(), write.document()));
+  }
+
+  // The rest needs the transaction of the node.
+
+  @Override
+  public boolean isHidden(Key key) {
+    return false;
+  }
+
+  @Override
+  public Optional<Row> guessEntry(TableSpec entries, Key key) {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean canCompute() {
+    return false;
+  }
+
+  @Override
+  public boolean canUnlock() {
+    return false;
+  }
+
+  @Override
+  public void unlock(List<Key> keys) {}
+
+  @Override
+  public void onKeysChanged(List<Key> former) {}
+
+  @Override
+  public Guard searchChildren(List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans) {
+    return Guard.VALIDATE;
+  }
+
+  @Override
+  public List<Write> written() {
+    return List.of();
+  }
+}
