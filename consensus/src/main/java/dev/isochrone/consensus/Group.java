@@ -51,12 +51,6 @@ public interface Group<P extends Proposal> extends AutoCloseable {
   CompletableFuture<Confirmation> confirmLease();
 
   /**
-   * Completes with CONFIRMED once this member is confirmed as leader and has applied everything
-   * that was committed in the group when the call was made, including entries of earlier terms.
-   */
-  CompletableFuture<Confirmation> barrier();
-
-  /**
    * Transfers the leadership to another member. Completes with true once that member leads, or with
    * false if this takes too long or this member is not the leader.
    */

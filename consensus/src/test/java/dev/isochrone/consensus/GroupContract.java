@@ -421,21 +421,6 @@ public abstract class GroupContract {
         .isEqualTo(Confirmation.CONFIRMED);
   }
 
-  @Test
-  void barrier_onLeader_completesAfterEarlierProposals() {
-    MemberId leader = harness.leader();
-    List<CompletableFuture<ProposeOutcome>> outcomes = harness.propose(leader, "w", 50);
-    harness.result(outcomes.get(9));
-
-    assertThat(harness.result(harness.group(leader).barrier())).isEqualTo(Confirmation.CONFIRMED);
-
-    assertThat(harness.stateMachine(leader).texts())
-        .startsWith(texts("w", 10).toArray(String[]::new));
-    MemberId follower = harness.followers(leader).get(0);
-    assertThat(harness.result(harness.group(follower).barrier()))
-        .isEqualTo(Confirmation.NOT_CONFIRMED);
-  }
-
   // Failures and shutdown
 
   @Test

@@ -141,11 +141,6 @@ public record GenericProposal<P extends Proposal>(P proposal, ReplicatedStateMac
     }
 
     @Override
-    public CompletableFuture<Confirmation> barrier() {
-      return group.barrier();
-    }
-
-    @Override
     public CompletableFuture<Boolean> transfer(MemberId to) {
       return group.transfer(to);
     }

@@ -1,5 +1,5 @@
 /**
- * Confirms leadership with a majority, and waits until entries are applied. All implementations of
+ * Confirms leadership with a majority. All implementations of
  * a group share this package. It uses no clocks: timeouts come from {@link
  * dev.isochrone.consensus.leadership.Timeouts}.
  */

@@ -12,7 +12,6 @@ import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ProposeOutcome;
 import dev.isochrone.consensus.ProposeOutcome.Reason;
 import dev.isochrone.consensus.ReplicatedStateMachine;
-import dev.isochrone.consensus.leadership.AppliedIndexWaiters;
 import dev.isochrone.consensus.leadership.ConfirmationRounds;
 import dev.isochrone.consensus.leadership.LeadershipConfirmer;
 import dev.isochrone.consensus.leadership.Timeouts;
@@ -77,7 +76,6 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
   private final Closeable leave;
   private final MemberChanges memberChanges;
   private final LeadershipConfirmer leadershipConfirmer;
-  private final AppliedIndexWaiters waiters;
   private final PendingProposals<P> pendingProposals;
   private final SerializedStateMachine<P> stateMachine;
   private final RatisStateMachine<P> ratisStateMachine;
@@ -122,14 +120,11 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
             new ConfirmationRounds<>(memberChanges::newest, ratisConfig.confirmationsMax()),
             timeouts,
             config.confirmTimeout());
-    this.waiters =
-        new AppliedIndexWaiters(
-            state.durableUpTo().index(), timeouts, ratisConfig.confirmationsMax());
     this.pendingProposals =
         new PendingProposals<>(ratisConfig.pendingMax(), ratisConfig.pendingBytesMax());
     this.stateMachine =
         new SerializedStateMachine<>(
-            id, state, context, this::term, leadershipConfirmer, waiters, pendingProposals);
+            id, state, context, this::term, leadershipConfirmer, pendingProposals);
     this.ratisStateMachine =
         new RatisStateMachine<>(
             state,
@@ -266,23 +261,6 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
     return stateMachine.isServing() && RatisLease.isHeld(division())
         ? CompletableFuture.completedFuture(Confirmation.CONFIRMED)
         : confirmLeadership();
-  }
-
-  @Override
-  public CompletableFuture<Confirmation> barrier() {
-    if (!stateMachine.isServing()) {
-      return notConfirmed();
-    }
-    // If this member is confirmed afterwards, its log contains everything a majority has now.
-    TermIndex last = division().getRaftLog().getLastEntryTermIndex();
-    long upTo = last == null ? commitIndex() : last.getIndex();
-    return leadershipConfirmer
-        .confirm()
-        .thenCompose(
-            confirmation ->
-                confirmation == Confirmation.CONFIRMED
-                    ? waiters.await(upTo, config.confirmTimeout())
-                    : notConfirmed());
   }
 
   private static CompletableFuture<Confirmation> notConfirmed() {

@@ -9,7 +9,6 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.consensus.StateSource;
-import dev.isochrone.consensus.leadership.AppliedIndexWaiters;
 import dev.isochrone.consensus.leadership.LeadershipConfirmer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,7 +49,6 @@ final class SerializedStateMachine<P extends Proposal> {
   private final GroupContext context;
   private final LongSupplier currentTerm;
   private final LeadershipConfirmer leadershipConfirmer;
-  private final AppliedIndexWaiters waiters;
   private final PendingProposals<P> pendingProposals;
 
   private final LeadershipTracker leadershipTracker = new LeadershipTracker();
@@ -70,14 +68,12 @@ final class SerializedStateMachine<P extends Proposal> {
       GroupContext context,
       LongSupplier currentTerm,
       LeadershipConfirmer leadershipConfirmer,
-      AppliedIndexWaiters waiters,
       PendingProposals<P> pendingProposals) {
     this.group = group;
     this.state = state;
     this.context = context;
     this.currentTerm = currentTerm;
     this.leadershipConfirmer = leadershipConfirmer;
-    this.waiters = waiters;
     this.pendingProposals = pendingProposals;
     this.logPosition = state.durableUpTo();
     this.executor =
@@ -117,7 +113,6 @@ final class SerializedStateMachine<P extends Proposal> {
         isFailureReported.set(true);
         failure = e;
         beginClose();
-        waiters.close();
         return;
       } catch (RuntimeException | Error e) {
         recordFailure(e);
@@ -127,7 +122,6 @@ final class SerializedStateMachine<P extends Proposal> {
         return;
       }
     }
-    waiters.advance(position.index());
   }
 
   private void applyNext(LogPosition position, ByteBuffer entry, @Nullable P proposal) {
@@ -150,7 +144,6 @@ final class SerializedStateMachine<P extends Proposal> {
     synchronized (lock) {
       logPosition = position.isAfter(logPosition) ? position : logPosition;
     }
-    waiters.advance(position.index());
   }
 
   // Leadership
@@ -324,7 +317,6 @@ final class SerializedStateMachine<P extends Proposal> {
       logPosition = position;
     }
     LOG.info("{}: installed a state at position {}", group, position);
-    waiters.advance(position.index());
     return Optional.of(position);
   }
 
@@ -342,7 +334,6 @@ final class SerializedStateMachine<P extends Proposal> {
    */
   void endClose() {
     pendingProposals.close("closed");
-    waiters.close();
     executor.shutdownNow();
     try {
       if (!executor.awaitTermination(10, TimeUnit.SECONDS)) {
@@ -391,7 +382,6 @@ final class SerializedStateMachine<P extends Proposal> {
     }
     leadershipConfirmer.onLeadershipLost(Long.MAX_VALUE);
     pendingProposals.close("the Raft member stopped after an error");
-    waiters.close();
   }
 
   private void reportFailure() {

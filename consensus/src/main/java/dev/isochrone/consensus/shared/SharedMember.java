@@ -249,11 +249,6 @@ final class SharedMember<P extends Proposal> implements Group<P> {
     return serving().map(Group::confirmLease).orElseGet(SharedMember::notConfirmed);
   }
 
-  @Override
-  public CompletableFuture<Confirmation> barrier() {
-    return serving().map(Group::barrier).orElseGet(SharedMember::notConfirmed);
-  }
-
   private static CompletableFuture<Confirmation> notConfirmed() {
     return CompletableFuture.completedFuture(Confirmation.NOT_CONFIRMED);
   }

@@ -7,7 +7,6 @@ import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.RecordingStateMachine;
 import dev.isochrone.consensus.TestProposal;
-import dev.isochrone.consensus.leadership.AppliedIndexWaiters;
 import dev.isochrone.consensus.leadership.ConfirmationRounds;
 import dev.isochrone.consensus.leadership.LeadershipConfirmer;
 import dev.isochrone.consensus.leadership.Timeouts;
@@ -58,7 +57,6 @@ class RatisStateMachineTest {
             context,
             () -> 0,
             confirmer,
-            new AppliedIndexWaiters(0, timeouts, 1),
             pending);
     return new RatisStateMachine<>(
         state, serialized, pending, new AnnouncedMembers(Duration.ZERO), 1);

@@ -15,7 +15,6 @@ import dev.isochrone.consensus.PeerTermClient;
 import dev.isochrone.consensus.RecordingStateMachine;
 import dev.isochrone.consensus.StateSource;
 import dev.isochrone.consensus.TestProposal;
-import dev.isochrone.consensus.leadership.AppliedIndexWaiters;
 import dev.isochrone.consensus.leadership.ConfirmationRounds;
 import dev.isochrone.consensus.leadership.LeadershipConfirmer;
 import dev.isochrone.consensus.leadership.Membership;
@@ -119,7 +118,6 @@ class SerializedStateMachineTest {
             new ConfirmationRounds<>(() -> Membership.of(List.of(SELF, LEADER)), 1),
             NEVER,
             Duration.ofSeconds(1)),
-        new AppliedIndexWaiters(0, NEVER, 1),
         new PendingProposals<>(1, 1));
   }
 

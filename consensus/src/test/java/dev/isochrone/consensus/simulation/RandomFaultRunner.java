@@ -109,8 +109,7 @@ final class RandomFaultRunner {
     Set<String> before = Set.copyOf(acknowledged);
     Group<TestProposal> group = harness.group(member);
     RecordingStateMachine stateMachine = harness.stateMachine(member);
-    CompletableFuture<Confirmation> answer =
-        random.nextInt(4) == 0 ? group.barrier() : group.confirmLeadership();
+    CompletableFuture<Confirmation> answer = group.confirmLeadership();
     openFutures.add(
         answer.thenAccept(
             confirmation -> {

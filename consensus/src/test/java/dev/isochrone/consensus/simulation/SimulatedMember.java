@@ -14,7 +14,6 @@ import dev.isochrone.consensus.ProposeOutcome;
 import dev.isochrone.consensus.ProposeOutcome.Reason;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.consensus.StateSource;
-import dev.isochrone.consensus.leadership.AppliedIndexWaiters;
 import dev.isochrone.consensus.leadership.ConfirmationRounds;
 import dev.isochrone.consensus.leadership.LeadershipConfirmer;
 import dev.isochrone.consensus.leadership.Membership;
@@ -75,7 +74,6 @@ final class SimulatedMember<P extends Proposal>
   private final MemberLog log;
   private final SimulatedRaft raft;
   private final LeadershipConfirmer leadershipConfirmer;
-  private final AppliedIndexWaiters waiters;
 
   private final Deque<Pending<P>> waiting = new ArrayDeque<>();
   private final Map<LogPosition, Pending<P>> appended = new TreeMap<>(Comparator.naturalOrder());
@@ -112,7 +110,6 @@ final class SimulatedMember<P extends Proposal>
             new ConfirmationRounds<>(() -> Membership.of(shared.ids()), CONFIRMATIONS_MAX),
             timeouts(),
             shared.config().confirmTimeout());
-    this.waiters = new AppliedIndexWaiters(applied, timeouts(), CONFIRMATIONS_MAX);
   }
 
   void start() {
@@ -145,7 +142,6 @@ final class SimulatedMember<P extends Proposal>
       if (entry.content().isEmpty() && raft.isLeader() && entry.position().term() == raft.term()) {
         startLeading(raft.term());
       }
-      waiters.advance(applied);
     }
   }
 
@@ -212,7 +208,6 @@ final class SimulatedMember<P extends Proposal>
     shared.network().record(self + " installed " + source.position());
     applied = source.position().index();
     raft.onInstalled(source.position());
-    waiters.advance(applied);
   }
 
   // Shutdown
@@ -240,7 +235,6 @@ final class SimulatedMember<P extends Proposal>
     waiting.forEach(pending -> pending.outcome().complete(refusal(Reason.CLOSED)));
     waiting.clear();
     leadershipConfirmer.onLeadershipLost(Long.MAX_VALUE);
-    waiters.close();
   }
 
   private void endAppended(String why) {
@@ -356,22 +350,6 @@ final class SimulatedMember<P extends Proposal>
   @Override
   public CompletableFuture<Confirmation> confirmLease() {
     return confirmLeadership();
-  }
-
-  @Override
-  public CompletableFuture<Confirmation> barrier() {
-    if (!isLeader()) {
-      return notConfirmed();
-    }
-    // If confirmed afterwards, this log contains everything a majority has now.
-    long upTo = log.last().index();
-    return leadershipConfirmer
-        .confirm()
-        .thenCompose(
-            confirmation ->
-                confirmation == Confirmation.CONFIRMED
-                    ? waiters.await(upTo, shared.config().confirmTimeout())
-                    : notConfirmed());
   }
 
   private static CompletableFuture<Confirmation> notConfirmed() {

@@ -187,11 +187,6 @@ class DirectoryMembersTest {
     }
 
     @Override
-    public CompletableFuture<Confirmation> barrier() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
     public long logBytes() {
       throw new UnsupportedOperationException();
     }

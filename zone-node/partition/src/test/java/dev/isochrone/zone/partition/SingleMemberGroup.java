@@ -95,11 +95,6 @@ public final class SingleMemberGroup<P extends Proposal> implements Group<P> {
   }
 
   @Override
-  public CompletableFuture<Confirmation> barrier() {
-    return confirmLeadership();
-  }
-
-  @Override
   public CompletableFuture<Boolean> transfer(MemberId to) {
     return CompletableFuture.completedFuture(false);
   }
