@@ -64,7 +64,10 @@ class DamagedMessagesTest {
             + readDamaged(
                 ClusterWire.toProto(
                     new ClusterDescription(
-                        Optional.of(samples.directory()), samples.endpoint(), samples.region())),
+                        Optional.of(samples.directory()),
+                        samples.endpoint(),
+                        samples.region(),
+                        List.of())),
                 DescribeAnswer.parser(),
                 ClusterWire::fromProto,
                 random)

@@ -170,7 +170,8 @@ class ScanWireTest {
           request.range(),
           request.level(),
           request.limits(),
-          Optional.of(token));
+          Optional.of(token),
+          Optional.empty());
     }
   }
 
@@ -183,6 +184,7 @@ class ScanWireTest {
             range,
             consistency.map(ReadLevel::of),
             amount,
+            Optional.empty(),
             Optional.empty()));
   }
 

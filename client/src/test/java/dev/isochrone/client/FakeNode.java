@@ -332,7 +332,7 @@ final class FakeNode implements AutoCloseable {
       Optional<Directory> newer =
           request.getKnownVersion() == current.version() ? Optional.empty() : Optional.of(current);
       DescribeAnswer answer =
-          ClusterWire.toProto(new ClusterDescription(newer, endpoint(), region));
+          ClusterWire.toProto(new ClusterDescription(newer, endpoint(), region, List.of()));
       descriptions.execute(() -> complete(answers, answer));
     }
 

@@ -19,15 +19,6 @@ public record NewVersion(
     RowVersion.WrittenBy writtenBy,
     Optional<CausalContext> context,
     RowVersion.CauseOf cause) {
-  /** A plain write. */
-  public NewVersion(
-      Stamp stamp,
-      Optional<Bytes> document,
-      RowVersion.WrittenBy writtenBy,
-      Optional<CausalContext> context) {
-    this(stamp, document, writtenBy, context, RowVersion.CauseOf.WRITE);
-  }
-
   /** The same write with another document and context. */
   public NewVersion with(Optional<Bytes> other, CausalContext seen) {
     return new NewVersion(stamp, other, writtenBy, Optional.of(seen), cause);

@@ -20,7 +20,12 @@ class ForgottenDeletionsTest {
     Stamp invented = new Stamp(new HlcTimestamp(6), new Origin(99));
     Stamp deleted = new Stamp(new HlcTimestamp(7), new Origin(2));
     RowVersion deletion =
-        new NewVersion(deleted, Optional.empty(), new RowVersion.WrittenBy(1, 1), Optional.empty())
+        new NewVersion(
+                deleted,
+                Optional.empty(),
+                new RowVersion.WrittenBy(1, 1),
+                Optional.empty(),
+                RowVersion.CauseOf.WRITE)
             .toRowVersion(CausalContext.EMPTY.with(replaced).with(invented));
 
     ForgottenDeletions forgotten =

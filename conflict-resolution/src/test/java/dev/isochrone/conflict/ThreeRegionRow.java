@@ -97,7 +97,12 @@ final class ThreeRegionRow {
             ? Optional.empty()
             : Optional.of(Bytes.wrap(new byte[] {1, (byte) random.nextInt(256)}));
     NewVersion newVersion =
-        new NewVersion(stamp, document, new RowVersion.WrittenBy(1, 1), read.map(Read::context));
+        new NewVersion(
+            stamp,
+            document,
+            new RowVersion.WrittenBy(1, 1),
+            read.map(Read::context),
+            RowVersion.CauseOf.WRITE);
     LocalWriteResult result =
         VersionMerger.mergeLocal(policy, rows.get(region), newVersion, limits);
     if (!(result instanceof MergedRow merged)) {

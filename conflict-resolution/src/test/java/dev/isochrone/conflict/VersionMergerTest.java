@@ -218,7 +218,12 @@ class VersionMergerTest {
     SiblingSet stored = row(A5, CausalContext.EMPTY);
     Bytes large = Bytes.wrap(new byte[200]);
     NewVersion tooLarge =
-        new NewVersion(A9, Optional.of(large), new RowVersion.WrittenBy(1, 1), Optional.empty());
+        new NewVersion(
+            A9,
+            Optional.of(large),
+            new RowVersion.WrittenBy(1, 1),
+            Optional.empty(),
+            RowVersion.CauseOf.WRITE);
 
     assertThat(
             VersionMerger.mergeLocal(
@@ -266,7 +271,12 @@ class VersionMergerTest {
   }
 
   private static NewVersion newVersion(Stamp stamp, Optional<CausalContext> causalContext) {
-    return new NewVersion(stamp, Optional.empty(), new RowVersion.WrittenBy(1, 1), causalContext);
+    return new NewVersion(
+        stamp,
+        Optional.empty(),
+        new RowVersion.WrittenBy(1, 1),
+        causalContext,
+        RowVersion.CauseOf.WRITE);
   }
 
   private static SiblingSet row(Stamp stamp, CausalContext context) {

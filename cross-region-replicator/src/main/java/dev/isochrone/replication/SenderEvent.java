@@ -68,12 +68,7 @@ public sealed interface SenderEvent {
 
   /** The peer has applied everything up to the sequence and reports its times. */
   record Acked(long session, long sequence, HlcTimestamp frontier, HlcTimestamp resolved)
-      implements OnStream {
-    /** An acknowledgement that resolves nothing. */
-    public Acked(long session, long sequence, HlcTimestamp frontier) {
-      this(session, sequence, frontier, HlcTimestamp.MIN);
-    }
-  }
+      implements OnStream {}
 
   /** The peer found a gap; sending must continue after the sequence. */
   record Resumed(long session, long sequence) implements OnStream {}

@@ -97,7 +97,8 @@ class LinkPacingTest {
     } else if (action instanceof SenderAction.Send send) {
       waitNanosMax = Math.max(waitNanosMax, scheduler.nowNanos() - writtenNanos.get((int) sent));
       sent = send.batch().interval().to();
-      SenderEvent ack = new SenderEvent.Acked(send.session(), sent, send.batch().closed());
+      SenderEvent ack =
+          new SenderEvent.Acked(send.session(), sent, send.batch().closed(), HlcTimestamp.MIN);
       scheduler.after(roundTripMicros, () -> handle(ack));
     }
   }

@@ -107,7 +107,7 @@ class LinkSenderResidencyTest {
     sender.on(new SenderEvent.Welcomed(2, NOTHING, 4));
     assertThat(sender.error()).as("until something was acknowledged").isPresent();
     assertThat(sent(read(FREE, NEW)).changes()).hasSize(2);
-    sender.on(new SenderEvent.Acked(2, 2, closed().plus(5)));
+    sender.on(new SenderEvent.Acked(2, 2, closed().plus(5), HlcTimestamp.MIN));
 
     assertThat(sender.error()).isEmpty();
   }

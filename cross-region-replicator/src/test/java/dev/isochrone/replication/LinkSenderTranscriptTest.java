@@ -105,7 +105,10 @@ class LinkSenderTranscriptTest {
               session, line.number(2), HistoryCheck.valueOf(line.option("result", "")));
       case "acked" ->
           new SenderEvent.Acked(
-              session, line.number(2), new HlcTimestamp(line.number("frontier", 0)));
+              session,
+              line.number(2),
+              new HlcTimestamp(line.number("frontier", 0)),
+              HlcTimestamp.MIN);
       case "resumed" -> new SenderEvent.Resumed(session, line.number(2));
       case "blocked" -> new SenderEvent.Blocked(session);
       case "writable" -> new SenderEvent.Writable(session);

@@ -1,5 +1,6 @@
 package dev.isochrone.replication;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
@@ -308,7 +309,8 @@ final class LinkSimulation {
       if (effect instanceof ReceiverAction.Welcome welcome) {
         return new SenderEvent.Welcomed(welcome.session(), welcome.applied(), welcome.credits());
       } else if (effect instanceof ReceiverAction.Ack ack) {
-        return new SenderEvent.Acked(ack.session(), ack.sequence(), ack.frontier());
+        return new SenderEvent.Acked(
+            ack.session(), ack.sequence(), ack.frontier(), HlcTimestamp.MIN);
       } else if (effect instanceof ReceiverAction.Resume resume) {
         return new SenderEvent.Resumed(resume.session(), resume.sequence());
       } else if (effect instanceof ReceiverAction.Refuse refuse) {

@@ -61,7 +61,6 @@ record Monitoring(ControllerMetrics metrics, ServersService servers) {
     GlobalDirectoryState global = globalDirectory.state();
     RegionDirectoryState region = regionDirectory.state();
     return new ControllerStatus(
-        controlPlane.region(),
         votes,
         new ControllerStatus.Known(
             global.version(),

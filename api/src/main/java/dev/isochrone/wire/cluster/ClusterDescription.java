@@ -20,9 +20,4 @@ public record ClusterDescription(
   public ClusterDescription {
     suspected = List.copyOf(suspected);
   }
-
-  /** A description without suspected nodes. */
-  public ClusterDescription(Optional<Directory> directory, Endpoint node, Region region) {
-    this(directory, node, region, List.of());
-  }
 }

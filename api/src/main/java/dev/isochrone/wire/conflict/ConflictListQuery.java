@@ -15,11 +15,6 @@ import java.util.Optional;
  */
 public record ConflictListQuery(
     RequestHeader header, TableName table, Bytes from, int max, Optional<DomainName> domain) {
-  /** A query that names no domain. */
-  public ConflictListQuery(RequestHeader header, TableName table, Bytes from, int max) {
-    this(header, table, from, max, Optional.empty());
-  }
-
   public ConflictListQuery {
     if (max < 0) {
       throw new IllegalArgumentException("max must not be negative: " + max);

@@ -37,7 +37,7 @@ class ClusterWireTest {
     Samples samples = new Samples(seed);
     ClusterDescription description =
         new ClusterDescription(
-            samples.optional(samples::directory), samples.endpoint(), samples.region());
+            samples.optional(samples::directory), samples.endpoint(), samples.region(), List.of());
 
     assertThat(ClusterWire.fromProto(ClusterWire.toProto(description)).orThrow())
         .isEqualTo(description);

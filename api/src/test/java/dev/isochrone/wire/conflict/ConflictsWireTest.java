@@ -16,6 +16,7 @@ import dev.isochrone.model.table.ConflictPolicy;
 import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.wire.Samples;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,8 @@ class ConflictsWireTest {
             samples.header(),
             samples.tableName(),
             samples.bytes(20),
-            samples.random().nextInt(1_000));
+            samples.random().nextInt(1_000),
+            Optional.empty());
     ConflictQuery show =
         new ConflictQuery(samples.header(), samples.tableName(), samples.bytes(20));
 

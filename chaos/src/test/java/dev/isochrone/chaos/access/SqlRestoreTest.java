@@ -175,6 +175,7 @@ class SqlRestoreTest {
                   Map.of(table, table),
                   new RegionMap(Map.of()),
                   Set.of(),
+                  Set.of(),
                   Set.of()),
               new SubjectCipher(uri -> wrapping),
               (phase, done, files, rows) -> {

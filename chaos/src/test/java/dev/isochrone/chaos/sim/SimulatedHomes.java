@@ -2,6 +2,7 @@ package dev.isochrone.chaos.sim;
 
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Endpoint;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
@@ -289,7 +290,12 @@ final class SimulatedHomes {
   Gateway gateway(SimulatedNode node, boolean isForWrite) {
     RegionEntry region = newest().region(node.region().peer().region()).orElseThrow();
     return new Gateway(
-        new LocalNode(node.endpoint().node(), () -> region, HomeFence.NONE, RowSealer.NONE),
+        new LocalNode(
+            node.endpoint().node(),
+            () -> region,
+            HomeFence.NONE,
+            RowSealer.NONE,
+            () -> FormatLevel.FIRST),
         () -> cluster.mutationPoints().gatewayDirectory(directory(node.directory()), isForWrite),
         new Gateway.Clocks(node.clock(), scheduler::nanos, node.responseBatch()),
         partition -> Optional.of(node.replicas().get(partition).replica()),

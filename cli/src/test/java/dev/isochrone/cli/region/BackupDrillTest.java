@@ -127,7 +127,8 @@ class BackupDrillTest {
         TABLES.stream()
             .collect(Collectors.toMap(TableName::parse, table -> TableName.parse(table + suffix)));
     var order =
-        new RestoreOrder(Optional.of(moment), names, new RegionMap(Map.of()), Set.of(), Set.of());
+        new RestoreOrder(
+            Optional.of(moment), names, new RegionMap(Map.of()), Set.of(), Set.of(), Set.of());
     Restore.Listener killer =
         (phase, file, files, rows) -> {
           if (phase.equals("writing") && random.nextInt(files) == 0) {

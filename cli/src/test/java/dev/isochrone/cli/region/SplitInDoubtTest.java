@@ -92,7 +92,10 @@ class SplitInDoubtTest {
             new TransactionId(leader.lastChange(), away.origin(), away.nodes().firstKey()),
             /* part= */ 0,
             new Deciders(
-                new OriginPartition(away.origin(), 0), Optional.empty(), /* homeVersion= */ 0),
+                new OriginPartition(away.origin(), 0),
+                Optional.empty(),
+                /* homeVersion= */ 0,
+                /* canAppeal= */ false),
             List.of(),
             List.of());
     TimeLimit deadline = TimeLimit.in(Duration.ofMinutes(1), Ticker.system());

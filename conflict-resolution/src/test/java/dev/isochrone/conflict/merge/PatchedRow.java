@@ -150,7 +150,12 @@ final class PatchedRow {
     }
     CausalContext context = stored.map(SiblingSet::context).orElse(CausalContext.EMPTY);
     NewVersion version =
-        new NewVersion(stamp, payload, new RowVersion.WrittenBy(1, 1), Optional.of(context));
+        new NewVersion(
+            stamp,
+            payload,
+            new RowVersion.WrittenBy(1, 1),
+            Optional.of(context),
+            RowVersion.CauseOf.WRITE);
     MergedRow merged =
         (MergedRow)
             VersionMerger.mergeLocal(

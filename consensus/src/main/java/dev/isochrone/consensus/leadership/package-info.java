@@ -1,7 +1,6 @@
 /**
- * Confirms leadership with a majority. All implementations of
- * a group share this package. It uses no clocks: timeouts come from {@link
- * dev.isochrone.consensus.leadership.Timeouts}.
+ * Confirms leadership with a majority. All implementations of a group share this package. It uses
+ * no clocks: timeouts come from {@link dev.isochrone.consensus.leadership.Timeouts}.
  */
 @NullMarked
 package dev.isochrone.consensus.leadership;

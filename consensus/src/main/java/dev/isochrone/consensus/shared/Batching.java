@@ -2,20 +2,6 @@ package dev.isochrone.consensus.shared;
 
 /** Lets tasks that belong to one unit of work run together at its end. Thread-safe. */
 public interface Batching {
-  /** Runs everything immediately. */
-  Batching NONE =
-      new Batching() {
-        @Override
-        public void run(Runnable work) {
-          work.run();
-        }
-
-        @Override
-        public void defer(Runnable task) {
-          task.run();
-        }
-      };
-
   /** Runs the work, then all tasks that it deferred. */
   void run(Runnable work);
 

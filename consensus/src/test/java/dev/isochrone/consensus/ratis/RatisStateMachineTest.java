@@ -52,12 +52,7 @@ class RatisStateMachineTest {
             Duration.ofMinutes(1));
     var serialized =
         new SerializedStateMachine<>(
-            new GroupId(new UUID(0, 1)),
-            state,
-            context,
-            () -> 0,
-            confirmer,
-            pending);
+            new GroupId(new UUID(0, 1)), state, context, () -> 0, confirmer, pending);
     return new RatisStateMachine<>(
         state, serialized, pending, new AnnouncedMembers(Duration.ZERO), 1);
   }

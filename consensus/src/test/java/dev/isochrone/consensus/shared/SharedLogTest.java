@@ -38,7 +38,7 @@ class SharedLogTest {
           0,
           new MemberId("a"),
           ENTRY_BYTES_MAX,
-          Batching.NONE,
+          new NoBatching(),
           left::put);
   private final List<RecordingStateMachine> stateMachines = new ArrayList<>();
   private final List<Group<TestProposal>> groups = new ArrayList<>();
@@ -159,7 +159,7 @@ class SharedLogTest {
             1,
             new MemberId("a"),
             ENTRY_BYTES_MAX,
-            Batching.NONE,
+            new NoBatching(),
             left::put);
     next.adopt(log, new TreeSet<>(Set.of(1, 2)));
     next.start((state, transfer) -> group());

@@ -8,7 +8,7 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.RecordingStateMachine;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.consensus.TestProposal;
-import dev.isochrone.consensus.shared.Batching;
+import dev.isochrone.consensus.shared.NoBatching;
 import dev.isochrone.consensus.shared.SharedEntry;
 import dev.isochrone.consensus.shared.SharedEntryCodec;
 import dev.isochrone.consensus.shared.SharedLog;
@@ -81,7 +81,8 @@ final class SharedLogHarness
     Run before = runs.get(member);
     List<RecordingStateMachine> stateMachines = new ArrayList<>();
     List<Group<TestProposal>> groups = new ArrayList<>();
-    SharedLog log = new SharedLog(id, 0, member, entryBytesMax, Batching.NONE, (at, numbers) -> {});
+    SharedLog log =
+        new SharedLog(id, 0, member, entryBytesMax, new NoBatching(), (at, numbers) -> {});
     for (int i = 0; i < STATE_MACHINES; i++) {
       RecordingStateMachine next =
           before == null ? new RecordingStateMachine() : before.stateMachines().get(i).afterCrash();

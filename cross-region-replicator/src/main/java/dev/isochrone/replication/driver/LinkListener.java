@@ -5,8 +5,6 @@ import dev.isochrone.replication.Peer;
 
 /** Notified of link events; used for metrics. Called on the link's thread, so it must not block. */
 public interface LinkListener {
-  LinkListener NONE = new LinkListener() {};
-
   /** The peer refused the stream. */
   default void onRefused(Peer peer, Refusal refusal) {}
 

@@ -176,12 +176,7 @@ public final class RecordCodec {
     return new Version(in.nonNegativeInt("home epoch"), stamp);
   }
 
-  /** The {@link RowVersion#time} of a verified record, without decoding the record. */
-  public static HlcTimestamp time(Bytes record) {
-    return time(record.shared(), 0);
-  }
-
-  /** The same for a record that begins at an offset. */
+  /** The {@link RowVersion#time} of a verified record at an offset, without decoding it. */
   public static HlcTimestamp time(byte[] array, int from) {
     boolean hasCommitTime = array[from + FIXED_BYTES - 1] == Cause.TRANSACTION.number();
     int offset = from + CRC_END;

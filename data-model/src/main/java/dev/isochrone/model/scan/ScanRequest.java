@@ -76,17 +76,6 @@ public record ScanRequest(
         Bytes.EMPTY);
   }
 
-  /** A scan that names no domain. */
-  public ScanRequest(
-      RequestHeader header,
-      TableName table,
-      ScanRange range,
-      Optional<ReadLevel> level,
-      Limits limits,
-      Optional<ResumeToken> resume) {
-    this(header, table, range, level, limits, resume, Optional.empty());
-  }
-
   /**
    * The requested level, or the table's default for scans.
    *

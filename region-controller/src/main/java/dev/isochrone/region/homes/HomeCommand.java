@@ -42,11 +42,7 @@ public sealed interface HomeCommand extends GlobalDirectoryCommand.Feature {
    * @param keepsAll the heirs revert nothing, also if their cut has begun
    */
   record FailOver(HomeRequest request, Region region, Optional<Region> heir, boolean keepsAll)
-      implements HomeCommand {
-    public FailOver(HomeRequest request, Region region, Optional<Region> heir) {
-      this(request, region, heir, /* keepsAll= */ false);
-    }
-  }
+      implements HomeCommand {}
 
   /**
    * Takes an open cut to its next stage. Changes nothing if the cut or the homes have changed since

@@ -1,6 +1,5 @@
 package dev.isochrone.region.metrics;
 
-import dev.isochrone.model.Region;
 import dev.isochrone.wire.cluster.NodeReport;
 import java.util.List;
 
@@ -13,7 +12,7 @@ import java.util.List;
  * @param advice empty unless it leads the region
  */
 public record ControllerStatus(
-    Region region, List<Vote> votes, Known directories, List<NodeReport.Advice> advice) {
+    List<Vote> votes, Known directories, List<NodeReport.Advice> advice) {
   public ControllerStatus {
     votes = List.copyOf(votes);
     advice = List.copyOf(advice);

@@ -191,7 +191,7 @@ class HomeChangesTest {
     homes.apply(new EndFailover(US, 3));
     assertThat(homes.state.homes().versions().failovers()).isEqualTo(Map.of(US, 4));
 
-    homes.apply(new FailOver(homes.request(), EU, Optional.empty()));
+    homes.apply(new FailOver(homes.request(), EU, Optional.empty(), /* keepsAll= */ false));
     assertHome(key("NL", 1), ASIA, 5, Map.of(US, 4, EU, 5));
     homes.assertRefused(homes.failOver(ASIA, EU), RefusalCode.INVALID_REQUEST, "no other region");
   }
@@ -224,7 +224,7 @@ class HomeChangesTest {
             .orElseThrow());
     GlobalDirectoryState joined = homes.state;
 
-    homes.apply(new FailOver(homes.request(), US, Optional.empty()));
+    homes.apply(new FailOver(homes.request(), US, Optional.empty(), /* keepsAll= */ false));
     assertThat(homes.home("users", key("NL", 1)).region()).isEqualTo(ASIA);
 
     homes.state = joined;
@@ -270,7 +270,9 @@ class HomeChangesTest {
     assertHome(key("NL", 1), ASIA, 3, Map.of(US, 3));
     HomeRequest forgotten = new HomeRequest("old", first.request().homeVersion(), Instant.EPOCH);
     homes.assertRefused(
-        new FailOver(forgotten, US, first.heir()), RefusalCode.CONDITION_FAILED, "version 9");
+        new FailOver(forgotten, US, first.heir(), /* keepsAll= */ false),
+        RefusalCode.CONDITION_FAILED,
+        "version 9");
   }
 
   @Test

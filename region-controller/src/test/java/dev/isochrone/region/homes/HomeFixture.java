@@ -114,7 +114,7 @@ public final class HomeFixture {
   }
 
   public FailOver failOver(Region region, Region heir) {
-    return new FailOver(request(), region, Optional.of(heir));
+    return new FailOver(request(), region, Optional.of(heir), /* keepsAll= */ false);
   }
 
   public EndFailover endFailover(Region region) {

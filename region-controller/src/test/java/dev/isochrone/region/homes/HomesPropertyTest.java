@@ -80,7 +80,8 @@ class HomesPropertyTest {
     Row row = any(rows);
     HomeCommand command =
         switch (random.nextInt(9)) {
-          case 0 -> new FailOver(fixture.request(), region, Optional.empty());
+          case 0 ->
+              new FailOver(fixture.request(), region, Optional.empty(), /* keepsAll= */ false);
           case 1, 2 -> fixture.endFailover(region);
           case 3 -> fixture.failBack(region);
           case 4, 5 -> fixture.move(row.table(), HomeScope.key(row.key()), region);

@@ -163,7 +163,10 @@ class RegionFailoversTest {
     FailoverOrder order = FailoverOrder.of(ASIA);
     apply(
         new HomeCommand.FailOver(
-            new HomeRequest("first", 0, Instant.EPOCH), ASIA, Optional.empty()));
+            new HomeRequest("first", 0, Instant.EPOCH),
+            ASIA,
+            Optional.empty(),
+            /* keepsAll= */ false));
     loseAsia();
 
     assertThat(send(order, OptionalInt.empty()).cutWaitsFor()).isPresent();
@@ -198,7 +201,9 @@ class RegionFailoversTest {
 
   private void failOverHeir(FailoverOrder order) {
     HomeRequest request = new HomeRequest("other", 0, Instant.EPOCH);
-    apply(new HomeCommand.FailOver(request, order.heir().orElseThrow(), Optional.empty()));
+    apply(
+        new HomeCommand.FailOver(
+            request, order.heir().orElseThrow(), Optional.empty(), /* keepsAll= */ false));
   }
 
   /** Names no heir, as for tables whose heirs differ. */

@@ -176,7 +176,10 @@ class StandbyPolicyTest {
   void endFailover_ofTheStandby_doesNotBringItBack() {
     apply(
         new HomeCommand.FailOver(
-            new HomeRequest("r", versions().current(), Instant.EPOCH), FIRST, Optional.empty()));
+            new HomeRequest("r", versions().current(), Instant.EPOCH),
+            FIRST,
+            Optional.empty(),
+            /* keepsAll= */ false));
     endFailover(FIRST);
 
     assertThat(versions().failovers()).isEmpty();
@@ -187,7 +190,10 @@ class StandbyPolicyTest {
   void endFailover_anotherRegionGotRowsMeanwhile_isAvoidedThereToo() {
     apply(
         new HomeCommand.FailOver(
-            new HomeRequest("r", versions().current(), Instant.EPOCH), FIRST, Optional.empty()));
+            new HomeRequest("r", versions().current(), Instant.EPOCH),
+            FIRST,
+            Optional.empty(),
+            /* keepsAll= */ false));
     TableSpec table = Places.pinned("later", SECOND).with(TableAttributes.DEFAULT.transactional());
     apply(new TableCommand.CreateTable("later", table));
     endFailover(FIRST);

@@ -195,7 +195,7 @@ class FollowPolicyTest {
   @Test
   void decide_duringAFailover_movesNothing() {
     create(placement(SETTINGS.withCoolDown(Duration.ZERO)));
-    apply(new HomeCommand.FailOver(request(0), ASIA, Optional.of(EU)));
+    apply(new HomeCommand.FailOver(request(0), ASIA, Optional.of(EU), /* keepsAll= */ false));
 
     play(60, () -> List.of(writes(1, EU, 10)));
 

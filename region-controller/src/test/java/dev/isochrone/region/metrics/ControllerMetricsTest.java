@@ -2,7 +2,6 @@ package dev.isochrone.region.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.server.metrics.JvmMeters;
 import dev.isochrone.wire.cluster.NodeReport;
@@ -76,7 +75,6 @@ class ControllerMetricsTest {
 
   private ControllerStatus status() {
     return new ControllerStatus(
-        new Region("eu-west"),
         List.of(
             new ControllerStatus.Vote("region", true, true, 3, 40, 9_000),
             new ControllerStatus.Vote("global", false, leaderKnown, 2, 30, 8_000)),

@@ -60,7 +60,7 @@ class HomesGoldenTest {
             Optional.of(US));
 
     require("move-home", new MoveHome(request, ORDERS, 7, key, EU, MoveReason.FOLLOWS_USERS));
-    require("fail-over", new FailOver(request, US, Optional.of(EU)));
+    require("fail-over", new FailOver(request, US, Optional.of(EU), /* keepsAll= */ false));
     require("end-failover", new EndFailover(US, 4));
     require("fail-back", new FailBack(request, US));
   }

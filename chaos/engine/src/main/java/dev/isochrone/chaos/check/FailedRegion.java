@@ -23,12 +23,7 @@ public record FailedRegion(
    * @param count the writes that the heir lacked; empty unless the region could count all of them
    * @param newest the time of the last counted write
    */
-  public record Preview(HybridTime lostAfter, OptionalLong count, Optional<HybridTime> newest) {
-    /** The preview of a region that does not answer. */
-    public Preview(HybridTime lostAfter) {
-      this(lostAfter, OptionalLong.empty(), Optional.empty());
-    }
-  }
+  public record Preview(HybridTime lostAfter, OptionalLong count, Optional<HybridTime> newest) {}
 
   /** Returns whether the preview named this version. */
   boolean isNamed(ObservedVersion version) {

@@ -29,7 +29,7 @@ class FailoverCheckerTest {
           "a",
           1,
           3,
-          new FailedRegion.Preview(new HybridTime(1, 0)),
+          new FailedRegion.Preview(new HybridTime(1, 0), OptionalLong.empty(), Optional.empty()),
           /* orderedNanos= */ 100,
           /* fencedNanos= */ 200);
   private static final History INSERTS =

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.history.HybridTime;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class HomeCheckerTest {
@@ -83,7 +85,12 @@ class HomeCheckerTest {
 
   private static FailedRegion failed(int origin, long fenced) {
     return new FailedRegion(
-        "a", origin, 3, new FailedRegion.Preview(new HybridTime(0, 0)), 15, fenced);
+        "a",
+        origin,
+        3,
+        new FailedRegion.Preview(new HybridTime(0, 0), OptionalLong.empty(), Optional.empty()),
+        15,
+        fenced);
   }
 
   private static Verdict check(String lines, int lastEpoch, FailedRegion... failovers) {

@@ -82,7 +82,7 @@ final class Links implements PartitionReplica.Listener, LinkTransport {
                 new DirectoryOwners(node::directory),
                 node.clock(),
                 node.scheduler::nanos,
-                LinkListener.NONE,
+                new LinkListener() {},
                 () -> Optional.of(OutboxLimits.DEFAULT),
                 () ->
                     Optional.of(Duration.ZERO)

@@ -261,7 +261,9 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
             stores,
             new PartitionReplica.Context(
                 bound.clock(), scheduler::nanos, responses, keys, TimeGaps.now(bound.clock())));
-    LocalNode local = new LocalNode(id(), replicas::region, lease::check, RowSealer.NONE);
+    LocalNode local =
+        new LocalNode(
+            id(), replicas::region, lease::check, RowSealer.NONE, () -> FormatLevel.FIRST);
     Gateway gateway =
         new Gateway(
             local,

@@ -17,6 +17,7 @@ import dev.isochrone.consensus.StateSource;
 import dev.isochrone.consensus.StateTransfer;
 import dev.isochrone.consensus.leadership.MemberMover;
 import dev.isochrone.consensus.shared.SharedLog;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.Departure;
@@ -495,7 +496,9 @@ final class Replicas implements LocalReplicas {
     PartitionStore store =
         PartitionStore.openWithoutThread(
             disk.engine(),
-            HistoryConfig.inMemory(disk.history(), new TableWindows(node::directory)),
+            HistoryConfig.inMemory(
+                disk.history(),
+                new TableWindows(node::directory, FormatFeature.EXACT_LOSSES::level)),
             STORE,
             context.ticker(),
             recoveryPoints,

@@ -22,16 +22,6 @@ public record RestoreOrder(
     Set<String> erasedSubjects,
     Set<Waiver> waivers,
     Set<Region> withoutLatest) {
-  /** An order for a moment with whole transactions. */
-  public RestoreOrder(
-      Optional<HlcTimestamp> moment,
-      Map<TableName, TableName> tables,
-      RegionMap regions,
-      Set<String> erasedSubjects,
-      Set<Waiver> waivers) {
-    this(moment, tables, regions, erasedSubjects, waivers, Set.of());
-  }
-
   /** Protections that an operator can give up. */
   public enum Waiver {
     /** Restores rows that access control has protected into a cluster without it. */

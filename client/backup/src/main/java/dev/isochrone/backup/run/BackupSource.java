@@ -38,9 +38,7 @@ public interface BackupSource {
    *
    * @param answering those of them that the backup still reaches
    */
-  record Away(Set<Region> regions, Set<Region> answering) {
-    public static final Away NONE = new Away(Set.of(), Set.of());
-  }
+  record Away(Set<Region> regions, Set<Region> answering) {}
 
   /**
    * The rows of one table, for one chain and round. Calls never return those of another table. If

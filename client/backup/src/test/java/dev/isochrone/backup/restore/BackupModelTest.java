@@ -186,7 +186,8 @@ class BackupModelTest {
         List<TableSpec> expected)
         throws Exception {
       var order =
-          new RestoreOrder(Optional.of(moment), names, new RegionMap(Map.of()), Set.of(), Set.of());
+          new RestoreOrder(
+              Optional.of(moment), names, new RegionMap(Map.of()), Set.of(), Set.of(), Set.of());
       List<List<Object>> restored = new ArrayList<>();
       for (Selection.Part part :
           Selection.of(List.of(backup), order, EMPTY_CLUSTER, List.of()).parts()) {

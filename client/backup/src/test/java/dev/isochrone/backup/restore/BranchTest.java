@@ -316,7 +316,7 @@ class BranchTest {
 
     @Override
     public Away findAway() {
-      return awaySince.isPresent() ? new Away(Set.of(US), answering) : Away.NONE;
+      return awaySince.isPresent() ? new Away(Set.of(US), answering) : new Away(Set.of(), Set.of());
     }
 
     @Override

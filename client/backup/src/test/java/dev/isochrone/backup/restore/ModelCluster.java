@@ -263,7 +263,7 @@ public final class ModelCluster implements BackupSource {
 
   @Override
   public Away findAway() {
-    return Away.NONE;
+    return new Away(Set.of(), Set.of());
   }
 
   @Override

@@ -99,7 +99,12 @@ class SelectionTest {
       throws IOException {
     var order =
         new RestoreOrder(
-            Optional.of(moment), Map.of(name, name), new RegionMap(Map.of()), Set.of(), Set.of());
+            Optional.of(moment),
+            Map.of(name, name),
+            new RegionMap(Map.of()),
+            Set.of(),
+            Set.of(),
+            Set.of());
     return Selection.of(List.of(backup), order, cluster, List.of());
   }
 

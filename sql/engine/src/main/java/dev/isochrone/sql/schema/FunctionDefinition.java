@@ -1,7 +1,6 @@
 package dev.isochrone.sql.schema;
 
 import dev.isochrone.sql.syntax.FunctionTrait;
-import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.ParameterMode;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -9,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -110,13 +108,6 @@ public record FunctionDefinition(
       Map<FunctionTrait, String> otherTraits, Map<String, String> otherSettings) {
     return new FunctionDefinition(
         isProcedure, parameters, result, returnsSet, isSql, source, otherTraits, otherSettings);
-  }
-
-  /**
-   * See {@link Mention#replace}. It changes the defaults; the source binds its names at each call.
-   */
-  public FunctionDefinition respelled(Function<Mention, Optional<String>> spelling) {
-    return withTexts(text -> Mention.replace(text, spelling));
   }
 
   public FunctionDefinition withTypes(UnaryOperator<Type> change) {

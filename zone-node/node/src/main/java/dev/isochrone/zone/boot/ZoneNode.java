@@ -239,11 +239,6 @@ public final class ZoneNode implements AutoCloseable {
     return features.view().status();
   }
 
-  /** The request and traffic counters of this node. */
-  public NodeStats stats() {
-    return parts.stats();
-  }
-
   /** The metrics of this node. */
   public NodeMetrics metrics() {
     return features.metrics();

@@ -39,7 +39,7 @@ public record RevertedCounter(
     }
     Set<Long> completed =
         replica.transactions().intents().stream()
-            .map(intent -> CommitTally.hash(intent.command().id()))
+            .map(intent -> CommitTally.hash(intent.id()))
             .collect(Collectors.toSet());
     return new RevertedWrites(
         tally.commits(), completed, isComplete && applied() == query.applied());

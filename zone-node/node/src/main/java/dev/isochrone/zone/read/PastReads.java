@@ -22,7 +22,6 @@ import dev.isochrone.zone.routing.Answers;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.routing.Moments;
-import dev.isochrone.zone.routing.ReplicaStaleness;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
@@ -37,7 +36,6 @@ import java.util.function.Supplier;
  */
 record PastReads(
     LocalReplicas replicas,
-    ReplicaStaleness staleness,
     Moments moments,
     RowSealer sealer,
     Answers answers,

@@ -82,13 +82,7 @@ public final class RowReads {
     this.regionReads = new RegionReads(router, this::read);
     this.moments = new Moments(router, replicaStaleness, answers.clock());
     this.pastReads =
-        new PastReads(
-            replicas,
-            replicaStaleness,
-            moments,
-            localNode.sealer(),
-            answers,
-            new HistoryThreads(disk));
+        new PastReads(replicas, moments, localNode.sealer(), answers, new HistoryThreads(disk));
   }
 
   /** Reads one row with the requested consistency. */

@@ -1,6 +1,5 @@
 package dev.isochrone.zone.routing;
 
-import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.placement.RegionEntry;
 import java.util.function.IntSupplier;
@@ -17,12 +16,6 @@ public record LocalNode(
     HomeFence fence,
     RowSealer sealer,
     IntSupplier formatLevel) {
-  /** A node that writes only what every release can read. */
-  public LocalNode(
-      NodeId node, Supplier<RegionEntry> currentRegion, HomeFence fence, RowSealer sealer) {
-    this(node, currentRegion, fence, sealer, () -> FormatLevel.FIRST);
-  }
-
   /** The region as the node knows it now. Its origin never changes. */
   public RegionEntry region() {
     return currentRegion.get();

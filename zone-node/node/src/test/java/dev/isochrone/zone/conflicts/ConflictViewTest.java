@@ -6,6 +6,7 @@ import static dev.isochrone.zone.gateway.GatewayFixture.header;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
@@ -142,7 +143,9 @@ class ConflictViewTest {
   void list_ownReplicaIsBehind_doesNotRedirectToItself() {
     hasReplica = false;
 
-    Refusal refusal = refusal(view.list(new ConflictListQuery(header(), VISITS, Bytes.EMPTY, 0)));
+    Refusal refusal =
+        refusal(
+            view.list(new ConflictListQuery(header(), VISITS, Bytes.EMPTY, 0, Optional.empty())));
 
     assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_READY);
     assertThat(refusal.endpoint()).isEmpty();
@@ -152,10 +155,17 @@ class ConflictViewTest {
   void list_noLocalReplica_namesAnotherNode() {
     LocalNode holder = node.localNode();
     LocalNode spare =
-        new LocalNode(new NodeId("spare"), holder.currentRegion(), holder.fence(), holder.sealer());
+        new LocalNode(
+            new NodeId("spare"),
+            holder.currentRegion(),
+            holder.fence(),
+            holder.sealer(),
+            () -> FormatLevel.FIRST);
     view = new ConflictView(spare, node.gateway, node.clock(), partition -> Optional.empty());
 
-    Refusal refusal = refusal(view.list(new ConflictListQuery(header(), VISITS, Bytes.EMPTY, 0)));
+    Refusal refusal =
+        refusal(
+            view.list(new ConflictListQuery(header(), VISITS, Bytes.EMPTY, 0, Optional.empty())));
 
     assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(refusal.endpoint()).isPresent();
@@ -169,9 +179,14 @@ class ConflictViewTest {
     Bytes id = page.conflicts().get(0).id();
     Bytes nonsense = Bytes.wrap(new byte[] {1, 2, 3});
 
-    assertThat(code(view.list(new ConflictListQuery(header(), VISITS, nonsense, 0))))
+    assertThat(
+            code(view.list(new ConflictListQuery(header(), VISITS, nonsense, 0, Optional.empty()))))
         .isEqualTo(RefusalCode.INVALID_REQUEST);
-    assertThat(code(view.list(new ConflictListQuery(header(), TwoRegions.CITIES, page.next(), 0))))
+    assertThat(
+            code(
+                view.list(
+                    new ConflictListQuery(
+                        header(), TwoRegions.CITIES, page.next(), 0, Optional.empty()))))
         .isEqualTo(RefusalCode.INVALID_REQUEST);
     assertThat(code(view.show(new ConflictQuery(header(), VISITS, nonsense))))
         .isEqualTo(RefusalCode.INVALID_REQUEST);
@@ -182,7 +197,8 @@ class ConflictViewTest {
   }
 
   private ConflictPage list(Bytes from, int max) throws RefusedException {
-    return view.list(new ConflictListQuery(header(), VISITS, from, max)).orThrow();
+    return view.list(new ConflictListQuery(header(), VISITS, from, max, Optional.empty()))
+        .orThrow();
   }
 
   private ConflictRecord record(long id, Version loser, ConflictRecord.State state) {

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Target;
@@ -43,6 +46,10 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.zone.budget.MemoryBudget;
+import dev.isochrone.zone.data.grpc.ClientWrites;
+import dev.isochrone.zone.data.grpc.OperationStreams;
+import dev.isochrone.zone.health.stats.NodeStats;
+import dev.isochrone.zone.health.stats.SlowRequestLog;
 import dev.isochrone.zone.partition.SingleMemberGroup;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.partition.loss.TimeGaps;
@@ -52,6 +59,7 @@ import dev.isochrone.zone.routing.HomeFence;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.RequestForwarder;
 import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.routing.RowViews;
 import dev.isochrone.zone.scan.ScanLimits;
 import dev.isochrone.zone.scan.ScanManager;
 import dev.isochrone.zone.scan.grpc.ScanForwarder;
@@ -111,7 +119,11 @@ public final class GatewayFixture implements AutoCloseable {
     gateway =
         new Gateway(
             new LocalNode(
-                TwoRegions.SELF, () -> region, version -> fence.check(version), RowSealer.NONE),
+                TwoRegions.SELF,
+                () -> region,
+                version -> fence.check(version),
+                RowSealer.NONE,
+                () -> FormatLevel.FIRST),
             () -> directory,
             new Gateway.Clocks(clock, () -> 0, responseBatch),
             partition -> partition == 0 ? Optional.of(replica) : Optional.empty(),
@@ -181,7 +193,8 @@ public final class GatewayFixture implements AutoCloseable {
 
   public LocalNode localNode() {
     RegionEntry region = directory.region(TwoRegions.EU).orElseThrow();
-    return new LocalNode(TwoRegions.SELF, () -> region, HomeFence.NONE, RowSealer.NONE);
+    return new LocalNode(
+        TwoRegions.SELF, () -> region, HomeFence.NONE, RowSealer.NONE, () -> FormatLevel.FIRST);
   }
 
   public static GatewayFixture open() throws IOException {
@@ -203,6 +216,20 @@ public final class GatewayFixture implements AutoCloseable {
             () -> Duration.ofMillis(wallMillis).toNanos(),
             () -> 1),
         ScanLimits.DEFAULT);
+  }
+
+  /** The operation streams of this gateway, without SQL. */
+  OperationStreams streams(Ticker ticker, NodeStats stats, SlowRequestLog slowRequestLog) {
+    return new OperationStreams(
+        new OperationStreams.Context(
+            gateway,
+            () -> "given",
+            responseBatch,
+            ticker,
+            stats,
+            slowRequestLog,
+            new ClientWrites(gateway, Optional.empty()),
+            new RowViews(gateway::directory, () -> FormatLevel.FIRST)));
   }
 
   /** Forwards scans to no other node. */
@@ -306,7 +333,7 @@ public final class GatewayFixture implements AutoCloseable {
             new HistoryConfig(
                 new MemoryHistoryFiles(),
                 Keyring.of(),
-                new TableWindows(() -> directory),
+                new TableWindows(() -> directory, FormatFeature.EXACT_LOSSES::level),
                 new IndexCache(/* bytesMax= */ 1 << 20),
                 () -> {},
                 HistoryConfig.BLOCK_BYTES),

@@ -299,6 +299,7 @@ class GatewayFollowerScansTest {
         range,
         Optional.of(level),
         new ScanRequest.Limits(0, /* pageRows= */ 1),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -310,7 +311,8 @@ class GatewayFollowerScansTest {
             request.range(),
             request.level(),
             request.limits(),
-            Optional.of(token)));
+            Optional.of(token),
+            Optional.empty()));
   }
 
   private ScanPage<EncodedRow> firstPage(ScanRequest request) throws RefusedException {

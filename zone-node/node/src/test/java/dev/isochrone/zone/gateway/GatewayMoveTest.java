@@ -275,6 +275,7 @@ class GatewayMoveTest {
             range,
             Optional.of(level),
             new ScanRequest.Limits(0, 0),
+            Optional.empty(),
             Optional.empty());
     try (ScanManager scans = node.scans()) {
       return scans

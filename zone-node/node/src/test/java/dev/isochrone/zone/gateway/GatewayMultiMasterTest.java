@@ -312,7 +312,9 @@ class GatewayMultiMasterTest {
             partition -> partition == 0 ? Optional.of(node.replica) : Optional.empty());
 
     List<Conflict> listed =
-        view.list(new ConflictListQuery(header(), VISITS, Bytes.EMPTY, 0)).orThrow().conflicts();
+        view.list(new ConflictListQuery(header(), VISITS, Bytes.EMPTY, 0, Optional.empty()))
+            .orThrow()
+            .conflicts();
 
     assertThat(listed).hasSize(1);
     Conflict conflict = listed.get(0);
@@ -322,7 +324,9 @@ class GatewayMultiMasterTest {
     assertThat(view.show(new ConflictQuery(header(), VISITS, conflict.id())).orThrow().conflict())
         .contains(conflict);
     assertThat(
-            view.list(new ConflictListQuery(header(), NOTES, Bytes.EMPTY, 0)).orThrow().conflicts())
+            view.list(new ConflictListQuery(header(), NOTES, Bytes.EMPTY, 0, Optional.empty()))
+                .orThrow()
+                .conflicts())
         .isEmpty();
   }
 
@@ -399,6 +403,7 @@ class GatewayMultiMasterTest {
         ScanRange.of(Key.of(new KeyPart.Text("FR"))),
         level.map(ReadLevel::of),
         ScanRequest.Limits.ALL,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -243,7 +243,8 @@ class GatewayPastReadsTest {
             ScanRange.ALL,
             Optional.of(level),
             new ScanRequest.Limits(0, 1),
-            resume);
+            resume,
+            Optional.empty());
     try (ScanManager scans = node.scans()) {
       return scans
           .open(request, refusal -> {})

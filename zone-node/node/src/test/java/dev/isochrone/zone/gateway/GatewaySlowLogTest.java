@@ -68,15 +68,7 @@ class GatewaySlowLogTest {
       new SlowRequestLog(TwoRegions.SELF.name(), Duration.ofNanos(1), Ticker.system());
 
   private final NodeStats stats = NodeStats.of(Ticker.system());
-  private final OperationStreams streams =
-      new OperationStreams(
-          new OperationStreams.Context(
-              node.gateway,
-              () -> "given",
-              node.responseBatch,
-              Ticker.system(),
-              stats,
-              slowRequestLog));
+  private final OperationStreams streams = node.streams(Ticker.system(), stats, slowRequestLog);
   private final ScanManager scans = node.scans();
   private final DataService data =
       new DataService(streams, scans, GatewayFixture.unconnectedForwarder());

@@ -63,10 +63,7 @@ class GatewayStatsTest {
 
   private final GatewayFixture node = GatewayFixture.open();
   private final NodeStats stats = NodeStats.of(Ticker.system());
-  private final OperationStreams streams =
-      new OperationStreams(
-          new OperationStreams.Context(
-              node.gateway, () -> "given", node.responseBatch, Ticker.system(), stats, OFF));
+  private final OperationStreams streams = node.streams(Ticker.system(), stats, OFF);
   private final ScanManager scans = node.scans();
   private final DataService data =
       new DataService(streams, scans, GatewayFixture.unconnectedForwarder());

@@ -73,10 +73,7 @@ class GatewayStreamsTest {
 
   private final GatewayFixture node = GatewayFixture.open();
   private final NodeStats stats = NodeStats.of(Ticker.system());
-  private final OperationStreams streams =
-      new OperationStreams(
-          new OperationStreams.Context(
-              node.gateway, () -> "given", node.responseBatch, /* ticker= */ () -> 0, stats, OFF));
+  private final OperationStreams streams = node.streams(/* ticker= */ () -> 0, stats, OFF);
   private final ScanManager scans = node.scans();
   private final RpcServer server =
       RpcServer.listen(

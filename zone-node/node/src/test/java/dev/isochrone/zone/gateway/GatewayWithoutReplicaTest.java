@@ -95,7 +95,9 @@ class GatewayWithoutReplicaTest {
     regions.put(EU, region);
     directory = new Directory(1, plain.cluster(), regions, plain.tables());
 
-    var self = new LocalNode(TwoRegions.SELF, () -> region, HomeFence.NONE, RowSealer.NONE);
+    var self =
+        new LocalNode(
+            TwoRegions.SELF, () -> region, HomeFence.NONE, RowSealer.NONE, () -> FormatLevel.FIRST);
     var clocks = new Gateway.Clocks(node.clock(), () -> 0, node.responseBatch);
     gateway =
         new Gateway(

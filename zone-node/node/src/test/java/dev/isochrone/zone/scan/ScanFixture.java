@@ -10,6 +10,7 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Stamp;
@@ -114,7 +115,9 @@ final class ScanFixture implements AutoCloseable {
     }
     store = Optional.ofNullable(replicas.get(replicas.firstKey())).orElseThrow().store();
     RegionEntry region = directory.region(TwoRegions.EU).orElseThrow();
-    LocalNode self = new LocalNode(TwoRegions.SELF, () -> region, HomeFence.NONE, RowSealer.NONE);
+    LocalNode self =
+        new LocalNode(
+            TwoRegions.SELF, () -> region, HomeFence.NONE, RowSealer.NONE, () -> FormatLevel.FIRST);
     LocalReplicas replicaLookup = partition -> Optional.ofNullable(replicas.get(partition));
     Gateway gateway =
         new Gateway(

@@ -196,6 +196,7 @@ class ScanInOrderTest {
         range,
         Optional.empty(),
         ScanRequest.Limits.ALL,
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -224,7 +224,13 @@ class ScanManagerAcrossPartitionsTest {
 
   private static ScanRequest request(ScanRequest.Limits amount, Optional<ResumeToken> resume) {
     return new ScanRequest(
-        HEADER, CITIES, ScanRange.ALL, Optional.of(ReadLevel.EVENTUAL), amount, resume);
+        HEADER,
+        CITIES,
+        ScanRange.ALL,
+        Optional.of(ReadLevel.EVENTUAL),
+        amount,
+        resume,
+        Optional.empty());
   }
 
   private static Optional<ResumeToken> token(ScanPage<ScannedRow> page) {

@@ -111,6 +111,7 @@ class ScanManagerTest {
             ScanRange.of(country("FR")),
             Optional.of(ReadLevel.EVENTUAL),
             ScanRequest.Limits.ALL,
+            Optional.empty(),
             Optional.empty());
     assertThat(pages(request)).hasSize(4);
 
@@ -165,7 +166,8 @@ class ScanManagerTest {
               range,
               Optional.of(ReadLevel.EVENTUAL),
               new ScanRequest.Limits(random.nextInt(3) * 20L, random.nextInt(3) * 7),
-              resume);
+              resume,
+              Optional.empty());
       List<ScanPage<ScannedRow>> pages = pages(request);
       int cut = 1 + random.nextInt(pages.size());
       scannedRows.addAll(rows(pages.subList(0, cut)));
@@ -388,7 +390,13 @@ class ScanManagerTest {
             "r-1", Optional.empty(), true, Optional.of(new RequestHeader.RoutedBy(0, 2, 1)));
     ScanRequest request =
         new ScanRequest(
-            old, CITIES, ScanRange.ALL, Optional.empty(), ScanRequest.Limits.ALL, Optional.empty());
+            old,
+            CITIES,
+            ScanRange.ALL,
+            Optional.empty(),
+            ScanRequest.Limits.ALL,
+            Optional.empty(),
+            Optional.empty());
 
     assertThat(refusal(request).code()).isEqualTo(RefusalCode.RULE_CHANGED);
   }
@@ -444,7 +452,8 @@ class ScanManagerTest {
       Optional<Consistency> consistency,
       ScanRequest.Limits amount,
       Optional<ResumeToken> resume) {
-    return new ScanRequest(HEADER, CITIES, range, consistency.map(ReadLevel::of), amount, resume);
+    return new ScanRequest(
+        HEADER, CITIES, range, consistency.map(ReadLevel::of), amount, resume, Optional.empty());
   }
 
   private List<ScanPage<ScannedRow>> pages(ScanRequest request) {

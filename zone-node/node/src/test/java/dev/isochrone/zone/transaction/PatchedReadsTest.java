@@ -247,6 +247,7 @@ class PatchedReadsTest extends BankFixture {
             ScanRange.of(key),
             Optional.of(level),
             new ScanRequest.Limits(0, 0),
+            Optional.empty(),
             Optional.empty());
     var context =
         new ScanManager.Context(

@@ -174,7 +174,13 @@ final class TwoBanks implements AutoCloseable {
       PartitionReplica.Context context =
           new PartitionReplica.Context(
               clock, ticker(), new ResponseBatch(), Keyring.of(), TimeGaps.now(clock));
-      self = new LocalNode(region.nodes().firstKey(), () -> region, HomeFence.NONE, RowSealer.NONE);
+      self =
+          new LocalNode(
+              region.nodes().firstKey(),
+              () -> region,
+              HomeFence.NONE,
+              RowSealer.NONE,
+              () -> FormatLevel.FIRST);
       for (int partition = 0; partition < 2; partition++) {
         replicas.add(
             open(

@@ -92,7 +92,9 @@ class CompletedWritesTest {
   }
 
   private HlcTimestamp commit() {
-    var deciders = new Deciders(new OriginPartition(heir.origin, 0), Optional.empty(), 0);
+    var deciders =
+        new Deciders(
+            new OriginPartition(heir.origin, 0), Optional.empty(), 0, /* canAppeal= */ false);
     old.apply(new TransactionCommand.Prepare(id, 0, deciders, List.of(write), List.of()));
     HlcTimestamp committedAt = old.metadata().time().last().next();
     old.apply(new TransactionCommand.Decide(id, Optional.of(committedAt)));

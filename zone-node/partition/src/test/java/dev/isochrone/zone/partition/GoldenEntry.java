@@ -379,7 +379,11 @@ enum GoldenEntry {
           Mutation.check(Entries.key(9), Condition.Absent.ABSENT, new Mutation.RoutedBy(2, 3, 0));
       OriginPartition deputy = new OriginPartition(new Origin(3), 0);
       Deciders deciders =
-          new Deciders(new OriginPartition(new Origin(2), 5), Optional.of(deputy), 4);
+          new Deciders(
+              new OriginPartition(new Origin(2), 5),
+              Optional.of(deputy),
+              4,
+              /* canAppeal= */ false);
       Rewrite rewrite =
           new Rewrite(put(Condition.None.NONE), new RowVersion.CauseOf(Cause.RE_HOME, Bytes.EMPTY));
       return new LogEntry(

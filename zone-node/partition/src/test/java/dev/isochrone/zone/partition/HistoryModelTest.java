@@ -207,7 +207,7 @@ class HistoryModelTest {
   private void lose() throws IOException {
     int fault = random.nextInt(7);
     switch (fault) {
-      case 0 -> faulty.store.historyLog().expire(at(now));
+      case 0 -> faulty.store.historyLog().expire(table -> at(now));
       case 1 -> faulty.store.historyLog().evict(TABLE);
       case 2 -> faulty.store.history().purge(TABLE);
       case 3 -> damage();

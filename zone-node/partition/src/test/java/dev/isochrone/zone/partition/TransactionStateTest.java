@@ -34,7 +34,6 @@ import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitStep;
 import dev.isochrone.zone.partition.transaction.Deciders;
 import dev.isochrone.zone.partition.transaction.LockedRange;
-import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -53,7 +52,8 @@ import org.junit.jupiter.api.Test;
 class TransactionStateTest {
   private static final OriginPartition SELF = Entries.IDENTITY.self();
   private static final OriginPartition OTHER = new OriginPartition(Entries.REMOTE, 0);
-  private static final Deciders DECIDERS = new Deciders(SELF, Optional.empty(), 0);
+  private static final Deciders DECIDERS =
+      new Deciders(SELF, Optional.empty(), 0, /* canAppeal= */ false);
   private static final TransactionId FIRST =
       new TransactionId(Entries.at(1), Entries.LOCAL, new NodeId("a"));
   private static final TransactionId SECOND =
@@ -286,7 +286,7 @@ class TransactionStateTest {
 
   @Test
   void commit_withADeputy_writesNothingAndOverrulesAnAbort() {
-    Deciders both = new Deciders(SELF, Optional.of(OTHER), 0);
+    Deciders both = new Deciders(SELF, Optional.of(OTHER), 0, /* canAppeal= */ false);
     HlcTimestamp prepared =
         timeOf(new TransactionCommand.Prepare(FIRST, 0, both, List.of(put(1, 5)), List.of()));
     HlcTimestamp committed =
@@ -315,9 +315,7 @@ class TransactionStateTest {
 
     replica.restart();
     for (MemoryReplica each : List.of(replica, child)) {
-      assertThat(each.state.transactions().intents())
-          .extracting(OpenTransactions.Intended::command)
-          .containsExactly(intent);
+      assertThat(each.state.transactions().intents()).containsExactly(intent);
     }
     assertThat(replica.state.transactions().verdicts()).hasSize(1);
     assertThat(child.state.transactions().verdicts()).isEmpty();

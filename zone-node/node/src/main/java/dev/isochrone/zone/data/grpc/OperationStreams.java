@@ -4,7 +4,6 @@ import dev.isochrone.api.internal.v1.ForwardedOperations;
 import dev.isochrone.api.v1.OperationAnswers;
 import dev.isochrone.api.v1.Operations;
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.wire.cluster.ForwardingGateway;
 import dev.isochrone.wire.cluster.ForwardingGatewayWire;
@@ -49,26 +48,7 @@ public final class OperationStreams implements AutoCloseable {
       NodeStats stats,
       SlowRequestLog slowRequestLog,
       ClientWrites writes,
-      RowViews views) {
-    /** For a gateway without SQL. */
-    public Context(
-        Gateway gateway,
-        Supplier<String> requestIds,
-        ResponseBatch responseBatch,
-        Ticker ticker,
-        NodeStats stats,
-        SlowRequestLog slowRequestLog) {
-      this(
-          gateway,
-          requestIds,
-          responseBatch,
-          ticker,
-          stats,
-          slowRequestLog,
-          new ClientWrites(gateway, Optional.empty()),
-          new RowViews(gateway::directory, () -> FormatLevel.FIRST));
-    }
-  }
+      RowViews views) {}
 
   public OperationStreams(Context context) {
     this.context = context;

@@ -71,9 +71,7 @@ record CutRevert(
   /** In the order of their commits. */
   private Step<List<Redo>> findCommitted() {
     PartitionIdentity own = leader.metadata().identity().orElseThrow();
-    return Step.all(
-            leader.transactions().intents().stream()
-                .map(each -> findCommitted(own, each.command())))
+    return Step.all(leader.transactions().intents().stream().map(each -> findCommitted(own, each)))
         .map(
             all ->
                 all.stream()

@@ -198,11 +198,10 @@ public final class Recovery {
                   ? confirm(own, verdict.get(), watch)
                   : settle(own, prepared.command(), hasPromised, watch));
     }
-    for (OpenTransactions.Intended intended : open.intents()) {
-      Subject subject =
-          new Subject(intended.command().id(), OptionalInt.of(partition), State.PREPARED);
+    for (TransactionCommand.Intent intent : open.intents()) {
+      Subject subject = new Subject(intent.id(), OptionalInt.of(partition), State.PREPARED);
       if (open.verdict(subject.id()).isEmpty()) {
-        present.putIfAbsent(subject, watch -> dropIfEnded(own, intended.command(), watch));
+        present.putIfAbsent(subject, watch -> dropIfEnded(own, intent, watch));
       }
     }
     for (OpenTransactions.Verdict verdict : open.verdicts()) {

@@ -117,7 +117,11 @@ class GuardedCallTest implements AuditTrail {
     new LeadersFeature(
             new LeaderTransferHandler(
                 new LocalNode(
-                    TwoRegions.SELF, () -> region, HomeFence.NONE, new RowSealer(SubjectKeys.NONE)),
+                    TwoRegions.SELF,
+                    () -> region,
+                    HomeFence.NONE,
+                    new RowSealer(SubjectKeys.NONE),
+                    () -> FormatLevel.FIRST),
                 partition -> Optional.empty(),
                 disks))
         .declare(permissions);

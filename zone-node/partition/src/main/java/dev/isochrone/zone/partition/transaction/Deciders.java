@@ -26,10 +26,6 @@ public record Deciders(
     Preconditions.checkArgument(deputy.isPresent() || !canAppeal, "appeals need a deputy");
   }
 
-  public Deciders(OriginPartition primary, Optional<OriginPartition> deputy, int homeVersion) {
-    this(primary, deputy, homeVersion, /* canAppeal= */ false);
-  }
-
   public boolean includes(OriginPartition partition) {
     return primary.equals(partition) || deputy.equals(Optional.of(partition));
   }

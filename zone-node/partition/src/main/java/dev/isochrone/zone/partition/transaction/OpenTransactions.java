@@ -59,9 +59,6 @@ public final class OpenTransactions {
     }
   }
 
-  /** An intent, with the time of its command. */
-  public record Intended(TransactionCommand.Intent command, HlcTimestamp at) {}
-
   /** How this partition ended a prepare, and the time of that command. */
   public record Decision(boolean isCommitted, HlcTimestamp at) {}
 
@@ -95,7 +92,8 @@ public final class OpenTransactions {
   private final Set<StoredKey> removedKeys = ConcurrentHashMap.newKeySet();
   private final NavigableMap<HlcTimestamp, Scanner> scanners = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, Verdict> verdicts = new ConcurrentSkipListMap<>();
-  private final Map<TransactionId, List<Intended>> intents = new ConcurrentSkipListMap<>();
+  private final Map<TransactionId, List<TransactionCommand.Intent>> intents =
+      new ConcurrentSkipListMap<>();
   private final Map<TransactionId, TransactionCommand.Promise> promises =
       new ConcurrentSkipListMap<>();
 
@@ -132,11 +130,11 @@ public final class OpenTransactions {
     return byId.getOrDefault(id, List.of());
   }
 
-  public List<Intended> intents() {
+  public List<TransactionCommand.Intent> intents() {
     return intents.values().stream().flatMap(List::stream).toList();
   }
 
-  List<Intended> intents(TransactionId id) {
+  List<TransactionCommand.Intent> intents(TransactionId id) {
     return intents.getOrDefault(id, List.of());
   }
 
@@ -304,12 +302,12 @@ public final class OpenTransactions {
   }
 
   boolean has(TransactionCommand.Intent intent) {
-    return intents(intent.id()).stream().anyMatch(each -> each.command().part() == intent.part());
+    return intents(intent.id()).stream().anyMatch(each -> each.part() == intent.part());
   }
 
-  void add(Intended intended) {
-    if (!has(intended.command())) {
-      intents.merge(intended.command().id(), List.of(intended), OpenTransactions::concat);
+  void add(TransactionCommand.Intent intent) {
+    if (!has(intent)) {
+      intents.merge(intent.id(), List.of(intent), OpenTransactions::concat);
     }
   }
 

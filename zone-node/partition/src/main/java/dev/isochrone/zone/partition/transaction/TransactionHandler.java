@@ -79,7 +79,7 @@ public final class TransactionHandler {
       if (command instanceof TransactionCommand.Prepare prepare) {
         open.add(new OpenTransactions.Prepared(prepare, at));
       } else if (command instanceof TransactionCommand.Intent intent) {
-        open.add(new OpenTransactions.Intended(intent, at));
+        open.add(intent);
       } else if (command instanceof TransactionCommand.Promise promise) {
         open.add(promise);
       } else {
@@ -148,7 +148,7 @@ public final class TransactionHandler {
       return new ApplyResult.Refused(refusal.get());
     } else if (!open.has(intent)) {
       store(intent.id(), FIRST_INTENT + intent.part(), intent);
-      open.add(new OpenTransactions.Intended(intent, state.commandAt()));
+      open.add(intent);
     }
     return new ApplyResult.At(state.commandAt());
   }
@@ -234,8 +234,7 @@ public final class TransactionHandler {
 
   ApplyResult forget(TransactionCommand.Forget forget) {
     open.verdict(forget.id()).ifPresent(any -> remove(forget.id(), VERDICT));
-    open.intents(forget.id())
-        .forEach(each -> remove(forget.id(), FIRST_INTENT + each.command().part()));
+    open.intents(forget.id()).forEach(each -> remove(forget.id(), FIRST_INTENT + each.part()));
     open.forget(forget.id());
     return ApplyResult.Acknowledged.NOTED;
   }

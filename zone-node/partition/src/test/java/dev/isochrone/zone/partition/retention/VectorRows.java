@@ -125,7 +125,8 @@ final class VectorRows implements MultiMasterRetentionModel.Rows<VectorRows.Row>
                 ? Optional.of(DOCUMENT)
                 : Optional.empty(),
             new RowVersion.WrittenBy(1, 1),
-            isBlind ? Optional.empty() : Optional.of(read.context()));
+            isBlind ? Optional.empty() : Optional.of(read.context()),
+            RowVersion.CauseOf.WRITE);
     if (!(VersionMerger.mergeLocal(
             ConflictPolicy.VECTOR,
             stored,

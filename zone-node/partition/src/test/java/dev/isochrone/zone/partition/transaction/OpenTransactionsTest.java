@@ -25,7 +25,7 @@ class OpenTransactionsTest {
   }
 
   private static OpenTransactions duringCommit(Optional<OriginPartition> deputy) {
-    Deciders deciders = new Deciders(SELF, deputy, 0);
+    Deciders deciders = new Deciders(SELF, deputy, 0, /* canAppeal= */ false);
     HlcTimestamp prepared = new HlcTimestamp(2);
     OpenTransactions open = new OpenTransactions();
     open.add(

@@ -489,12 +489,11 @@ public final class HistoryLog {
 
   // Deleting
 
-  /** Deletes the segments that have left their tables' windows. Blocks on the disk. */
-  public void expire(HlcTimestamp now) {
-    expire(table -> now);
-  }
-
-  /** Like {@link #expire(HlcTimestamp)}, with the end of each table's window by its id. */
+  /**
+   * Deletes the segments that have left their tables' windows. Blocks on the disk.
+   *
+   * @param windowEnds the end of each table's window, by its id
+   */
   public void expire(IntFunction<HlcTimestamp> windowEnds) {
     synchronized (this) {
       while (!gaps.isEmpty() && !keepsAnyHistory()) {

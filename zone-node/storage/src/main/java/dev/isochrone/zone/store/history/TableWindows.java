@@ -16,11 +16,6 @@ import java.util.function.Supplier;
 /** Finds the history windows of tables by their ids, in the newest directory. Thread-safe. */
 public record TableWindows(Supplier<Directory> directory, IntSupplier formatLevel)
     implements HistoryConfig.Windows {
-  /** For a cluster whose nodes all have this release. */
-  public TableWindows(Supplier<Directory> directory) {
-    this(directory, FormatFeature.EXACT_LOSSES::level);
-  }
-
   /** ZERO if the table keeps no history, was dropped, or is not known here yet. */
   @Override
   public Duration apply(int tableId) {

@@ -203,7 +203,7 @@ class HistoryFilesTest {
       HlcTimestamp now = HlcTimestamp.of(second * 1_000, 0);
       if (log.isExpiryDue(now)) {
         due.add(second);
-        log.expire(now);
+        log.expire(table -> now);
       }
       assertThat(log.bytes()).isEqualTo(log.allSegments().stream().mapToLong(Segment::bytes).sum());
     }
@@ -220,7 +220,7 @@ class HistoryFilesTest {
     }
     log.sync();
 
-    log.expire(HlcTimestamp.of(200_000, 0));
+    log.expire(table -> HlcTimestamp.of(200_000, 0));
 
     assertThat(reader(log).floor(TABLE).millis()).isBetween(109_000L, 120_000L);
     assertThat(directory.resolve("1")).doesNotExist();
@@ -239,7 +239,7 @@ class HistoryFilesTest {
       reader(log).purge(TABLE);
     } else {
       window = Duration.ZERO;
-      log.expire(HlcTimestamp.of(3_000, 0));
+      log.expire(table -> HlcTimestamp.of(3_000, 0));
       log.sync();
     }
 

@@ -12,7 +12,7 @@ import dev.isochrone.model.row.RowVersion;
  * version replaced, but not its own stamp. For each row and origin, a context covers a prefix of
  * the versions, because an origin writes in stamp order and its changes arrive in that order.
  */
-public enum Causality {
+enum Causality {
   /** The writer of the second version had seen the first one, so the second replaces it. */
   BEFORE,
   /** The writer of the first version had seen the second one, so the first replaces it. */
@@ -30,7 +30,7 @@ public enum Causality {
    * @throws IllegalStateException if each version's context covers the other version, which is
    *     impossible in a valid history
    */
-  public static Causality compare(RowVersion first, RowVersion second) {
+  static Causality compare(RowVersion first, RowVersion second) {
     if (first.version().stamp().equals(second.version().stamp())) {
       return SAME;
     }
