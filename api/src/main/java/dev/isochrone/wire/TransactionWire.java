@@ -13,6 +13,7 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
@@ -84,10 +85,7 @@ public final class TransactionWire {
       return SessionToken.empty(cluster);
     }
     SessionToken token = HeaderWire.sessionToken(commit.getSessionToken(), FieldPath.of("commit"));
-    Optional<Refusal> foreign = token.checkCluster(cluster);
-    if (foreign.isPresent()) {
-      throw foreign.get().asException();
-    }
+    Checks.require(token.checkCluster(cluster));
     return token;
   }
 

@@ -15,6 +15,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.document.MappingException;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -208,10 +209,7 @@ public final class IsochroneClient implements AutoCloseable {
    */
   public Session session(String token) throws RefusedException {
     SessionToken sessionToken = SessionToken.parse(token).orThrow();
-    Optional<Refusal> refusal = sessionToken.checkCluster(directory().cluster().id());
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
+    Checks.require(sessionToken.checkCluster(directory().cluster().id()));
     return new Session(this, sessionToken);
   }
 

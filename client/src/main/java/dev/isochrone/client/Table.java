@@ -13,6 +13,7 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
@@ -338,10 +339,7 @@ public final class Table {
 
   /** Like {@link #writeAsync}, but blocks. */
   public WriteAnswer write(List<RowWrite> rows) throws RefusedException {
-    Optional<Refusal> refusal = checkBatch(rows);
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
+    Checks.require(checkBatch(rows));
     return execute(new RowRequest.Write(name, id, List.copyOf(rows), concern));
   }
 

@@ -3,6 +3,7 @@ package dev.isochrone.console;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -62,7 +63,7 @@ final class DemoCalls {
 
   private static void admit(Visit visit, String action, Region region) throws RefusedException {
     Demand demand = Demand.toChange(Action.OPERATE, action, region);
-    Visit.require(visit.caller().admit(CALL, demand));
+    Checks.require(visit.caller().admit(CALL, demand));
     if (!visit
         .node()
         .access()

@@ -3,6 +3,7 @@ package dev.isochrone.console;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Identity;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.zone.boot.FrontEnd;
@@ -42,7 +43,7 @@ final class SessionCalls {
   /** Returns the token of a password. */
   static String logIn(Visit visit) throws RefusedException {
     if (!visit.node().access().policy().isEnabled()) {
-      Visit.require(visit.caller().authenticate("Access/Login"));
+      Checks.require(visit.caller().authenticate("Access/Login"));
     }
     return visit
         .node()

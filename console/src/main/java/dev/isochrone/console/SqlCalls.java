@@ -1,6 +1,7 @@
 package dev.isochrone.console;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -29,7 +30,7 @@ final class SqlCalls {
               .asMap());
 
   SqlRun.Answer run(Visit visit) throws RefusedException {
-    Visit.require(visit.caller().authenticate("Sql/Connect"));
+    Checks.require(visit.caller().authenticate("Sql/Connect"));
     boolean isConfirmed = !visit.text("confirmation").isEmpty();
     if (isConfirmed && !confirmations.add(visit.parse("confirmation", UUID::fromString))) {
       throw Refusal.of(RefusalCode.OUTCOME_UNKNOWN, "the connection has ended while the text ran")

@@ -7,6 +7,7 @@ import dev.isochrone.diagnosis.StatusResponses;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -19,7 +20,6 @@ import dev.isochrone.wire.FieldPath;
 import dev.isochrone.zone.boot.FrontEnd;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -38,7 +38,7 @@ record Visit(
 
   /** A client with the caller's rights. */
   IsochroneClient client() throws RefusedException {
-    require(caller.authenticate("Console"));
+    Checks.require(caller.authenticate("Console"));
     return lease.client();
   }
 
@@ -49,7 +49,7 @@ record Visit(
   /** The same for questions to all nodes. One refusal here spares each node its own. */
   IsochroneClient monitor() throws RefusedException {
     if (!canMonitor()) {
-      require(caller.admit("Cluster/Status", MONITOR));
+      Checks.require(caller.admit("Cluster/Status", MONITOR));
     }
     return client();
   }
@@ -107,12 +107,6 @@ record Visit(
               "these rows of %s must not pass through %s; open the console of a node in %s"
                   .formatted(table.label(), node.region(), String.join(" or ", others)))
           .asException();
-    }
-  }
-
-  static void require(Optional<Refusal> refusal) throws RefusedException {
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
     }
   }
 }

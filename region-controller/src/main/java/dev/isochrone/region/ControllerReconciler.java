@@ -2,6 +2,7 @@ package dev.isochrone.region;
 
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
@@ -236,11 +237,8 @@ final class ControllerReconciler {
    */
   private void bind() throws RefusedException {
     GlobalDirectoryState global = globalDirectory.state();
-    Optional<Refusal> refusal =
-        ControllerRegistry.findOtherDisk(self, global).or(() -> replaced.getNow(Optional.empty()));
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
+    Checks.require(
+        ControllerRegistry.findOtherDisk(self, global).or(() -> replaced.getNow(Optional.empty())));
     if (replaced.isDone() && ++rounds % ROUNDS_PER_QUESTION == 0) {
       replaced = laterDisk.find();
     }

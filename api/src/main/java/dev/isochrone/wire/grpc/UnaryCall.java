@@ -1,5 +1,8 @@
 package dev.isochrone.wire.grpc;
 
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.wire.grpc.GrpcRefusals.SendState;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
@@ -14,6 +17,9 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +58,37 @@ public final class UnaryCall<Q, A> {
                 .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
     ClientCalls.asyncUnaryCall(call, request, new SingleAnswerListener<>(reply, sendTracer));
     return new UnaryCall<>(call, sendTracer);
+  }
+
+  /**
+   * Sends a request of a server, and passes on the answer or the refusal for a failure. A server
+   * that stops has closed its channels; the call is then refused with {@code NOT_READY}.
+   */
+  public static <Q, A> void sendFromServer(
+      Supplier<Channel> channel,
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Duration timeout,
+      BiFunction<StatusRuntimeException, SendState, Refusal> toRefusal,
+      Consumer<Outcome<A>> onOutcome) {
+    Reply<A> reply =
+        new Reply<>() {
+          @Override
+          public void onAnswer(A answer) {
+            onOutcome.accept(Outcome.done(answer));
+          }
+
+          @Override
+          public void onFailure(StatusRuntimeException failure, SendState sendState) {
+            onOutcome.accept(Outcome.refused(toRefusal.apply(failure, sendState)));
+          }
+        };
+    try {
+      var unused = send(channel.get(), method, request, timeout, reply);
+    } catch (IllegalStateException e) {
+      onOutcome.accept(
+          Outcome.refused(Refusal.of(RefusalCode.NOT_READY, "this server is stopping")));
+    }
   }
 
   /**

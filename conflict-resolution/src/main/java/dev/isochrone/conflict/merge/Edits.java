@@ -5,6 +5,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.document.Value;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -17,7 +18,6 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Checks puts and patches against a table's columns, and turns them into edits. Refuses with {@code
@@ -128,10 +128,7 @@ public record Edits(TableSpec table) {
   }
 
   private void check(Document fields) throws RefusedException {
-    Optional<Refusal> refusal = DeclaredColumns.validate(table, fields);
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
+    Checks.require(DeclaredColumns.validate(table, fields));
   }
 
   private static void require(boolean condition, Field field, String problem)

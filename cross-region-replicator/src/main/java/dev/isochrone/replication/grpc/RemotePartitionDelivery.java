@@ -21,7 +21,6 @@ import dev.isochrone.wire.grpc.LeaderCall;
 import dev.isochrone.wire.grpc.UnaryCall;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -126,25 +125,18 @@ public final class RemotePartitionDelivery implements PartitionDelivery {
       Endpoint node,
       TimeLimit deadline,
       Consumer<Outcome<A>> onOutcome) {
-    UnaryCall.Reply<A> reply =
-        new UnaryCall.Reply<>() {
-          @Override
-          public void onAnswer(A answer) {
+    UnaryCall.sendFromServer(
+        () -> channels.apply(node),
+        method,
+        request,
+        deadline.remaining(),
+        // Like a read, a delivery may be repeated whatever its outcome was.
+        (failure, sendState) -> GrpcRefusals.ofRead(failure),
+        outcome -> {
+          if (outcome instanceof Outcome.Done<A>) {
             leaders.put(partition, node.node());
-            onOutcome.accept(Outcome.done(answer));
           }
-
-          @Override
-          public void onFailure(StatusRuntimeException failure, GrpcRefusals.SendState sendState) {
-            // Like a read, a delivery may be repeated whatever its outcome was.
-            onOutcome.accept(Outcome.refused(GrpcRefusals.ofRead(failure)));
-          }
-        };
-    try {
-      UnaryCall.send(channels.apply(node), method, request, deadline.remaining(), reply);
-    } catch (IllegalStateException e) {
-      onOutcome.accept(
-          Outcome.refused(Refusal.of(RefusalCode.NOT_READY, "this server is stopping")));
-    }
+          onOutcome.accept(outcome);
+        });
   }
 }

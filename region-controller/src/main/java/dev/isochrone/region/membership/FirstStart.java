@@ -1,6 +1,7 @@
 package dev.isochrone.region.membership;
 
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -176,10 +177,7 @@ public record FirstStart(
       boolean votesAlone = config.voters().equals(List.of(config.self()));
       needsDirectory = awaitControllers(bind, config.voters()) && !votesAlone;
     } else if (global.controllers().containsKey(config.controller())) {
-      Optional<Refusal> taken = ControllerRegistry.findOtherDisk(bind, global);
-      if (taken.isPresent()) {
-        throw taken.get().asException();
-      }
+      Checks.require(ControllerRegistry.findOtherDisk(bind, global));
     } else {
       boolean unused = awaitControllers(bind, config.self().votes() ? config.voters() : List.of());
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.Relocation;
 import dev.isochrone.model.home.Relocation.Stage;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -58,7 +59,7 @@ record RelocationChanges(GlobalDirectoryState state) {
         .isPresent()) {
       return state;
     }
-    Optional<Refusal> overlap =
+    Checks.require(
         Operation.RELOCATE
             .check(state)
             .or(() -> Operation.RELOCATE.checkRelocation(state))
@@ -68,10 +69,7 @@ record RelocationChanges(GlobalDirectoryState state) {
                         .findFirst()
                         .flatMap(
                             failed ->
-                                Operation.RELOCATE.check(Overlaps.Activity.FAILOVER, failed)));
-    if (overlap.isPresent()) {
-      throw overlap.get().asException();
-    }
+                                Operation.RELOCATE.check(Overlaps.Activity.FAILOVER, failed))));
     RelocationPlan plan = RelocationPlan.of(state, order, Instant.EPOCH);
     int id = nextVersion();
     return enter(

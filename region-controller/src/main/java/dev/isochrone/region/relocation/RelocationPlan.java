@@ -6,6 +6,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.home.ScopeId;
 import dev.isochrone.model.home.ScopePath;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -82,10 +83,7 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
     GlobalDirectoryState state = withoutLeftovers(present, order);
     NextPlacement next = new NextPlacement(state, time);
     for (TableSpec table : next.tables(order)) {
-      Optional<Refusal> closed = table.checkChangeable();
-      if (closed.isPresent()) {
-        throw closed.get().asException();
-      }
+      Checks.require(table.checkChangeable());
     }
     GlobalDirectoryState after = next.of(order);
     List<Scope> scopes = new ArrayList<>();
@@ -114,14 +112,11 @@ record RelocationPlan(GlobalDirectoryState after, List<Scope> scopes) {
   }
 
   private static void checkSurvival(Directory after, TableSpec table) throws RefusedException {
-    Optional<Refusal> noHeir =
+    Checks.require(
         after
             .table(table.name())
             .filter(next -> next.attributes().survivesRegion())
-            .flatMap(new Standbys(after)::checkHeirs);
-    if (noHeir.isPresent()) {
-      throw noHeir.get().asException();
-    }
+            .flatMap(new Standbys(after)::checkHeirs));
   }
 
   /** The same, but empty instead of a refusal. */

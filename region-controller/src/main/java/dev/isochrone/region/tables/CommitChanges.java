@@ -1,10 +1,10 @@
 package dev.isochrone.region.tables;
 
 import static dev.isochrone.region.tables.DefinitionChanges.invalid;
-import static dev.isochrone.region.tables.DefinitionChanges.require;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -150,7 +150,7 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     if (table == null) {
       throw DefinitionChanges.OUTDATED.asException();
     } else if (!ClosedTables.belongsTo(id, table)) {
-      require(new ClosedTables(state).checkClosable(table));
+      Checks.require(new ClosedTables(state).checkClosable(table));
     }
     return table;
   }
@@ -187,14 +187,14 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
       next = old.redefined(old.name(), next.columns(), next.attributes());
     } else if (ClosedTables.getsResidency(old, next)) {
       // The old table won't be kept, so it could not record the late writes of a failed region.
-      require(
+      Checks.require(
           new ClosedTables(state)
               .failedHolders(old)
               .findFirst()
               .flatMap(
                   failed -> Overlaps.Operation.LOAD.check(Overlaps.Activity.FAILOVER, failed)));
     }
-    require(
+    Checks.require(
         new ClosedTables(state)
             .checkSuccessor(old, next, new InheritedMoves(state, old, next)::includes));
     return ClosedTables.successor(old, next);
@@ -255,7 +255,7 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
 
   private GlobalDirectoryState seal(OpenCommit commit, HlcTimestamp at) throws RefusedException {
     if (!commit.isDecided()) {
-      require(state.commits().checkDefinable()); // Readers would have to wait for that, too.
+      Checks.require(state.commits().checkDefinable()); // Readers would have to wait for that, too.
     }
     return state.change(
         next -> {

@@ -3,6 +3,7 @@ package dev.isochrone.region.tables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Delta;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -55,7 +56,7 @@ final class DefinitionChanges {
       return CommandResult.done(state);
     }
     try {
-      require(checkBasis(state, command.basis()));
+      Checks.require(checkBasis(state, command.basis()));
       return CommandResult.done(
           define()
               .change(
@@ -69,7 +70,7 @@ final class DefinitionChanges {
 
   /** The same version with the command's tables, whatever its basis. */
   GlobalDirectoryState define() throws RefusedException {
-    require(state.commits().checkDefinable());
+    Checks.require(state.commits().checkDefinable());
     try {
       GlobalDirectoryState next = create(undrop(change(drop())));
       checkLinks(next);
@@ -170,7 +171,7 @@ final class DefinitionChanges {
     } else if (old.attributes().isTransactional() && !wanted.attributes().isTransactional()) {
       throw invalid(old.label() + " stays transactional");
     }
-    require(wanted.checkCreatable());
+    Checks.require(wanted.checkCreatable());
   }
 
   private static void put(GlobalDraft next, TableSpec table) {
@@ -213,11 +214,11 @@ final class DefinitionChanges {
         if (other == null && (isTouched || state.tables().containsKey(name))) {
           throw invalid(table.label() + " needs the table " + name);
         } else if (other != null && isTouched && links.follows(name)) {
-          require(checkTtlAndSubjects(next, other));
+          Checks.require(checkTtlAndSubjects(next, other));
         }
       }
       if (isTouched) {
-        require(checkTtlAndSubjects(next, table));
+        Checks.require(checkTtlAndSubjects(next, table));
       }
     }
   }
@@ -246,15 +247,9 @@ final class DefinitionChanges {
     if (table == null) {
       throw invalid("no table has the id " + id);
     }
-    require(
+    Checks.require(
         table.checkChangeable().or(() -> Overlaps.Operation.DROP.checkRelocation(state, table)));
     return table;
-  }
-
-  static void require(Optional<Refusal> refusal) throws RefusedException {
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
   }
 
   static RefusedException invalid(String message) {

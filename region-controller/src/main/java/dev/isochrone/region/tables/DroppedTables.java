@@ -2,6 +2,7 @@ package dev.isochrone.region.tables;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -229,11 +230,8 @@ public record DroppedTables(GlobalDirectoryState state) {
 
   /** The same version, in which a kept table has a new name and definition. */
   GlobalDirectoryState undropAs(TableSpec kept, TableSpec wanted) throws RefusedException {
-    Optional<Refusal> refusal =
-        kept.checkUndroppable().or(() -> Overlaps.Operation.DROP.checkRelocation(state, kept));
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
+    Checks.require(
+        kept.checkUndroppable().or(() -> Overlaps.Operation.DROP.checkRelocation(state, kept)));
     TableAttributes attributes = wanted.attributes().with(kept.attributes().ancestry());
     TableSpec table = kept.undropped().redefined(wanted.name(), kept.columns(), attributes);
     return state.copy(next -> rename(next, kept, table));

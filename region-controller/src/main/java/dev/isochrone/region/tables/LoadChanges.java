@@ -1,5 +1,6 @@
 package dev.isochrone.region.tables;
 
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -117,7 +118,7 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
           .asException();
     }
     ClosedTables closed = new ClosedTables(state);
-    DefinitionChanges.require(
+    Checks.require(
         closed
             .checkClosable(table)
             .or(() -> checkDefinition(table))

@@ -1,10 +1,10 @@
 package dev.isochrone.region.tables;
 
 import static dev.isochrone.region.tables.DefinitionChanges.invalid;
-import static dev.isochrone.region.tables.DefinitionChanges.require;
 
 import dev.isochrone.model.Summary;
 import dev.isochrone.model.home.MovedScope;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -46,10 +46,10 @@ record NewTables(GlobalDirectoryState state) {
     if (tables.isEmpty()) {
       return state;
     }
-    require(Overlaps.Operation.CREATE.check(state));
+    Checks.require(Overlaps.Operation.CREATE.check(state));
     Map<TableName, TableSpec> byName = new TreeMap<>();
     for (TableSpec table : tables) {
-      require(checkDomainsStay(table));
+      Checks.require(checkDomainsStay(table));
       if (state.tables().containsKey(table.name()) || byName.put(table.name(), table) != null) {
         throw invalid("table " + table.name() + " exists");
       } else if (table.load().firstId() >= state.numbers().table()) {

@@ -1,9 +1,9 @@
 package dev.isochrone.region.tables;
 
 import static dev.isochrone.region.tables.DefinitionChanges.invalid;
-import static dev.isochrone.region.tables.DefinitionChanges.require;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.LoadState.Open;
@@ -36,7 +36,7 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
    * and failovers and removals of regions give them heirs.
    */
   static Plan plan(GlobalDirectoryState state, DefinitionCommand wanted) throws RefusedException {
-    require(DefinitionChanges.checkBasis(state, wanted.basis()));
+    Checks.require(DefinitionChanges.checkBasis(state, wanted.basis()));
     Map<Integer, Open> uploaded = new HashMap<>();
     Map<Integer, Open> replaced = new HashMap<>();
     for (Open part : ClosedTables.parts(state.tables(), wanted.requestId())) {

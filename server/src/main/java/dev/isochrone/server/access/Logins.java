@@ -1,5 +1,7 @@
 package dev.isochrone.server.access;
 
+import static dev.isochrone.server.FutureOutcomes.refused;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.hash.HashCode;
@@ -15,6 +17,7 @@ import dev.isochrone.model.access.Principal;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.server.FutureOutcomes;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.audit.AuditEvent;
 import dev.isochrone.wire.access.IssuedToken;
@@ -217,7 +220,7 @@ public final class Logins implements AutoCloseable {
   /** Returns the key of a new password. */
   public CompletableFuture<Outcome<PasswordKey>> newKey(String password) {
     return Passwords.checkLength(password)
-        .map(Logins::<PasswordKey>refused)
+        .map(FutureOutcomes::<PasswordKey>refused)
         .orElseGet(() -> compute(() -> Outcome.done(keyOf(password))));
   }
 
@@ -274,7 +277,7 @@ public final class Logins implements AutoCloseable {
   private CompletableFuture<Outcome<AccessChange>> replacePassword(
       String user, String oldPassword, String newPassword, String address) {
     return Passwords.checkLength(newPassword)
-        .map(Logins::<AccessChange>refused)
+        .map(FutureOutcomes::<AccessChange>refused)
         .orElseGet(
             () ->
                 withPassword(
@@ -335,10 +338,6 @@ public final class Logins implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       return refused(BUSY);
     }
-  }
-
-  private static <T> CompletableFuture<Outcome<T>> refused(Refusal refusal) {
-    return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 
   @Override

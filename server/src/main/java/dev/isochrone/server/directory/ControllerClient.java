@@ -2,7 +2,6 @@ package dev.isochrone.server.directory;
 
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.grpc.GrpcRefusals;
@@ -129,25 +128,7 @@ public final class ControllerClient {
       Q request,
       BiFunction<StatusRuntimeException, SendState, Refusal> toRefusal,
       Consumer<Outcome<A>> onOutcome) {
-    UnaryCall.Reply<A> reply =
-        new UnaryCall.Reply<>() {
-          @Override
-          public void onAnswer(A answer) {
-            onOutcome.accept(Outcome.done(answer));
-          }
-
-          @Override
-          public void onFailure(StatusRuntimeException failure, SendState sendState) {
-            onOutcome.accept(Outcome.refused(toRefusal.apply(failure, sendState)));
-          }
-        };
-    try {
-      UnaryCall<?, ?> unused =
-          UnaryCall.send(channels.to(controller), method, request, timeout, reply);
-    } catch (IllegalStateException e) {
-      onOutcome.accept(
-          Outcome.refused(
-              Refusal.later(RefusalCode.NOT_READY, "this server is stopping", Duration.ZERO)));
-    }
+    UnaryCall.sendFromServer(
+        () -> channels.to(controller), method, request, timeout, toRefusal, onOutcome);
   }
 }

@@ -3,6 +3,7 @@ package dev.isochrone.zone.boot;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.NodeId;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -91,11 +92,8 @@ public final class FirstStart implements AutoCloseable {
       throws IOException, RefusedException {
     try (Channels channels =
         Channels.open(ChannelConfig.DEFAULT, ticker, Credentials.openIfAny(config.tls()))) {
-      Optional<Refusal> clone =
-          new CloneCheck(context.data(), channels).run(context.directory().get()).join();
-      if (clone.isPresent()) {
-        throw clone.get().asException();
-      }
+      Checks.require(
+          new CloneCheck(context.data(), channels).run(context.directory().get()).join());
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.isochrone.zone.comparison;
 
+import static dev.isochrone.server.FutureOutcomes.refused;
+
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
@@ -199,9 +201,5 @@ public record ComparisonHandler(
 
   private static <T> CompletableFuture<Outcome<T>> invalid(String message) {
     return refused(Refusal.of(RefusalCode.INVALID_REQUEST, message));
-  }
-
-  private static <T> CompletableFuture<Outcome<T>> refused(Refusal refusal) {
-    return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 }

@@ -6,6 +6,7 @@ import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -153,15 +154,12 @@ public record ConflictSettler(
         replicas
             .findLeader(partition)
             .orElseThrow(() -> redirect(gateway.notLeader(partition), row, header));
-    Optional<Refusal> refusal =
+    Checks.require(
         leader
             .checkWritable()
             .or(() -> row.checkOwned(leader))
             .or(row.table()::checkWritable)
-            .or(() -> new FencedAnswers(region, localNode.fence()).check(row));
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
+            .or(() -> new FencedAnswers(region, localNode.fence()).check(row)));
     return leader;
   }
 

@@ -1,5 +1,8 @@
 package dev.isochrone.zone.encryption;
 
+import static dev.isochrone.server.FutureOutcomes.refused;
+import static dev.isochrone.server.FutureOutcomes.then;
+
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
@@ -174,21 +177,12 @@ public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subje
         : state.problem();
   }
 
-  private static <T> CompletableFuture<Outcome<Long>> then(
-      CompletableFuture<Outcome<T>> first, Function<T, CompletableFuture<Outcome<Long>>> next) {
-    return first.thenCompose(outcome -> outcome.fold(next, KeyChanges::refused));
-  }
-
   private static CompletableFuture<Outcome<Long>> unchanged(RegionKeys keys) {
     return CompletableFuture.completedFuture(Outcome.done(keys.version()));
   }
 
   private static CompletableFuture<Outcome<Long>> invalid(String message) {
     return refused(Refusal.of(RefusalCode.INVALID_REQUEST, message));
-  }
-
-  private static CompletableFuture<Outcome<Long>> refused(Refusal refusal) {
-    return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 
   static Refusal notReady(String message) {

@@ -14,6 +14,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -226,10 +227,7 @@ public record RowEraser(
   public Trace trace(
       LocatedRow row, Optional<StoredRow> stored, PartitionReplica leader, Condition condition)
       throws RefusedException, FormatException {
-    Optional<Refusal> refusal = gateway.writes().admission().checkAtHome(row, leader);
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
+    Checks.require(gateway.writes().admission().checkAtHome(row, leader));
     StoredKey key = row.place().key();
     TableSpec.Versions versions = row.table().versions();
     var erasure =

@@ -5,6 +5,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -50,10 +51,7 @@ record FeedRows(
 
   static FeedRows locate(Directory directory, Region region, TableSpec table, FeedScope scope)
       throws RefusedException {
-    Optional<Refusal> refusal = Moments.checkWindow(table);
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
+    Checks.require(Moments.checkWindow(table));
     if (table.sealedAt().isPresent()) {
       throw SEALED.asException();
     }

@@ -18,6 +18,7 @@ import dev.isochrone.model.feed.FeedToken;
 import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -229,10 +230,7 @@ public record Feeds(
 
   private CompletableFuture<Outcome<Round>> readReplacement(
       FeedRequest request, Replacement replacement, FeedToken token) throws RefusedException {
-    Optional<Refusal> elsewhere = replacement.old().checkHeld();
-    if (elsewhere.isPresent()) {
-      throw elsewhere.get().asException();
-    }
+    Checks.require(replacement.old().checkHeld());
     var limit = new ChangeRun.Limit(request.changesMax(), PAGE_BYTES_MAX);
     return askPartition(
             replacement.successor(), replacement.partition(), token, limit, replacement.time())
@@ -278,10 +276,7 @@ public record Feeds(
       throws RefusedException {
     FeedRows rows = FeedRows.locate(directory, region, table, request.scope());
     Optional<HlcTimestamp> moment = momentOf(request.start());
-    Optional<Refusal> refusal = rows.checkHeld().or(() -> gateway.moments().check(table, moment));
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
+    Checks.require(rows.checkHeld().or(() -> gateway.moments().check(table, moment)));
     return rows;
   }
 

@@ -2,6 +2,7 @@ package dev.isochrone.zone.grpc;
 
 import com.google.protobuf.Message;
 import dev.isochrone.model.ClusterId;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.Services;
@@ -36,10 +37,7 @@ public record Relay(
         method,
         Relays.methodFor(method),
         request -> {
-          Optional<Refusal> refusal = check.apply(request);
-          if (refusal.isPresent()) {
-            throw refusal.get().asException();
-          }
+          Checks.require(check.apply(request));
           return Relays.wrap(cluster, request);
         });
   }

@@ -20,6 +20,7 @@ import dev.isochrone.replication.RegionReceiver;
 import dev.isochrone.replication.driver.AdvanceAnswers;
 import dev.isochrone.replication.driver.PartitionDelivery;
 import dev.isochrone.replication.driver.RegionInbox;
+import dev.isochrone.server.FutureOutcomes;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.OriginFrontier;
@@ -127,7 +128,7 @@ public record LocalPartitionDelivery(
             replica ->
                 receive(replica, batch.get())
                     .thenApply(outcome -> ifSameSlots(replica, partition, outcome)),
-            LocalPartitionDelivery::refused);
+            FutureOutcomes::refused);
   }
 
   /** Advances the partitions that are ready, also if others are not. */
@@ -232,7 +233,7 @@ public record LocalPartitionDelivery(
     return new LateChangeFinder(region, directory.get())
         .classify(batch, replica.metadata())
         .map(remote -> new RowCommand.Remote(batch, remote.late(), layoutVersion))
-        .fold(replica::receive, LocalPartitionDelivery::<ApplyResult.Received>refused)
+        .fold(replica::receive, FutureOutcomes::<ApplyResult.Received>refused)
         .thenApply(
             outcome ->
                 outcome.map(
@@ -304,9 +305,5 @@ public record LocalPartitionDelivery(
       List<Advance> advances, Refusal refusal) {
     return CompletableFuture.completedFuture(
         Collections.nCopies(advances.size(), Outcome.refused(refusal)));
-  }
-
-  private static <T> CompletableFuture<Outcome<T>> refused(Refusal refusal) {
-    return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 }

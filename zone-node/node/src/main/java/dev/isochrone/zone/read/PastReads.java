@@ -4,6 +4,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
@@ -68,13 +69,13 @@ record PastReads(
       LocatedRow row, ReadRequest request, PartitionReplica replica, HlcTimestamp moment)
       throws FormatException, RefusedException {
     StoredKey key = row.place().key();
-    require(
+    Checks.require(
         DroppedTable.check(replica.metadata(), row.table().id())
             .or(() -> OwnSlots.checkCopied(replica, key)));
     HlcTimestamp at = new Visibility(row.table()).storedAt(moment);
     Optional<StoredRow> then =
         replica.store().history().asOf(key, replica.store().newest(key), at).orThrow();
-    require(OwnSlots.check(replica.metadata(), key));
+    Checks.require(OwnSlots.check(replica.metadata(), key));
     AnswerHeader header =
         answers.header(
             row, request.header(), then.map(StoredRow::version), Optional.of(moments.age(moment)));
@@ -105,7 +106,7 @@ record PastReads(
         sealer.isErased(key)
             ? List.of()
             : replica.store().history().versions(key, request.before(), limit + 1).orThrow();
-    require(OwnSlots.check(replica.metadata(), key));
+    Checks.require(OwnSlots.check(replica.metadata(), key));
     HlcTimestamp floor = moments.floor(row.table(), replica);
     List<VersionPage.Entry> entries = new ArrayList<>();
     Optional<Version> last = request.before();
@@ -131,11 +132,5 @@ record PastReads(
       bytes += stored.record().length();
     }
     return new VersionPage(header, entries, Optional.empty(), floor);
-  }
-
-  private static void require(Optional<Refusal> refusal) throws RefusedException {
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
   }
 }

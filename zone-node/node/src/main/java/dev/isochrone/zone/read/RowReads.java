@@ -1,5 +1,7 @@
 package dev.isochrone.zone.read;
 
+import static dev.isochrone.server.FutureOutcomes.refused;
+
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
@@ -15,6 +17,7 @@ import dev.isochrone.model.request.Visibility;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RowPlace;
+import dev.isochrone.server.FutureOutcomes;
 import dev.isochrone.server.WaitingThread;
 import dev.isochrone.zone.health.traffic.TrafficMeter;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -135,14 +138,11 @@ public final class RowReads {
           .thenCompose(
               read ->
                   read.fold(
-                      answer -> pastReads.list(row, request, answer.header()), RowReads::refused));
+                      answer -> pastReads.list(row, request, answer.header()),
+                      FutureOutcomes::refused));
     } catch (RefusedException e) {
       return refused(e.refusal());
     }
-  }
-
-  private static <T> CompletableFuture<Outcome<T>> refused(Refusal refusal) {
-    return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 
   public Moments moments() {

@@ -1,5 +1,7 @@
 package dev.isochrone.zone.write;
 
+import static dev.isochrone.server.FutureOutcomes.refused;
+
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.Outcome;
@@ -113,9 +115,5 @@ public record FieldUpdater(Supplier<Directory> directory, RowReads reads, RowWri
           : read(request, fields, deadline);
     }
     return CompletableFuture.completedFuture(outcome);
-  }
-
-  private static CompletableFuture<Outcome<WriteAnswer>> refused(Refusal refusal) {
-    return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 }

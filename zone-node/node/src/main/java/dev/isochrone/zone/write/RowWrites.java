@@ -1,5 +1,7 @@
 package dev.isochrone.zone.write;
 
+import static dev.isochrone.server.FutureOutcomes.refused;
+
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
@@ -15,6 +17,7 @@ import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.RowPlace;
+import dev.isochrone.server.FutureOutcomes;
 import dev.isochrone.zone.budget.MemoryBudget;
 import dev.isochrone.zone.health.traffic.TrafficMeter;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -175,7 +178,7 @@ public final class RowWrites {
     return WriteCommandBuilder.build(row.table(), places, homeVersion, request, sealer)
         .fold(
             write -> replicated.write(leader.get(), row, request.concern(), write, deadline),
-            RowWrites::<Version>refused)
+            FutureOutcomes::<Version>refused)
         .thenApply(written -> answer(row, header, written, isAtFormerHome));
   }
 
@@ -188,9 +191,5 @@ public final class RowWrites {
     }
     return outcome.map(
         version -> new WriteAnswer(answers.header(row, header, Optional.of(version), FRESH)));
-  }
-
-  private static <T> CompletableFuture<Outcome<T>> refused(Refusal refusal) {
-    return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 }

@@ -12,6 +12,7 @@ import dev.isochrone.api.internal.v1.RelocateScopesRequest;
 import dev.isochrone.api.v1.MoveHomeRequest;
 import dev.isochrone.api.v1.RelocateRequest;
 import dev.isochrone.api.v1.RelocationsGrpc;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableName;
@@ -100,14 +101,11 @@ public record RelocationsFeature(
     RelocateScopesRequest resolved = RelocationWire.resolve(request, node.directory().get());
     RelocationOrder order = RelocationWire.read(resolved);
     if (order.mayLeaveDomain()) {
-      Optional<Refusal> refusal =
+      Checks.require(
           checkDomainExit.apply(
               order instanceof RelocationOrder.OfScope move
                   ? move.table()
-                  : ((RelocationOrder.OfTable) order).table());
-      if (refusal.isPresent()) {
-        throw refusal.get().asException();
-      }
+                  : ((RelocationOrder.OfTable) order).table()));
     }
     return resolved;
   }

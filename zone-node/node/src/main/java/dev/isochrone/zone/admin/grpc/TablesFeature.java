@@ -24,6 +24,7 @@ import dev.isochrone.api.v1.UndropRowsRequest;
 import dev.isochrone.api.v1.UndropTableRequest;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.access.Action;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
@@ -272,10 +273,7 @@ public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements N
 
   private CreateTableRequest createTable(dev.isochrone.api.v1.CreateTableRequest request)
       throws RefusedException {
-    Optional<Refusal> refusal = checkWindow(request.getTable().getAttributes());
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
+    Checks.require(checkWindow(request.getTable().getAttributes()));
     return CreateTableRequest.newBuilder()
         .setClusterId(node.cluster().hex())
         .setRequest(request.getRequest())

@@ -10,14 +10,11 @@ import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.grpc.GrpcRefusals;
-import dev.isochrone.wire.grpc.GrpcRefusals.SendState;
 import dev.isochrone.wire.grpc.LeaderCall;
 import dev.isochrone.wire.grpc.UnaryCall;
 import dev.isochrone.zone.comparison.RowScope;
@@ -25,7 +22,6 @@ import dev.isochrone.zone.comparison.RowSource;
 import dev.isochrone.zone.partition.loss.RowPull;
 import dev.isochrone.zone.partition.retention.PartitionProgress;
 import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -124,25 +120,12 @@ public final class GrpcCopies implements RowSource {
       Q request,
       Duration timeout,
       Consumer<Outcome<A>> onOutcome) {
-    UnaryCall.Reply<A> reply =
-        new UnaryCall.Reply<>() {
-          @Override
-          public void onAnswer(A answer) {
-            onOutcome.accept(Outcome.done(answer));
-          }
-
-          @Override
-          public void onFailure(StatusRuntimeException failure, SendState sendState) {
-            onOutcome.accept(Outcome.refused(GrpcRefusals.ofRead(failure)));
-          }
-        };
-    try {
-      UnaryCall<?, ?> unused =
-          UnaryCall.send(channels.to(node.internal()), method, request, timeout, reply);
-    } catch (IllegalStateException e) {
-      onOutcome.accept(
-          Outcome.refused(
-              Refusal.later(RefusalCode.NOT_READY, "this server is stopping", Duration.ZERO)));
-    }
+    UnaryCall.sendFromServer(
+        () -> channels.to(node.internal()),
+        method,
+        request,
+        timeout,
+        (failure, sendState) -> GrpcRefusals.ofRead(failure),
+        onOutcome);
   }
 }

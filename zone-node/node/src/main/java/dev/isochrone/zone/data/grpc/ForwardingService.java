@@ -7,8 +7,8 @@ import dev.isochrone.api.internal.v1.LeaderAnswer;
 import dev.isochrone.api.internal.v1.LeaderRequest;
 import dev.isochrone.api.v1.OperationAnswers;
 import dev.isochrone.api.v1.ScanPage;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
-import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.server.UnaryResponses;
 import dev.isochrone.wire.EndpointWire;
@@ -59,15 +59,12 @@ public final class ForwardingService extends ForwardingGrpc.ForwardingImplBase {
           ForwardingGatewayWire.fromProto(request.getHeader(), gateway.directory().cluster().id())
               .orThrow();
       // The gateway has checked this, but may know an earlier table of that name.
-      Optional<Refusal> outside =
+      Checks.require(
           scans
               .redirects()
               .checkResidency(
                   ScanWire.fromProto(request.getScan(), () -> "scan").orThrow().withOrder(order),
-                  from.region());
-      if (outside.isPresent()) {
-        throw outside.get().asException();
-      }
+                  from.region()));
       ScanCall.serve(
           scans,
           Optional.of(forwarder),

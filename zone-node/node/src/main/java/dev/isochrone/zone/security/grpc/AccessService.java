@@ -1,5 +1,7 @@
 package dev.isochrone.zone.security.grpc;
 
+import static dev.isochrone.server.FutureOutcomes.refused;
+
 import com.google.common.base.Preconditions;
 import dev.isochrone.api.internal.v1.AccessDirectoryGrpc;
 import dev.isochrone.api.v1.AccessGrpc;
@@ -20,6 +22,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.server.FutureOutcomes;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.access.Caller;
@@ -170,7 +173,7 @@ public record AccessService(
         .newKey(request.getPassword())
         .thenCompose(
             outcome ->
-                outcome.fold(key -> change(() -> change.apply(key)), AccessService::refused));
+                outcome.fold(key -> change(() -> change.apply(key)), FutureOutcomes::refused));
   }
 
   private CompletableFuture<Outcome<Long>> change(Supplier<AccessChange> parse) {
@@ -198,9 +201,5 @@ public record AccessService(
 
   private static PolicyChanged changed(long version) {
     return PolicyChanged.newBuilder().setPolicyVersion(version).build();
-  }
-
-  private static CompletableFuture<Outcome<Long>> refused(Refusal refusal) {
-    return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 }

@@ -1,5 +1,7 @@
 package dev.isochrone.zone.security.grpc;
 
+import static dev.isochrone.server.FutureOutcomes.refused;
+
 import dev.isochrone.api.internal.v1.ChangeSubjectRequest;
 import dev.isochrone.api.internal.v1.SubjectDirectoryGrpc;
 import dev.isochrone.api.v1.CreateSubjectRequest;
@@ -224,9 +226,5 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
           .setKeyState(mayHaveHadIt ? KeyState.UNAVAILABLE : KeyState.NOT_NEEDED)
           .setProblem(String.valueOf(e.getMessage()));
     }
-  }
-
-  private static <A> CompletableFuture<Outcome<A>> refused(Refusal refusal) {
-    return CompletableFuture.completedFuture(Outcome.refused(refusal));
   }
 }

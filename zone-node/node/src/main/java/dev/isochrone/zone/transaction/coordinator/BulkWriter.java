@@ -13,6 +13,7 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -181,7 +182,7 @@ public final class BulkWriter implements AutoCloseable {
   }
 
   private Step<Step.Ok> send(TableSpec table, Routed part) throws RefusedException {
-    Step.require(
+    Checks.require(
         RowRouter.checkResidency(
             part.routes().directory(),
             table,

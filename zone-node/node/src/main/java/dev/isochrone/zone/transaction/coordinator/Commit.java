@@ -8,6 +8,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
@@ -114,7 +115,7 @@ record Commit(
     Routes routes = calls.routes();
     writes.schemas().check(routes);
     for (TableSpec closed : writes.closedTables(routes.directory())) {
-      Step.require(closed.checkWritable());
+      Checks.require(closed.checkWritable());
     }
     reads.parents().checkChildren(routes);
     CommitPlan plan =
@@ -177,7 +178,7 @@ record Commit(
       for (CommitPlan.Share share : plan.shares().values()) {
         for (Mutation sample : share.samples()) {
           LocatedRow row = routes.locate(sample.key());
-          Step.require(
+          Checks.require(
               ReplicatedWrites.checkConcern(
                   routes.directory(), row.table(), row.home().region(), concern));
         }

@@ -13,6 +13,7 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -92,7 +93,7 @@ record Statements(
   /** The same for the present state of a table that the caller has found earlier. */
   TableSpec current(TableSpec known) throws RefusedException {
     Directory directory = gateway.directory();
-    Step.require(TableLookup.checkNotRemoved(directory, gateway.localRegion()));
+    Checks.require(TableLookup.checkNotRemoved(directory, gateway.localRegion()));
     Optional<TableSpec> live =
         directory.table(known.id()).filter(table -> table.dropped().isEmpty());
     return usable(directory, live.orElseThrow(Refusals.TABLE_GONE::asException));

@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction.coordinator;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -52,7 +53,7 @@ record Survival(
       for (Mutation write : share.samples()) {
         if (routes.table(write.key().tableId()).attributes().survivesRegion()) {
           LocatedRow row = routes.locate(write.key());
-          Step.require(
+          Checks.require(
               new Standbys(routes.directory()).checkHeir(row.table(), row.home().region()));
           survives = true;
         }

@@ -18,6 +18,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -768,7 +769,7 @@ public final class Transaction {
     if (willWrite || !isReadOnly()) {
       requireLimits(rows, bytes);
     }
-    Step.require(reserve(rows * (Reads.ROW_BYTES + HeapSizes.LOCK) + bytes));
+    Checks.require(reserve(rows * (Reads.ROW_BYTES + HeapSizes.LOCK) + bytes));
   }
 
   private Optional<Refusal> reserve(long moreBytes) {

@@ -13,6 +13,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -123,12 +124,6 @@ final class StatementRunner {
     return last;
   }
 
-  private static void require(Optional<Refusal> refusal) throws RefusedException {
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
-  }
-
   private static List<Transaction.Row> show(List<Transaction.Row> rows, ColumnView view) {
     return rows.stream()
         .map(
@@ -193,7 +188,7 @@ final class StatementRunner {
       Statement statement = request.getStatement(answer.getResultCount());
       try {
         STATEMENT.require(request.getStatementCount() <= STATEMENTS_MAX, "more than 4,096");
-        require(admit(statement));
+        Checks.require(admit(statement));
         return switch (statement.getStatementCase()) {
           case BEGIN -> begin(statement.getBegin());
           case GET -> get(statement.getGet());
@@ -248,7 +243,7 @@ final class StatementRunner {
 
     private CompletableFuture<Outcome<StatementResult>> done(Optional<Refusal> refusal)
         throws RefusedException {
-      require(refusal);
+      Checks.require(refusal);
       return completedFuture(Outcome.done(StatementResult.getDefaultInstance()));
     }
 
@@ -283,7 +278,7 @@ final class StatementRunner {
       Demand lock = new RowDemands(gateway.directory(), caller.clock()).lock(get);
       boolean mayLock = caller.meets(lock);
       if (get.getForUpdate() && !mayLock) {
-        require(admit("Data/Put", lock));
+        Checks.require(admit("Data/Put", lock));
       }
       ShownRows shown = shownRows(table);
       return (mayLock

@@ -2,6 +2,7 @@ package dev.isochrone.zone.transaction.participant;
 
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
@@ -42,7 +43,7 @@ record BulkCalls(Homes homes, TransactionEnvironment environment) {
     return Participant.logged(leader.write(command, deadline))
         .then(
             at -> {
-              Step.require(homes.checkFence(routes));
+              Checks.require(homes.checkFence(routes));
               return Step.done(new Reply.Done(at.orElseThrow()));
             });
   }

@@ -2,6 +2,7 @@ package dev.isochrone.zone.transaction.participant;
 
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
@@ -21,7 +22,6 @@ import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
-import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,8 +37,8 @@ public record Homes(LocalNode self, Gateway gateway) {
     if (!row.home().region().equals(gateway.localRegion())) {
       throw Refusals.OTHER_DIRECTORY.asException();
     }
-    Step.require(OwnSlots.checkCopied(leader, key));
-    Step.require(checkHome(row, leader));
+    Checks.require(OwnSlots.checkCopied(leader, key));
+    Checks.require(checkHome(row, leader));
     return row;
   }
 
@@ -51,7 +51,7 @@ public record Homes(LocalNode self, Gateway gateway) {
           || row.homeVersion() < mutation.routedBy().homeVersion()) {
         throw Refusals.OTHER_DIRECTORY.asException();
       } else if (!mutation.isCheck()) {
-        Step.require(row.table().checkWritable());
+        Checks.require(row.table().checkWritable());
       }
     }
   }
@@ -62,7 +62,7 @@ public record Homes(LocalNode self, Gateway gateway) {
     if (!routes.homes().equals(range.homes())) {
       throw Refusals.OTHER_DIRECTORY.asException();
     }
-    Step.require(OwnSlots.checkBegun(leader));
+    Checks.require(OwnSlots.checkBegun(leader));
     TableSpec table = routes.table(range.keys().tableId());
     for (Home home : TableHomes.of(routes.directory(), table)) {
       if (home.region().equals(gateway.localRegion())) {
@@ -73,7 +73,8 @@ public record Homes(LocalNode self, Gateway gateway) {
                 .layout()
                 .partition(
                     leader.metadata().identity().map(own -> own.self().partition()).orElse(0));
-        Step.require(checkHome(new LocatedRow(routes.directory(), table, any, partition), leader));
+        Checks.require(
+            checkHome(new LocatedRow(routes.directory(), table, any, partition), leader));
       }
     }
     return routes;

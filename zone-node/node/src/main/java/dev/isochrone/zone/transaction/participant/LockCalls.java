@@ -6,6 +6,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
@@ -70,7 +71,7 @@ record LockCalls(
       TableSpec table = homes.admit(key, leader).table();
       // A patch may change the row, and its gateway may have lost its locks.
       if (call.mode() != RowLockMode.KEY_SHARE && table.patchedSince().isPresent()) {
-        Step.require(table.checkWritable());
+        Checks.require(table.checkWritable());
       }
     }
     Optional<TransactionId> largest = locks.reserve(call.id(), call.keys());

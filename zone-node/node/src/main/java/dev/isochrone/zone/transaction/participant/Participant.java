@@ -11,6 +11,7 @@ import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Version;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -224,7 +225,7 @@ public final class Participant {
   private Step<Reply> validate(
       PartitionReplica leader, Call.Prepare prepare, HlcTimestamp preparedAt)
       throws RefusedException {
-    Step.require(LockCalls.checkUnchecked(leader, prepare.unchecked()));
+    Checks.require(LockCalls.checkUnchecked(leader, prepare.unchecked()));
     return reads
         .validate(leader, prepare.ranges())
         .mapRefusal(Refusals::asConflict)

@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction.participant;
 import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.partition.DroppedTable;
@@ -18,7 +19,6 @@ import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Piece;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
-import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -36,7 +36,7 @@ public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.C
         call.job().copied().stream()
             .flatMap(origin -> routes.directory().regionName(origin).stream())
             .collect(Collectors.toSet());
-    Step.require(OwnSlots.checkBegun(replica));
+    Checks.require(OwnSlots.checkBegun(replica));
     // The safe time must hold before the snapshot, and the floor after it.
     check(routes, homes, replica.metadata());
     try (StoreSnapshot snapshot = replica.store().snapshot()) {
@@ -58,11 +58,11 @@ public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.C
   private void check(Routes routes, Set<Region> homes, PartitionMetadata metadata)
       throws RefusedException {
     for (Piece piece : call.pieces()) {
-      Step.require(OwnSlots.check(metadata, piece.keys()));
+      Checks.require(OwnSlots.check(metadata, piece.keys()));
     }
     for (int id : Iterables.concat(List.of(scannedId()), call.job().colocated())) {
       TableSpec table = routes.table(id);
-      Step.require(DroppedTable.check(metadata, id));
+      Checks.require(DroppedTable.check(metadata, id));
       Moments.Span span =
           reads
               .homes()
@@ -74,7 +74,7 @@ public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.C
           || DepartingHomes.isAtAnotherStage(table, routes.directory(), metadata)) {
         throw Scan.tooStale().asException();
       } else if (!span.canServe(call.moment().at())) {
-        Step.require(span.check(call.moment().at()));
+        Checks.require(span.check(call.moment().at()));
       }
     }
   }

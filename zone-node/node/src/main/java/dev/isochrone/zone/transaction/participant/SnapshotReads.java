@@ -4,6 +4,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
@@ -240,7 +241,7 @@ public record SnapshotReads(
 
   private Visibility visibility(PartitionReplica leader, int tableId) throws RefusedException {
     TableSpec table = homes.routes().table(tableId);
-    Step.require(Moments.checkPatchHidden(table, leader));
+    Checks.require(Moments.checkPatchHidden(table, leader));
     return new Visibility(table);
   }
 
@@ -339,7 +340,7 @@ public record SnapshotReads(
       row.ifPresent(found -> rows.add(new KeyedRow(key, found)));
       bytes += row.map(found -> sizeOf(key, found)).orElse(0);
     }
-    Step.require(homes.checkFence(routes));
+    Checks.require(homes.checkFence(routes));
     return rows;
   }
 
@@ -379,7 +380,7 @@ public record SnapshotReads(
               .history()
               .asOf(key, leader.store().newest(key), times.apply(key.tableId()))
               .orThrow();
-      Step.require(OwnSlots.check(leader.metadata(), key));
+      Checks.require(OwnSlots.check(leader.metadata(), key));
       return row;
     } catch (RefusedException e) {
       throw forTransaction(e);
@@ -403,7 +404,7 @@ public record SnapshotReads(
             routes, ranges.get(0).keys().tableId(), Set.of(homes.gateway().localRegion()));
     try (StoreSnapshot snapshot = leader.store().snapshot()) {
       for (Call.Range range : ranges) {
-        Step.require(
+        Checks.require(
             range.keys().isByTuple()
                 ? OwnSlots.check(snapshot.metadata(), range.slots())
                 : OwnSlots.check(snapshot.metadata(), range.keys()));
@@ -415,7 +416,7 @@ public record SnapshotReads(
               new RowCursor.Source(
                   snapshot, leader.store().history(), storedAt(at), showsTombstones),
               atHome);
-      Step.require(homes.checkFence(routes));
+      Checks.require(homes.checkFence(routes));
       return result;
     } catch (RefusedException e) {
       throw forTransaction(e);

@@ -56,13 +56,6 @@ public record Step<T>(CompletableFuture<Outcome<T>> future) {
             refusal -> refusal.isPresent() ? Outcome.refused(refusal.get()) : Outcome.done(Ok.OK)));
   }
 
-  /** Ends the present step if there is a refusal. */
-  public static void require(Optional<Refusal> refusal) throws RefusedException {
-    if (refusal.isPresent()) {
-      throw refusal.get().asException();
-    }
-  }
-
   /** Starts a step. A refusal that it throws, or a store that can't be read, ends it. */
   public static <T> Step<T> run(Start<T> start) {
     try {

@@ -6,6 +6,7 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -135,7 +136,7 @@ record CutRevert(
   private Step<Step.Ok> revert(Home home, LostVersions lost, Set<RowVersion.CauseOf> completed)
       throws RefusedException {
     // A row that moved to the failed region may return to the last write of its former home.
-    Step.require(new Ownership(home.region(), routes.directory(), leader.metadata()).check(home));
+    Checks.require(new Ownership(home.region(), routes.directory(), leader.metadata()).check(home));
     return Step.on(environment.disk(), () -> Step.done(nextCommand(lost, completed)))
         .then(
             command ->

@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction.recovery;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -62,7 +63,7 @@ public final class Cuts {
             .findLeader(partition)
             .orElseThrow(() -> homes.gateway().notLeaderForServers(partition).asException());
     Routes routes = homes.routes();
-    Step.require(OwnSlots.checkBegun(leader).or(leader::checkServing));
+    Checks.require(OwnSlots.checkBegun(leader).or(leader::checkServing));
     PartitionMetadata metadata = leader.metadata();
     if (routes.homeVersion() != homeVersion
         || metadata.parts().freeze().homeVersion() != homeVersion

@@ -6,6 +6,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -188,7 +189,7 @@ public final class Fragments implements FragmentServer {
       Call.Compute call,
       Supplier<Optional<Refusal>> checkWanted)
       throws RefusedException {
-    Step.require(checkWanted.get());
+    Checks.require(checkWanted.get());
     Call.Job job = call.job();
     SnapshotReads.RangeReader<Reply> reader =
         (stored, atHome) -> {

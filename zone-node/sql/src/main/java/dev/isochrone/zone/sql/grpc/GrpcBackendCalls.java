@@ -1,5 +1,7 @@
 package dev.isochrone.zone.sql.grpc;
 
+import static dev.isochrone.server.FutureOutcomes.done;
+
 import dev.isochrone.api.internal.v1.ListBackendsRequest;
 import dev.isochrone.api.internal.v1.SignalBackendAnswer;
 import dev.isochrone.api.internal.v1.SignalBackendRequest;
@@ -94,9 +96,5 @@ record GrpcBackendCalls(Channels channels, NodeBackends own) implements BackendC
 
   private ControllerClient clientOf(NodeEntry node) {
     return new ControllerClient(channels, List.of(Address.of(node.internal())), CALL_MAX);
-  }
-
-  private static <T> CompletableFuture<Outcome<T>> done(T value) {
-    return CompletableFuture.completedFuture(Outcome.done(value));
   }
 }

@@ -9,6 +9,7 @@ import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.key.Chunks;
+import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -65,7 +66,7 @@ record LostRecordServer(
     for (TableSpec table : tables(routes.directory())) {
       for (Home home : TableHomes.of(routes.directory(), table)) {
         if (home.region().equals(region)) {
-          Step.require(
+          Checks.require(
               new Ownership(region, routes.directory(), leader.metadata()).check(table, home));
         }
       }
@@ -97,10 +98,10 @@ record LostRecordServer(
 
   /** During a split, a partition lacks records of its slots or has those of others. */
   private void checkSlots() throws RefusedException {
-    Step.require(
+    Checks.require(
         OwnSlots.checkSame(
             leader, routes.region(region).layout().partition(request.getPartition())));
-    Step.require(leader.metadata().parts().split().transfer().map(any -> OwnSlots.SPLITTING));
+    Checks.require(leader.metadata().parts().split().transfer().map(any -> OwnSlots.SPLITTING));
   }
 
   private void scan(TableSpec table, Page page) throws RefusedException {
@@ -243,7 +244,7 @@ record LostRecordServer(
 
   private LocatedRow locate(ConflictId id) throws RefusedException {
     LocatedRow row = routes.locate(id.key());
-    Step.require(new Ownership(region, routes.directory(), leader.metadata()).check(row.home()));
+    Checks.require(new Ownership(region, routes.directory(), leader.metadata()).check(row.home()));
     return row;
   }
 
