@@ -155,7 +155,8 @@ class LargeDirectoryTest {
                     List.of(),
                     users.placement(),
                     TableSpec.Versions.FIRST));
-            next.numbers = next.numbers.withCreatedTable(name.toString());
+            next.numbers =
+                next.numbers.remembering(name.toString(), next.numbers.table()).skippingTables(1);
           }
         });
   }

@@ -47,10 +47,6 @@ public record IdCounters(int origin, int table, List<CreatedTable> created) {
     return new IdCounters(origin, Math.addExact(table, count), created);
   }
 
-  public IdCounters withCreatedTable(String request) {
-    return remembering(request, table).skippingTables(1);
-  }
-
   /** Remembers the table that a request has brought about. */
   public IdCounters remembering(String request, int id) {
     List<CreatedTable> next = new ArrayList<>(created);

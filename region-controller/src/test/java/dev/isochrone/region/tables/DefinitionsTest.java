@@ -193,7 +193,10 @@ class DefinitionsTest {
                     scratch
                         .as(id, scratch.name(), LoadState.NONE)
                         .droppedAt(HlcTimestamp.of(2_000 + id, 0)));
-                next.numbers = next.numbers.withCreatedTable("scratch-" + id);
+                next.numbers =
+                    next.numbers
+                        .remembering("scratch-" + id, next.numbers.table())
+                        .skippingTables(1);
               }
             });
     directory.apply(create(scratch));

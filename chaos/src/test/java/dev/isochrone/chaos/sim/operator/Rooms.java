@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.sim.operator;
 
-import dev.isochrone.chaos.check.transaction.PhantomChecker;
 import dev.isochrone.chaos.sim.SimulationScheduler;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;

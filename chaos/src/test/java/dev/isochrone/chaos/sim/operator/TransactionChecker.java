@@ -7,7 +7,6 @@ import dev.isochrone.chaos.check.Verdict;
 import dev.isochrone.chaos.check.transaction.BankChecker;
 import dev.isochrone.chaos.check.transaction.ListAppendChecker;
 import dev.isochrone.chaos.check.transaction.ListTransaction;
-import dev.isochrone.chaos.check.transaction.PhantomChecker;
 import dev.isochrone.client.FailoverPreview;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.row.ConflictRecord;

@@ -1,9 +1,8 @@
-package dev.isochrone.chaos.check.transaction;
+package dev.isochrone.chaos.sim.operator;
 
-import static dev.isochrone.chaos.check.Verdicts.assertPassed;
-import static dev.isochrone.chaos.check.Verdicts.violations;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.chaos.check.Finding;
 import dev.isochrone.chaos.check.Verdict;
 import dev.isochrone.chaos.check.Violation;
 import java.util.List;
@@ -12,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class PhantomCheckerTest {
   @Test
   void check_rangeReachesLimit_passes() {
-    assertPassed(PhantomChecker.check(2, List.of(scan(), scan("a", "b"), scan("b"))));
+    assertThat(PhantomChecker.check(2, List.of(scan(), scan("a", "b"), scan("b"))))
+        .isInstanceOf(Verdict.Passed.class);
   }
 
   @Test
@@ -31,6 +31,11 @@ class PhantomCheckerTest {
   void check_rangeNeverFull_isInconclusive() {
     assertThat(PhantomChecker.check(2, List.of(scan("a"))))
         .isInstanceOf(Verdict.Inconclusive.class);
+  }
+
+  private static List<Violation> violations(Verdict verdict) {
+    return ((Verdict.Failed) verdict)
+        .findings().stream().map(Finding::violation).distinct().toList();
   }
 
   private static PhantomChecker.Scan scan(String... keys) {

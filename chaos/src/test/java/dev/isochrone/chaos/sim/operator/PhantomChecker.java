@@ -1,4 +1,4 @@
-package dev.isochrone.chaos.check.transaction;
+package dev.isochrone.chaos.sim.operator;
 
 import dev.isochrone.chaos.check.Findings;
 import dev.isochrone.chaos.check.Verdict;
@@ -11,18 +11,18 @@ import java.util.List;
  *
  * <p>Figures: {@code scans}, {@code full} (scans that found the limit).
  */
-public final class PhantomChecker {
+final class PhantomChecker {
   /**
    * The keys in a range at one moment.
    *
    * @param reader the transaction or replica that has shown them
    */
-  public record Scan(String reader, String range, List<String> keys) {}
+  record Scan(String reader, String range, List<String> keys) {}
 
   private PhantomChecker() {}
 
   /** Inconclusive unless a range was full, because no insert could have exceeded the limit. */
-  public static Verdict check(int rowsMax, List<Scan> scans) {
+  static Verdict check(int rowsMax, List<Scan> scans) {
     Findings findings = new Findings();
     for (Scan scan : scans) {
       if (scan.keys().stream().distinct().count() < scan.keys().size()) {
