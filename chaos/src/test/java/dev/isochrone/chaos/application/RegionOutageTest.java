@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.Feed;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.RefusedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +19,13 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -187,6 +193,41 @@ class RegionOutageTest {
       three.kill(EU);
       three.run(US, "region failover eu-west --to ap-south --isolated", any -> {}).requireDone();
       three.run(ASIA, "get pays 2", any -> {}).requireDone();
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void failover_heirLosesAZoneToo_endsOnlyTheFeedThatHasReadLostWrites(@TempDir Path dir)
+      throws Exception {
+    List<Zone> zones = Stream.of("a", "b", "c").map(Zone::new).toList();
+    var sites =
+        new TreeMap<>(Map.of(EU, zones.subList(0, 1), ASIA, zones.subList(0, 1), US, zones));
+    try (Cluster three = new Cluster(dir, sites, 1, UnaryOperator.identity());
+        IsochroneClient client = three.connect(EU);
+        Sql listener = three.connectSql(EU);
+        Sql doomed = three.connectSql(ASIA)) {
+      Consumer<String> run = command -> three.run(EU, command, any -> {}).requireDone();
+      run.accept("table create events --key region,id");
+      listener.run("LISTEN jobs", "NOTIFY jobs, 'first'");
+      run.accept("put events ap-south kept {} --write-concern all");
+      run.accept("replication pause --from ap-south --to us-east");
+      Feed ahead = client.table("events").watch();
+      run.accept("put events ap-south lost {}");
+      doomed.run("NOTIFY jobs, 'lost'");
+      patiently().until(() -> !ahead.next().changes().isEmpty());
+      patiently().until(() -> Triggering.payloads(listener).contains("lost"));
+
+      three.kill(ASIA);
+      three.servers().kill(three.node(US).id());
+      Feed later = client.table("events").watch();
+      run.accept("region failover ap-south --to us-east --isolated");
+      run.accept("put events ap-south after {}");
+      listener.run("NOTIFY jobs, 'after'");
+
+      assertThatThrownBy(ahead::next).hasMessageContaining("the consumer has read further");
+      patiently().until(() -> !later.next().changes().isEmpty());
+      patiently().until(() -> Triggering.payloads(listener).contains("after"));
     }
   }
 

@@ -89,10 +89,10 @@ record ShopClient(SqlSession sql, int tenant, int tenants, ShopChecks checks) {
 
   /** Only the advisory lock keeps two regions from counting the same run. */
   private void runJob(String token) throws RefusedException {
+    addReceipt(Kind.LOCK, token, tenant, 0);
     sql.execute("SELECT pg_advisory_xact_lock(1)");
     long runs = sql.number("SELECT runs FROM jobs WHERE id = 1");
     sql.number("UPDATE jobs SET runs = ? WHERE id = 1 RETURNING id", runs + 1);
-    addReceipt(Kind.LOCK, token, tenant, 0);
   }
 
   private void hearAllTenants() throws RefusedException {

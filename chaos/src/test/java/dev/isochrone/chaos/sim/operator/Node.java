@@ -297,6 +297,7 @@ final class Node extends Server implements RequestForwarder, ClockBound.Store {
                 replicas,
                 bound.clock(),
                 this::readPart,
+                List::of,
                 new HistoryThreads(this::onDisk)),
             new ClusterView(
                 local, entry(), gateway, bound.clock(), replicas, disk, monitoring(replicas)),

@@ -115,7 +115,9 @@ final class NodeFeatures {
     var participants = new TransactionsFeature(node, localNode, gateway, replicas);
     Transactions transactions = participants.transactions();
     var requestIds = new RequestIdGenerator(localNode.node().name(), node.clock().now().packed());
-    var feeds = new FeedsFeature(node, localNode, gateway, replicas, historyReads, requestIds);
+    var feeds =
+        new FeedsFeature(
+            node, localNode, gateway, replicas, historyReads, gossip::suspected, requestIds);
     var parts =
         new SqlLayer.Parts(
             node, gateway, replicas::all, transactions, scans, feeds.feeds(), security);

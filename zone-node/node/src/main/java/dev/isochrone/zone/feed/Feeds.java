@@ -50,12 +50,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Answers the requests of feeds. Thread-safe; never blocks. No future that it returns completes
  * exceptionally.
  *
  * @param region the region whose replicas it reads; normally the node's own
+ * @param suspected the nodes that seem dead
  */
 public record Feeds(
     Region region,
@@ -64,6 +66,7 @@ public record Feeds(
     LocalReplicas replicas,
     HybridClock clock,
     OtherNodes otherNodes,
+    Supplier<List<NodeId>> suspected,
     HistoryThreads threads) {
 
   /** A change can have two rows of 1 MiB, and a page has its first one in any case. */
@@ -130,7 +133,7 @@ public record Feeds(
   }
 
   private Feeds in(Region other) {
-    return new Feeds(other, node, gateway, replicas, clock, otherNodes, threads);
+    return new Feeds(other, node, gateway, replicas, clock, otherNodes, suspected, threads);
   }
 
   /** Reads the next page, and waits for a change as long as the request allows. */
@@ -280,19 +283,26 @@ public record Feeds(
     return rows;
   }
 
-  /** The leader comes first: it has the newest changes, and can close a time at once. */
+  /**
+   * The leader comes first: it has the newest changes, and can close a time at once. The leaders of
+   * another region are unknown, and each call to a dead node there would wait for its timeout.
+   */
   private List<NodeEntry> candidates(FeedRows rows, PartitionEntry partition) {
     Map<NodeId, NodeEntry> nodes = rows.directory().region(rows.region()).orElseThrow().nodes();
     Optional<NodeId> leader = gateway.leader(partition.id()).map(NodeEntry::id);
     return partition.replicas().stream()
         .sorted(
             Comparator.comparing((NodeId id) -> !leader.equals(Optional.of(id)))
-                .thenComparing(id -> !id.equals(node.node())))
+                .thenComparing(id -> !id.equals(node.node()))
+                .thenComparing(suspected.get()::contains))
         .map(nodes::get)
         .toList();
   }
 
-  /** Each replica has its own history, so it is gone only if all say so. */
+  /**
+   * Each replica has its own history, so it is gone only if all say so. The loss in a failover is
+   * the same for all, so a dead replica does not delay that answer.
+   */
   private CompletableFuture<Outcome<FeedPart>> ask(Iterator<NodeEntry> nodes, PartQuery query) {
     NodeEntry next = nodes.next();
     return (next.id().equals(node.node())
@@ -300,16 +310,20 @@ public record Feeds(
             : otherNodes.readPart(region, next, query))
         .thenCompose(
             first ->
-                first instanceof Outcome.Refused<FeedPart> refused && nodes.hasNext()
+                first instanceof Outcome.Refused<FeedPart> refused
+                        && !isFinal(first)
+                        && nodes.hasNext()
                     ? ask(nodes, query).thenApply(other -> better(refused, other))
                     : completedFuture(first));
   }
 
   private static Outcome<FeedPart> better(
       Outcome.Refused<FeedPart> first, Outcome<FeedPart> other) {
-    return other instanceof Outcome.Done<?> || first.refusal().kind() == RefusalKind.NEVER
-        ? other
-        : first;
+    return isFinal(other) || first.refusal().kind() == RefusalKind.NEVER ? other : first;
+  }
+
+  private static boolean isFinal(Outcome<FeedPart> answer) {
+    return answer.fold(part -> true, ReplicaFeed::isLoss);
   }
 
   /** Reads the part of this node's replica. */

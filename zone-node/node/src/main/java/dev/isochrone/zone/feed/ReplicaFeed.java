@@ -67,6 +67,8 @@ final class ReplicaFeed {
           "the replica is starting, or the homes or partitions of the rows are changing; retry in a moment",
           Duration.ofMillis(100));
 
+  private static final String READ_FURTHER = "the consumer has read further";
+
   private final Gateway gateway;
   private final PartitionReplica replica;
   private final PartQuery query;
@@ -210,7 +212,7 @@ final class ReplicaFeed {
 
   /**
    * Until a failed region has delivered its last writes, only its heir knows which of them count.
-   * The consumer must not have read others.
+   * The consumer must not have read others, unless it only listens for notifications.
    */
   private void requireNothingLost() throws RefusedException {
     SortedSet<Region> heirs = new TreeSet<>();
@@ -230,12 +232,21 @@ final class ReplicaFeed {
     }
     for (Region region : failed) {
       if (rows.homeVersions().isForced(region, query.token().homeVersion() + 1)
-          && readUpTo(region).isAfter(frontier(region))) {
-        throw gone(
-            "the failover of %s has lost its changes after %s, and the consumer has read further"
-                .formatted(region, text(frontier(region))));
+          && readUpTo(region).isAfter(frontier(region))
+          && !query.token().safeOrigins().contains(originOf(region))
+          && !NotificationRows.isQueue(rows.table())) {
+        throw replica.isLeader()
+            ? gone(
+                "the failover of %s has lost its changes after %s, and %s"
+                    .formatted(region, text(frontier(region)), READ_FURTHER))
+            : UNSETTLED.asException(); // A follower's frontier may still rise.
       }
     }
+  }
+
+  /** Whether the refusal holds for all replicas, because a failover has lost changes. */
+  static boolean isLoss(Refusal refusal) {
+    return refusal.code() == RefusalCode.HISTORY_GONE && refusal.message().contains(READ_FURTHER);
   }
 
   private void findWriters() {

@@ -273,6 +273,7 @@ class PatchedReadsTest extends BankFixture {
             (region, other, query) -> {
               throw new AssertionError(other);
             },
+            List::of,
             new HistoryThreads(Runnable::run));
     return done(
         feeds.read(

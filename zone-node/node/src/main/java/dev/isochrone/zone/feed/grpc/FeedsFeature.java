@@ -6,6 +6,7 @@ import dev.isochrone.api.internal.v1.FeedPartsGrpc;
 import dev.isochrone.api.v1.FeedsGrpc;
 import dev.isochrone.api.v1.ReadFeedAnswer;
 import dev.isochrone.api.v1.ReadFeedRequest;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedRequest;
 import dev.isochrone.model.refusal.Outcome;
@@ -42,6 +43,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -76,6 +78,7 @@ public final class FeedsFeature implements NodeFeature {
       Gateway gateway,
       LocalReplicas replicas,
       Executor historyReads,
+      Supplier<List<NodeId>> suspected,
       Supplier<String> requestIds) {
     this.node = node;
     this.threads = new HistoryThreads(historyReads);
@@ -87,7 +90,15 @@ public final class FeedsFeature implements NodeFeature {
     this.requestIds = requestIds;
     this.self = new ForwardingGateway(node.cluster(), localNode.node(), gateway.localRegion());
     this.feeds =
-        new Feeds(self.region(), localNode, gateway, replicas, node.clock(), this::ask, threads);
+        new Feeds(
+            self.region(),
+            localNode,
+            gateway,
+            replicas,
+            node.clock(),
+            this::ask,
+            suspected,
+            threads);
   }
 
   public Feeds feeds() {
