@@ -8,6 +8,7 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.table.LeasePolicy;
 import dev.isochrone.region.core.ControlPlane;
 import dev.isochrone.region.directory.GlobalDirectoryState;
 import java.time.Duration;
@@ -78,6 +79,8 @@ final class LeaderRounds {
   /** When another controller was last known to lead; empty once this one has led. */
   private volatile OptionalLong followedNanos = OptionalLong.empty();
 
+  private volatile long lastStepNanos;
+
   // Accessed by the running round only.
   private Optional<Term> ledgerTerm = Optional.empty();
   private @Nullable LeaseLedger ledger;
@@ -92,10 +95,20 @@ final class LeaderRounds {
     this.controlPlane = controlPlane;
     this.ticker = ticker;
     this.upkeep = upkeep;
+    this.lastStepNanos = ticker.nanos();
   }
 
-  /** Call it regularly, so that a new leader knows how long its election took. */
+  /**
+   * Call it regularly, so that a new leader knows how long its election took, and so that a leader
+   * gets its upkeep even if no renewal reaches it.
+   */
   void tick() {
+    LeasePolicy policy = controlPlane.global().leases();
+    if (policy.isInForce()
+        && controlPlane.isGlobalLeader()
+        && ticker.nanos() - lastStepNanos > policy.settings().length().toNanos()) {
+      var unused = read(round -> Outcome.done(true));
+    }
     if (controlPlane
         .votedDirectory()
         .filter(own -> own.isLeaderKnown() && !own.isLeader())
@@ -116,6 +129,7 @@ final class LeaderRounds {
   }
 
   private <T> CompletableFuture<Outcome<T>> add(Step<T> step, boolean mayPropose) {
+    lastStepNanos = ticker.nanos();
     Waiting<T> added = new Waiting<>(step, mayPropose, new CompletableFuture<>());
     synchronized (this) {
       if (waiting.size() == WAITING_MAX) {

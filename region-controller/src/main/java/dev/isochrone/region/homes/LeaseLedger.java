@@ -137,6 +137,22 @@ final class LeaseLedger {
   }
 
   /**
+   * Whether the leases of all regions but the leader's have run out. Their nodes may be unable to
+   * connect to this leader, although its own connections work. A single silent region is more
+   * likely dead. A successor in one of those regions finds its own region silent too, or else has
+   * solved the problem, so the lead does not keep moving.
+   *
+   * @param regions all that have rows
+   */
+  boolean isUnreachable(LeasePolicy policy, Region own, Collection<Region> regions, long nowNanos) {
+    return policy.isInForce()
+        && !isRevoking()
+        && regions.stream().filter(region -> !region.equals(own)).count() >= 2
+        && regions.stream()
+            .allMatch(region -> region.equals(own) == (silence(region, nowNanos) < length(policy)));
+  }
+
+  /**
    * The loss of the leader's region must not take longer than that of any other. So the election
    * counts as silence, unless a region renews soon after it. A longer time than a lease without a
    * leader was a wider outage, after which each region gets the whole time. Fences ignore this.

@@ -312,7 +312,7 @@ public final class RegionFailovers {
             outcome -> outcome.map(after -> describe(order, Stage.DONE, plan.tables(), after)));
   }
 
-  /** Runs with the renewals of the other regions, so it needs no timer. */
+  /** Runs with each renewal, and once in a lease if there is none. */
   private CompletableFuture<?> upkeep(Round round) {
     GlobalDirectoryState state = round.state();
     LeasePolicy policy = state.leases();
@@ -320,12 +320,16 @@ public final class RegionFailovers {
     if (policy.isOn() && !policy.isInForce() && leaseState(state, ledger).unaware().isEmpty()) {
       return submit(state, new LeaseCommand.EnforceLeases(policy.version()));
     }
-    if (state.homes().versions().failovers().isEmpty() && state.departures().pending().isEmpty()) {
-      List<Region> regions =
-          state.regions().values().stream()
-              .filter(region -> region.published().isPresent())
-              .map(region -> region.spec().region())
-              .toList();
+    List<Region> regions =
+        state.regions().values().stream()
+            .filter(region -> region.published().isPresent())
+            .map(region -> region.spec().region())
+            .toList();
+    if (ledger.isUnreachable(policy, controlPlane.region(), regions, round.nowNanos())) {
+      LOG.warn("no other region renews its lease here; giving up the global directory's lead");
+      controlPlane.votedDirectory().ifPresent(voted -> voted.group().resign());
+    } else if (state.homes().versions().failovers().isEmpty()
+        && state.departures().pending().isEmpty()) {
       Optional<Region> silent = ledger.findSilent(policy, regions, round.nowNanos());
       if (silent.isPresent()) {
         LOG.warn("region {} has not renewed its lease; failing it over", silent.get());

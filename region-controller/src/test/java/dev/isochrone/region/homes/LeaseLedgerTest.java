@@ -75,6 +75,20 @@ class LeaseLedgerTest {
     assertThat(ledger.findSilent(POLICY, ALL, nanos(229))).isEmpty();
   }
 
+  @Test
+  void isUnreachable_allOtherRegionsLoseTheirLeases_onlyForALeaderThatIsNotSilentItself() {
+    renew(0, 20, AP, EU, US);
+    renew(20, 40, AP, EU);
+    assertThat(ledger.isUnreachable(POLICY, AP, ALL, nanos(40))).isFalse();
+    assertThat(ledger.isUnreachable(POLICY, AP, List.of(AP, US), nanos(40))).isFalse();
+
+    renew(40, 50, AP);
+    assertThat(ledger.isUnreachable(POLICY, AP, ALL, nanos(49))).isFalse();
+    assertThat(ledger.isUnreachable(POLICY, AP, ALL, nanos(50))).isTrue();
+    assertThat(ledger.isUnreachable(POLICY, EU, ALL, nanos(50))).isFalse();
+    assertThat(ledger.isUnreachable(POLICY, new Region("witness"), ALL, nanos(60))).isTrue();
+  }
+
   @ForSeeds(100)
   void findSilent_anyOutages_agreesWithTheRecordOfRenewals(long seed) {
     SplittableRandom random = new SplittableRandom(seed);

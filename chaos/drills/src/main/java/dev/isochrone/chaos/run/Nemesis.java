@@ -155,7 +155,7 @@ final class Nemesis implements AutoCloseable {
       deployment.suspend(servers);
       return () -> deployment.resume(servers);
     } else if (fault instanceof Fault.RejectConnections reject) {
-      return network().rejectConnections(traffic(reject, /* oneWay= */ false))::close;
+      return network().rejectConnections(traffic(reject, reject.oneWay()))::close;
     } else if (fault instanceof Fault.DegradeNetwork degrade) {
       return network().addFault(traffic(degrade, degrade.oneWay()), degrade.toxic())::close;
     } else if (fault instanceof Fault.IncreaseLoad increaseLoad) {

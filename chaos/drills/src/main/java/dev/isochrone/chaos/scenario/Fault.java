@@ -195,8 +195,13 @@ public sealed interface Fault {
   /** Processes are suspended (SIGSTOP), and resumed at the end. */
   record Pause(ServerSelector targets) implements OfServers {}
 
-  /** Connections are closed and refused, as if the servers had crashed. */
-  record RejectConnections(ServerSelector targets, ServerSelector peers) implements OfNetwork {
+  /**
+   * Connections are closed and refused, as if the servers had crashed.
+   *
+   * @param oneWay affects only the connections that {@code targets} open, as a firewall does
+   */
+  record RejectConnections(ServerSelector targets, ServerSelector peers, boolean oneWay)
+      implements OfNetwork {
     public RejectConnections {
       requireTwoSides(targets, peers);
     }

@@ -68,8 +68,10 @@ final class FaultText {
               "press (\\d{1,2}) times",
               matcher -> new Fault.IncreaseLoad(number(matcher.group(1)))),
           new Syntax(
-              "refuse " + SIDES,
-              matcher -> new Fault.RejectConnections(servers(matcher, 1), servers(matcher, 2))),
+              "refuse " + SIDES + "( one way)?",
+              matcher ->
+                  new Fault.RejectConnections(
+                      servers(matcher, 1), servers(matcher, 2), matcher.group(3) != null)),
           new Syntax(
               "cut " + SIDES + "( one way)?",
               matcher -> degradeNetwork(matcher, 3, new Toxic.BlackHole())),
@@ -103,7 +105,7 @@ final class FaultText {
             + " follower of A', 'drain follower of A', 'double follower of A', 'lose disk of"
             + " controllers of A', 'join region like A', 'outlast A', 'remove region A', 'lose region A', 'move rows of A to B', 'fail over A to B', 'fail back A', 'split A', 'merge A', 'use leases of 4s', 'use automatic failover', 'restart nodes of A in turn', 'move clock of leader of A 1h ahead', 'press 3 times', 'refuse A from others', 'cut A from others', 'slow A from B by 150ms~20ms', 'narrow A from"
             + " B to 250KB/s', 'slice A from B into 64B every 100us' or 'reset A from B after 2s';"
-            + " those from 'cut' on may end with 'one way'");
+            + " those from 'refuse' on may end with 'one way'");
   }
 
   static String of(Fault fault) {
@@ -151,7 +153,11 @@ final class FaultText {
     } else if (fault instanceof Fault.IncreaseLoad increaseLoad) {
       return "press " + increaseLoad.factor() + " times";
     } else if (fault instanceof Fault.RejectConnections rejectConnections) {
-      return "refuse " + rejectConnections.targets() + " from " + rejectConnections.peers();
+      return "refuse "
+          + rejectConnections.targets()
+          + " from "
+          + rejectConnections.peers()
+          + (rejectConnections.oneWay() ? ONE_WAY : "");
     } else if (fault instanceof Fault.DegradeNetwork degradeNetwork) {
       String endpoints = degradeNetwork.targets() + " from " + degradeNetwork.peers();
       return networkFault(degradeNetwork.toxic(), endpoints)

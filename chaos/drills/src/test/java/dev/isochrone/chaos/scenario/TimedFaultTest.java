@@ -36,6 +36,7 @@ class TimedFaultTest {
         "for 10s, press 3 times",
         "for 10s, refuse A from others, flapping 500ms",
         "for 10s, cut others from A one way",
+        "for 10s, refuse others from A one way",
         "for 10s, slow A from B by 150ms~20ms",
         "for 10s, slow A from B by 2s one way",
         "for 10s, narrow A from B to 250KB/s",
