@@ -20,7 +20,6 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.Dropped;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.FeedWire;
 import dev.isochrone.wire.FieldPath;
@@ -198,7 +197,7 @@ public final class Feed {
         throw e;
       }
       RefusedException failure = e;
-      for (Endpoint node : nodes.stream().filter(each -> !isFailedOver(each)).toList()) {
+      for (Endpoint node : nodes.stream().filter(each -> !isAvoided(each)).toList()) {
         try {
           return ask(List.of(node), request, FailoverCall.attemptDeadline(deadline));
         } catch (RefusedException other) { // A node that may soon serve the feed has the last word.
@@ -209,10 +208,10 @@ public final class Feed {
     }
   }
 
-  private boolean isFailedOver(Endpoint node) {
-    Directory directory = client.directory();
-    return directory.overrides().versions().failovers().keySet().stream()
-        .flatMap(region -> directory.region(region).stream())
+  private boolean isAvoided(Endpoint node) {
+    RoutingTable routes = dispatcher.directories().routingTable();
+    return routes.directory().regions().values().stream()
+        .filter(region -> routes.isAvoided(region.region()))
         .anyMatch(region -> region.nodes().containsKey(node.node()));
   }
 
@@ -234,7 +233,7 @@ public final class Feed {
   /**
    * Nodes in the regions that hold the rows, the nearest first. A failed-over region may not know
    * of its failover yet, and would continue with its lost writes. So it is asked only for rows that
-   * have no home, or that no other region holds.
+   * have no home, or that no other region holds. The same goes for a region that a backup avoids.
    */
   private List<Endpoint> candidates() throws RefusedException {
     if (preferredUntil.isExpired()) {
@@ -244,9 +243,9 @@ public final class Feed {
     List<Endpoint> holders = holders();
     boolean asksAll =
         client.directory().table(table).filter(TableSpec::isMultiMaster).isPresent()
-            || holders.stream().allMatch(this::isFailedOver);
+            || holders.stream().allMatch(this::isAvoided);
     return holders.stream()
-        .filter(node -> asksAll || !isFailedOver(node))
+        .filter(node -> asksAll || !isAvoided(node))
         .sorted(Comparator.comparing(node -> !preferred.equals(Optional.of(node.node()))))
         .toList();
   }
