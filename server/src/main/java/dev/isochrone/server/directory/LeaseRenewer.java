@@ -10,6 +10,7 @@ import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
@@ -180,13 +181,25 @@ public final class LeaseRenewer {
     } else if (controller.equals(leader)) {
       leader = null;
     }
-    if (outcome instanceof Outcome.Refused<RenewLeaseAnswer> refused
-        && refused.refusal().code() == RefusalCode.NOT_SUPPORTED) {
-      lease.endStartWait(); // With a controller of the first release, there are no failovers.
+    if (outcome instanceof Outcome.Refused<RenewLeaseAnswer> refused) {
+      onRefusal(controller, Duration.ofNanos(channels.ticker().nanos() - asked), refused.refusal());
     }
     for (var voter : answer.getVoterList()) {
       FieldPath.toOutcome(() -> Address.of(EndpointWire.read(voter, FieldPath.of("voter"))))
           .map(controllers::add);
+    }
+  }
+
+  /**
+   * After a timeout, the next request takes a new connection. The old one may still carry requests
+   * but no answers, and the leader would take those for the renewals of a healthy region.
+   */
+  private void onRefusal(Address controller, Duration waited, Refusal refusal) {
+    if (refusal.code() == RefusalCode.NOT_SUPPORTED) {
+      lease.endStartWait(); // With a controller of the first release, there are no failovers.
+    } else if (refusal.code() == RefusalCode.HOME_UNREACHABLE
+        && waited.compareTo(ASK_ALL_AFTER) > 0) {
+      channels.to(controller).enterIdle();
     }
   }
 
