@@ -102,11 +102,15 @@ public final class FailoverHarness implements AutoCloseable {
             new HomeVersions(version, new TreeMap<>(failovers))));
   }
 
+  /** The directory with these versions, in which no rows have moved. */
+  public static Directory at(HomeVersions versions) {
+    Bytes secret = Bytes.wrap(new byte[HomeOverrides.SECRET_BYTES_MIN]);
+    return directory(new HomeOverrides(secret, new TreeMap<>(), versions));
+  }
+
   /** The directory {@link #BEFORE}, after a restore. */
   public static Directory restored() {
-    Bytes secret = Bytes.wrap(new byte[HomeOverrides.SECRET_BYTES_MIN]);
-    HomeVersions skipped = new HomeVersions(HomeVersions.SKIPPED_BY_RESTORE, new TreeMap<>());
-    return directory(new HomeOverrides(secret, new TreeMap<>(), skipped));
+    return at(new HomeVersions(HomeVersions.SKIPPED_BY_RESTORE, new TreeMap<>()));
   }
 
   private static Directory directory(HomeOverrides overrides) {
@@ -210,7 +214,7 @@ public final class FailoverHarness implements AutoCloseable {
                   Optional.empty())));
     }
 
-    PartitionMetadata metadata() {
+    public PartitionMetadata metadata() {
       return state.metadata();
     }
 

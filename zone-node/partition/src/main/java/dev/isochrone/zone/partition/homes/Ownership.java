@@ -105,9 +105,28 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
       return false;
     }
     Origin heir = directory.region(home.region()).orElseThrow().origin();
-    return cuts.stream()
-            .anyMatch(cut -> cut.hasTaken(home.former()) && versions().isFailedOver(cut.region()))
+    return cuts.stream().anyMatch(cut -> mayBeInOpenFailover(cut, home))
         || !hasRewrites(heir, cuts.stream().mapToInt(Cut::since).reduce(home.epoch(), Math::max));
+  }
+
+  /**
+   * Whether the rows may have left the cut's region by its open failover. Rows that the region had
+   * handed over before it failed again must not wait for it.
+   */
+  private boolean mayBeInOpenFailover(Cut cut, Home home) {
+    if (!cut.hasTaken(home.former()) || !versions().isFailedOver(cut.region())) {
+      return false;
+    }
+    int failedAt = versions().failovers().getOrDefault(cut.region(), 0);
+    int leftAt = home.former().getOrDefault(cut.region(), 0);
+    int frozen =
+        directory
+            .region(cut.region())
+            .map(entry -> OriginFrontier.receivedFreeze(metadata.parts(), entry.origin()))
+            .orElse(0);
+    // A second order for an open failover also raises failedAt. Once the region is back, that looks
+    // like a failover that has ended, and another one.
+    return leftAt >= failedAt || frozen < leftAt || (leftAt == cut.since() && frozen >= failedAt);
   }
 
   /**

@@ -6,11 +6,18 @@ import static dev.isochrone.zone.partition.FailoverHarness.OLD;
 import static dev.isochrone.zone.partition.FailoverHarness.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.model.table.HomeVersions;
+import dev.isochrone.model.table.TableAttributes;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
 import dev.isochrone.zone.partition.FailoverHarness;
 import dev.isochrone.zone.partition.FailoverHarness.Member;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +57,32 @@ class OwnershipTest {
 
     assertThat(old.isServing()).isTrue();
     assertThat(heir.isServing()).isFalse();
+  }
+
+  @Test
+  void mayHaveLostVersions_regionFailsASecondTime_onlyForTheRowsThatItLosesThen() {
+    HlcTimestamp time = HlcTimestamp.of(1, 0);
+    HomeVersions back =
+        new HomeVersions(4, new TreeMap<>()).with(Cut.begin(HEIR, 3).withTime(time).withEnd(time));
+    regions.converge(FailoverHarness.at(back));
+    Directory failed =
+        FailoverHarness.at(
+            back.next()
+                .withFailovers(new TreeMap<>(Map.of(HEIR, 5)))
+                .with(Cut.begin(HEIR, 5).withTime(time).withEnd(time)));
+    old.follow(failed);
+    regions.third.follow(failed);
+    regions.third.receive(old);
+    var third = new Ownership(THIRD, failed, regions.third.metadata());
+    TableSpec table = FailoverHarness.TABLE.with(TableAttributes.DEFAULT.transactional());
+
+    assertThat(third.mayHaveLostVersions(table, leftHeirAt(3))).isFalse();
+    assertThat(third.mayHaveLostVersions(table, leftHeirAt(4))).isFalse();
+    assertThat(third.mayHaveLostVersions(table, leftHeirAt(5))).isTrue();
+  }
+
+  private static Home leftHeirAt(int version) {
+    return new Home(OLD, 1, version, new TreeMap<>(Map.of(HEIR, version)));
   }
 
   @Test
