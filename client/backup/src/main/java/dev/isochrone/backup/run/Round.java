@@ -25,6 +25,9 @@ final class Round {
   /** An idle table is asked this often in a round. */
   private static final int IDLE_POLLS = 4;
 
+  /** A step that takes this long may have waited for a frozen node before another one answered. */
+  private static final Duration SLOW_STEP = Duration.ofSeconds(2);
+
   /** When a reader has its next turn. */
   private record Turn(long dueNanos, ChainReader reader) {}
 
@@ -68,6 +71,9 @@ final class Round {
       try {
         Duration pause = reader.step(known).orElse(length.dividedBy(IDLE_POLLS));
         turns.add(new Turn(ticker.nanos() + pause.toNanos(), reader));
+        if (ticker.nanos() - start >= SLOW_STEP.toNanos()) {
+          onUnreachable.run();
+        }
       } catch (RefusedException e) { // The reader waits for the next round.
         if (e.refusal().code() == RefusalCode.HOME_UNREACHABLE) {
           onUnreachable.run();
