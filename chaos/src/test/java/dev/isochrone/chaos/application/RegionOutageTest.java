@@ -210,10 +210,10 @@ class RegionOutageTest {
       Consumer<String> run = command -> three.run(EU, command, any -> {}).requireDone();
       run.accept("table create events --key region,id");
       listener.run("LISTEN jobs", "NOTIFY jobs, 'first'");
-      run.accept("put events ap-south kept {} --write-concern all");
+      run.accept("put events ap-south/kept {} --write-concern all");
       run.accept("replication pause --from ap-south --to us-east");
       Feed ahead = client.table("events").watch();
-      run.accept("put events ap-south lost {}");
+      run.accept("put events ap-south/lost {}");
       doomed.run("NOTIFY jobs, 'lost'");
       patiently().until(() -> !ahead.next().changes().isEmpty());
       patiently().until(() -> Triggering.payloads(listener).contains("lost"));
@@ -222,7 +222,7 @@ class RegionOutageTest {
       three.servers().kill(three.node(US).id());
       Feed later = client.table("events").watch();
       run.accept("region failover ap-south --to us-east --isolated");
-      run.accept("put events ap-south after {}");
+      run.accept("put events ap-south/after {}");
       listener.run("NOTIFY jobs, 'after'");
 
       assertThatThrownBy(ahead::next).hasMessageContaining("the consumer has read further");

@@ -65,6 +65,7 @@ class OwnershipTest {
     HomeVersions back =
         new HomeVersions(4, new TreeMap<>()).with(Cut.begin(HEIR, 3).withTime(time).withEnd(time));
     regions.converge(FailoverHarness.at(back));
+    regions.third.receive(heir);
     Directory failed =
         FailoverHarness.at(
             back.next()
