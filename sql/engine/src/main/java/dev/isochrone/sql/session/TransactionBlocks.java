@@ -1,6 +1,5 @@
 package dev.isochrone.sql.session;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
@@ -439,7 +438,7 @@ final class TransactionBlocks {
   private void abortToLastSavepoint(SqlTransaction open) {
     try {
       if (open.isOpen()) {
-        Iterables.getLast(inStore).rollBack();
+        inStore.get(inStore.size() - 1).rollBack();
       } else {
         open.rollBack();
       }

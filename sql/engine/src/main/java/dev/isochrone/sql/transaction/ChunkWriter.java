@@ -40,7 +40,6 @@ public final class ChunkWriter {
   private final WriteBatcher batcher;
 
   public ChunkWriter(SqlTransaction transaction, TableSpec table) {
-
     this.transaction = transaction;
     this.table = table;
     this.batcher = new WriteBatcher(transaction.table(table));

@@ -24,7 +24,6 @@ final class ClosingScan extends AbstractIterator<Row> {
   private boolean hasClosed;
 
   ClosingScan(UsedTable table, Iterator<Row> rows, Supplier<Iterator<Row>> scan) {
-
     this.table = table;
     this.rows = rows;
     this.scan = scan;

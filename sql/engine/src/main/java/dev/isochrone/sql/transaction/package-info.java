@@ -23,7 +23,7 @@
  *
  * <pre>
  *   kind                       a write goes to               a read continues in  the commit
- *   ordinary                   the node's WriteBuffer        the leaders          prepares it
+ *   ordinary                   the node's WriteBuffer        the leaders          writes it
  *   closed                     an Overlay in the workspace   the ordinary table   uploads a patch
  *   new, truncated, rewritten  an Overlay in the workspace   nothing              uploads a table
  *   temporary                  an Overlay in the workspace   nothing              keeps it there
@@ -43,12 +43,12 @@
  *
  * <h2>Marks</h2>
  *
- * <p>Both buffers number their writes. A mark is a pair of such numbers, taken together. A read can
- * ignore the writes after a mark, and a rollback removes them.
+ * <p>Both buffers number their writes. A mark is the present number of each, taken together. A read
+ * can ignore the writes after a mark, and a rollback removes them.
  *
  * <ul>
- *   <li>A statement that reads what it writes <b>hides</b> its writes behind a mark. Only reads
- *       without a guard ignore them, so locks and constraints see all rows.
+ *   <li>A statement that reads what it writes <b>hides</b> its writes behind a mark. Locks and
+ *       the checks of constraints read with a {@code Guard}, and still see them.
  *   <li>A trigger or volatile function runs <b>nested</b> statements, which see all writes.
  *   <li>With READ COMMITTED, a conflict undoes the <b>attempt</b> of the outermost statement, which
  *       runs again with a new snapshot.

@@ -57,7 +57,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The overview of the package {@code transaction} says which rows are here.
  */
 public final class Workspace {
-
   /** What a rollback restores. */
   public record Mark(
       PrivateSchema definitions,
@@ -86,11 +85,18 @@ public final class Workspace {
   /** By their ids, in the order of their closing. */
   private final Map<Integer, TableSpec> closed = new LinkedHashMap<>();
 
-  /** Marks share this map, so each change copies it. */
+  /**
+   * By the ids of tables, which are closed, new or temporary. A closed one gets its overlay on first
+   * use. Marks share this map, so each change copies it.
+   */
   private Map<Integer, Overlay> overlays = Map.of();
 
+  /** Null until the transaction asks for it. */
   private @Nullable PrivateSchema definitions;
+
+  /** Null until a table is closed or the commit is staged. */
   private @Nullable StagedCommit staged;
+
   private Strays strays = Strays.NONE;
 
   /** The mark of the rows at the last commit. */

@@ -55,7 +55,8 @@ record NodeNotifications(
       Set<DomainName> domains) {
     admit("Sql/Notify", AuditLevel.WRITES);
     StoreContext context = stores.context();
-    TableSpec queue = // A migration is like a lock.
+    // While a migration refuses a new queue, this waits as for a lock.
+    TableSpec queue =
         transaction.closed.repeat(List::of, transaction.waiter, () -> queueOf(narrowest(domains)));
     Region home =
         wantedHome
