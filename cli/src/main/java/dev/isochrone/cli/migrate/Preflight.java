@@ -83,7 +83,7 @@ final class Preflight {
       return Optional.of(
           Finding.error(
               "the target",
-              "It is not Isochrone, or its upgrade is not final. The schema was not checked.",
+              "It is not Isochrone, it has no controllers, or its upgrade is not final. The schema was not checked.",
               "Correct its address, or run 'isochrone upgrade finalize'."));
     }
     List<String> existing =

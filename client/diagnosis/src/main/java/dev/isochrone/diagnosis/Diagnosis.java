@@ -44,6 +44,10 @@ public final class Diagnosis {
   private static final String START_NODE =
       "isochrone node --config FILE, on its machine (a local cluster: isochrone local up --dir DIR)";
 
+  /** Without controllers, a cluster can't give up a node or a region. */
+  private static final String START_OR_LEAVE =
+      START_NODE + ". If it is lost for good, move to a new cluster: docs/operating/regions.md";
+
   private final Directory directory;
   private final StatusResponses responses;
   private final List<Problem> problems = new ArrayList<>();
@@ -117,9 +121,11 @@ public final class Diagnosis {
         lastAcknowledgement(region.region()),
         directory.regions().size() == 1
             ? START_NODE
-            : START_NODE
-                + ". To write its rows meanwhile: isochrone region failover %s. If it is lost for good: %s"
-                    .formatted(region.region(), forgetCommands(region.region())));
+            : responses.isWithoutControllers()
+                ? START_OR_LEAVE
+                : START_NODE
+                    + ". To write its rows meanwhile: isochrone region failover %s. If it is lost for good: %s"
+                        .formatted(region.region(), forgetCommands(region.region())));
   }
 
   /** A region with transactional or inherited rows must be failed over before it is forgotten. */
@@ -172,7 +178,9 @@ public final class Diagnosis {
 
   /** The step that ends the absence of a node. */
   private String bringBack(RegionEntry region, NodeId node) {
-    if (region.layout().partitions().stream()
+    if (responses.isWithoutControllers()) {
+      return START_OR_LEAVE;
+    } else if (region.layout().partitions().stream()
         .anyMatch(partition -> partition.replicas().equals(List.of(node)))) {
       return START_NODE
           + ". It has the only replica of a partition; if its disk is lost for good, "

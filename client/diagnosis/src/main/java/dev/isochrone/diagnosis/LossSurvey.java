@@ -12,7 +12,6 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.wire.cluster.DirectoryVotes.Voter;
-import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.failover.Standbys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,10 +86,10 @@ final class LossSurvey {
         directory.departures().stream().filter(Departure::isPending).findFirst();
     if (directory.regions().size() == 1) {
       return byOperator("it is the only region with data");
-    } else if (responses.responding().stream().allMatch(LossSurvey::lacksControllers)) {
-      return responses.responding().isEmpty()
-          ? unknown("no node answers")
-          : byOperator("a cluster without controllers has no failover");
+    } else if (responses.responding().isEmpty()) {
+      return unknown("no node answers");
+    } else if (responses.isWithoutControllers()) {
+      return byOperator("a cluster without controllers has no failover");
     } else if (voters.isEmpty()) {
       return unknown("no controller says who votes");
     } else if (2 * remaining <= voters.size()) {
@@ -103,10 +102,6 @@ final class LossSurvey {
       return byOperator("no failover is possible while " + removal.get().region() + " is removed");
     }
     return failover();
-  }
-
-  private static boolean lacksControllers(NodeStatus node) {
-    return node.around().controllers().isEmpty();
   }
 
   /** Follows the conditions under which the controllers begin a failover. */

@@ -127,6 +127,12 @@ public record StatusResponses(Directory directory, SortedMap<NodeId, Outcome<Nod
     return responding(region).isEmpty();
   }
 
+  /** Returns whether nodes have responded, and the cluster has no controllers. */
+  boolean isWithoutControllers() {
+    return !responding().isEmpty()
+        && responding().stream().allMatch(node -> node.around().controllers().isEmpty());
+  }
+
   /** Returns whether a node of the region reaches one of its controllers. */
   public boolean hasController(Region region) {
     return responding(region).stream()

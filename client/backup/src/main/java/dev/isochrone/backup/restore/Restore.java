@@ -242,7 +242,7 @@ public final class Restore {
                         "no node has told its format level; check that 'isochrone status' works for this user"));
     if (level < needed) {
       throw new BackupException(
-          "the SQL definitions of the backup need format level %s, and the cluster has level %s; upgrade all servers, then run 'isochrone upgrade finalize'"
+          "the SQL definitions of the backup need format level %s, and the cluster has level %s; restore into a cluster with controllers, or upgrade all servers, then run 'isochrone upgrade finalize'"
               .formatted(needed, level));
     }
   }

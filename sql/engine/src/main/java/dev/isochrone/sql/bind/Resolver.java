@@ -13,6 +13,7 @@ import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.DeclaredType;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.QualifiedName;
@@ -110,8 +111,8 @@ public record Resolver(Library library, Context context, List<String> searchPath
     if (context.collation().isPresent()) {
       return type.withCollation(Optional.of(collation.with(Collation.Derivation.EXPLICIT)));
     } else if (!collation.isAscii()) {
-      throw SqlException.notSupported("collations other than \"C\" during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
+      throw FormatChecks.notSupported(
+          context.store().hasControllers(), "collations other than \"C\"");
     }
     return type;
   }

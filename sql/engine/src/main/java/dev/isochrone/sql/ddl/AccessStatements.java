@@ -2,9 +2,9 @@ package dev.isochrone.sql.ddl;
 
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.access.Guarded;
-import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.AccessStatement;
 import dev.isochrone.sql.syntax.AccessStatement.ChangeAcls;
@@ -67,9 +67,7 @@ public final class AccessStatements {
   }
 
   static void requireLevel(Store store) {
-    if (!store.isOn(FormatFeature.SQL_OBJECTS)) {
-      throw SqlException.notSupported("a change of roles, privileges or policies during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
-    }
+    FormatChecks.require(
+        store, FormatFeature.SQL_OBJECTS, "a change of roles, privileges or policies");
   }
 }

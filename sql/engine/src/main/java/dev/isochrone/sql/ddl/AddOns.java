@@ -9,6 +9,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.AddOn;
 import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Option;
 import dev.isochrone.sql.syntax.QualifiedName;
@@ -111,8 +112,7 @@ final class AddOns {
   @CanIgnoreReturnValue
   private static SqlObject store(Edit edit, String schema, String prefix, String name, AddOn body) {
     if (!edit.store().isOn(FormatFeature.SQL_OBJECTS)) {
-      throw SqlException.notSupported("collations and extensions during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
+      throw FormatChecks.notSupported(edit.store().hasControllers(), "collations and extensions");
     } else if (schema.equals(QualifiedName.TEMPORARY)) {
       throw SqlException.notSupported("temporary collations and extensions");
     }

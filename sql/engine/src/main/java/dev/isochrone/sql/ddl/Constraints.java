@@ -13,6 +13,7 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Alteration;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Deferral;
@@ -141,8 +142,7 @@ final class Constraints {
   /** Returns the deferral if all nodes can read it. */
   static Deferral allowed(Edit edit, Deferral deferral) {
     if (deferral.isDeferrable() && !edit.store().isOn(FormatFeature.DEFERRABLE_CONSTRAINTS)) {
-      throw SqlException.notSupported("deferrable constraints during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
+      throw FormatChecks.notSupported(edit.store().hasControllers(), "deferrable constraints");
     }
     return deferral;
   }

@@ -17,6 +17,7 @@ import dev.isochrone.sql.schema.ObjectDefinition.DatabaseState;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.RoleSpec;
@@ -70,8 +71,7 @@ public final class Databases {
       BiFunction<Map<String, String>, Control, Map<String, String>> onSet) {
     Databases databases = new Databases(library, context, statement.name());
     if (!context.store().isOn(FormatFeature.DATABASES)) {
-      throw SqlException.notSupported("a change of databases during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
+      throw FormatChecks.notSupported(context.store().hasControllers(), "a change of databases");
     } else if (statement instanceof Definition.CreateDatabase create) {
       checkAlone.accept("CREATE DATABASE");
       databases.create(DatabaseOptions.ofNew(create.options(), context));

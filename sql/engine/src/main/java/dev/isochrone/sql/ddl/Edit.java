@@ -24,6 +24,7 @@ import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Definition.Kind;
 import dev.isochrone.sql.syntax.QualifiedName;
@@ -227,8 +228,7 @@ final class Edit {
     ObjectDefinition.Body body = definition.body();
     UserTypes.checkColumns(this, definition);
     if (definition.hasNewTypes() && !store().isOn(FormatFeature.SQL_OBJECTS)) {
-      throw SqlException.notSupported("storing this type during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
+      throw FormatChecks.notSupported(store().hasControllers(), "storing this type");
     }
     if (body instanceof TableDefinition table) {
       if (spec.isMultiMaster()) {

@@ -11,6 +11,7 @@ import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Alteration;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Expr;
@@ -24,10 +25,7 @@ final class GeneratedColumns {
   private GeneratedColumns() {}
 
   static SqlColumn define(Edit edit, Table table, SqlColumn column, Expr expr) {
-    if (!edit.store().isOn(FormatFeature.SQL_OBJECTS)) {
-      throw SqlException.notSupported("generated columns during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
-    }
+    FormatChecks.require(edit.store(), FormatFeature.SQL_OBJECTS, "generated columns");
     RowExpression bound =
         StoredTexts.bind(
             edit, table, table.fields(), expr, column.type(), "column generation expressions");

@@ -20,6 +20,7 @@ import dev.isochrone.sql.schema.OperatorClasses;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.type.Type;
@@ -51,9 +52,9 @@ final class IndexShapes {
   static IndexShape allowed(Edit edit, IndexShape shape) {
     if (!edit.store().isOn(FormatFeature.INDEX_SHAPES)
         && !shape.equals(IndexShape.of(shape.plainKeys()))) {
-      throw SqlException.notSupported(
-              "expressions, operator classes, INCLUDE, NULLS NOT DISTINCT and WHERE in an index during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
+      throw FormatChecks.notSupported(
+          edit.store().hasControllers(),
+          "expressions, operator classes, INCLUDE, NULLS NOT DISTINCT and WHERE in an index");
     }
     return shape;
   }
@@ -63,8 +64,7 @@ final class IndexShapes {
     if (method == IndexMethod.BTREE) {
       return method;
     } else if (!edit.store().isOn(FormatFeature.SQL_OBJECTS)) {
-      throw SqlException.notSupported("the index method " + method + " during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
+      throw FormatChecks.notSupported(edit.store().hasControllers(), "the index method " + method);
     } else if (create.isUnique()
         || !create.included().isEmpty()
         || create.keys().stream().anyMatch(key -> key.isDescending() || key.areNullsFirst())) {

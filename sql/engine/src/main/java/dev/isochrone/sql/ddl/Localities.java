@@ -14,6 +14,7 @@ import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,10 +90,7 @@ record Localities(TableOptions options) {
   }
 
   static void checkIsOn(Edit edit) {
-    if (!edit.store().isOn(FormatFeature.LOCALITIES)) {
-      throw SqlException.notSupported("a locality during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
-    }
+    FormatChecks.require(edit.store(), FormatFeature.LOCALITIES, "a locality");
   }
 
   /** The column that names the homes of the rows already. */

@@ -17,6 +17,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.List;
@@ -33,8 +34,8 @@ final class MultiMasterTables {
   /** Refuses a definition that regions could break together, although each obeys it. */
   static void check(Edit edit, TableSpec spec, TableDefinition table) {
     if (!edit.store().isOn(FormatFeature.MULTI_MASTER_SQL)) {
-      throw SqlException.notSupported("defining a multi-master table during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
+      throw FormatChecks.notSupported(
+          edit.store().hasControllers(), "defining a multi-master table");
     } else if (Temporary.has(spec) || table.locality().isPresent()) {
       throw SqlState.INVALID_TABLE_DEFINITION
           .error("a multi-master table can't be temporary or have a locality")

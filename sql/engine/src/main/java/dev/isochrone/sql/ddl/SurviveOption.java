@@ -8,6 +8,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.FormatChecks;
 
 /** The option {@code survive} of a table, and the setting that a database gives to its tables. */
 final class SurviveOption {
@@ -66,10 +67,7 @@ final class SurviveOption {
   }
 
   private static void checkIsOn(Edit edit) {
-    if (!edit.store().isOn(FormatFeature.SURVIVAL)) {
-      throw SqlException.notSupported("survive = 'region' during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
-    }
+    FormatChecks.require(edit.store(), FormatFeature.SURVIVAL, "survive = 'region'");
   }
 
   private static void check(Edit edit, TableSpec table) {

@@ -4,7 +4,6 @@ import com.google.common.collect.Lists;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
@@ -15,6 +14,7 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Definition.OnCommit;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.workspace.Workspace;
@@ -30,8 +30,7 @@ public final class TemporaryObjects {
    */
   static Schema.Namespace namespace(Edit edit) {
     if (!edit.store().isOn(FormatFeature.STAGED_COMMITS)) {
-      throw SqlException.notSupported("a temporary object during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
+      throw FormatChecks.notSupported(edit.store().hasControllers(), "a temporary object");
     } else if (!edit.schema().hasSchema(QualifiedName.TEMPORARY)) {
       String stored =
           StoredNames.namespace("temp_" + Long.toHexString(edit.context().random()), edit.schema());

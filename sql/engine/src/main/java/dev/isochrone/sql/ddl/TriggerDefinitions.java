@@ -11,6 +11,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Alteration;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Expr;
@@ -221,9 +222,6 @@ final class TriggerDefinitions {
   }
 
   private static void requireLevel(Edit edit) {
-    if (!edit.store().isOn(FormatFeature.SQL_OBJECTS)) {
-      throw SqlException.notSupported("triggers during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
-    }
+    FormatChecks.require(edit.store(), FormatFeature.SQL_OBJECTS, "triggers");
   }
 }

@@ -21,6 +21,7 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.FunctionSignature;
 import dev.isochrone.sql.syntax.Parser;
@@ -153,10 +154,7 @@ final class UserFunctions {
   }
 
   private static SqlObject create(Edit edit, Definition.CreateFunction create) {
-    if (!edit.store().isOn(FormatFeature.SQL_OBJECTS)) {
-      throw SqlException.notSupported("a function during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
-    }
+    FormatChecks.require(edit.store(), FormatFeature.SQL_OBJECTS, "a function");
     String schema = edit.namespaceFor(create.function().name()).name();
     String name = create.function().name().name();
     FunctionDefinition definition = FunctionDeclarations.of(edit, create);

@@ -14,6 +14,7 @@ import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.syntax.Control;
@@ -190,10 +191,7 @@ final class LockStatements {
   }
 
   private static void requireLevel(Context context, String what) {
-    if (!context.store().isOn(FormatFeature.NAMED_LOCKS)) {
-      throw SqlException.notSupported(what + " during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
-    }
+    FormatChecks.require(context.store(), FormatFeature.NAMED_LOCKS, what);
   }
 
   private static Context contextOf(FunctionCall call) {

@@ -32,6 +32,9 @@ public interface Store {
   /** Whether the cluster's format level has a feature. */
   boolean isOn(FormatFeature feature);
 
+  /** Whether the cluster has controllers. Without them, no upgrade raises its format level. */
+  boolean hasControllers();
+
   /** Whether the caller has any right to a table. The catalog leaves out the others. */
   boolean canSee(TableSpec table);
 

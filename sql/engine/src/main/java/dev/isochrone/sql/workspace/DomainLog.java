@@ -4,13 +4,13 @@ import com.google.common.collect.Iterables;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.DomainWork.Kind;
 import dev.isochrone.sql.store.DomainWork.Step;
 import dev.isochrone.sql.store.DomainWork.Task;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.TableChange;
 import java.util.ArrayList;
@@ -53,10 +53,8 @@ public final class DomainLog {
 
   /** Nodes of earlier releases take no such work. */
   public static void checkIsOn(Store store) {
-    if (!store.isOn(FormatFeature.STAGED_COMMITS)) {
-      throw SqlException.notSupported("this change of a table with a residency during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
-    }
+    FormatChecks.require(
+        store, FormatFeature.STAGED_COMMITS, "this change of a table with a residency");
   }
 
   void onEdit(TableChange change) {

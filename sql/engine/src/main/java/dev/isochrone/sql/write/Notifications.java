@@ -9,6 +9,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.SessionChannels;
@@ -86,9 +87,6 @@ public final class Notifications {
   }
 
   private static void requireLevel(Context context) {
-    if (!context.store().isOn(FormatFeature.SQL_OBJECTS)) {
-      throw SqlException.notSupported("LISTEN or NOTIFY during an upgrade")
-          .withHint("Run 'isochrone upgrade finalize'.");
-    }
+    FormatChecks.require(context.store(), FormatFeature.SQL_OBJECTS, "LISTEN or NOTIFY");
   }
 }

@@ -186,6 +186,11 @@ public final class MemoryStore implements Store {
     return feature == FormatFeature.ORDERED_READS ? canScanInOrder : feature.isOn(formatLevel);
   }
 
+  @Override
+  public boolean hasControllers() {
+    return true;
+  }
+
   /** The rows and entries that transactions have taken so far. */
   public long rowsRead() {
     return rowsRead.get();

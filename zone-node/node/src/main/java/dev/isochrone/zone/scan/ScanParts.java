@@ -22,7 +22,7 @@ public record ScanParts(ScanRequest whole, int tableId, List<ScanRequest.Part> p
   public static final Refusal NEEDS_UPGRADE =
       Refusal.of(
           RefusalCode.NOT_SUPPORTED,
-          "a scan in the order of keys needs format level 4. Upgrade all servers, then run 'isochrone upgrade finalize'");
+          "a scan in the order of keys needs format level 4, which a cluster without controllers never has. With controllers, upgrade all servers, then run 'isochrone upgrade finalize'");
 
   static ScanParts of(LocatedScan scan, Layout layout) {
     int tableId = scan.table().id();

@@ -127,7 +127,7 @@ public final class RowWrites {
       return refused(
           Refusal.of(
               RefusalCode.NOT_SUPPORTED,
-              "the condition present needs a multi-master table, and 'isochrone upgrade finalize'"));
+              "the condition present needs a multi-master table, in a cluster that has controllers and has finalized its upgrade"));
     }
     return writeOrForward(located.get(0), LocatedRow.places(located), request, deadline);
   }
@@ -136,7 +136,9 @@ public final class RowWrites {
   private Outcome<LocatedRow> admitKey(LocatedRow row) {
     return (row.place().key().isChunk() && !FormatFeature.LARGE_VALUES.isOn(formatLevel.getAsInt()))
         ? Outcome.refused(
-            Refusal.of(RefusalCode.NOT_SUPPORTED, "large values need 'isochrone upgrade finalize'"))
+            Refusal.of(
+                RefusalCode.NOT_SUPPORTED,
+                "large values need a cluster that has controllers and has finalized its upgrade"))
         : Outcome.done(row);
   }
 

@@ -126,7 +126,9 @@ public final class LostTransactions {
     if (!stores.storeOf(grants).isOn(FormatFeature.REPLAYED_TRANSACTIONS)) {
       throw refused(
           RefusalCode.NOT_SUPPORTED,
-          "servers of 0.3.0 know no lost transactions; run 'isochrone upgrade finalize'");
+          context.node().controllers().hasControllers()
+              ? "servers of 0.3.0 know no lost transactions; run 'isochrone upgrade finalize'"
+              : "a cluster without controllers has no failovers, and so no lost transactions");
     } else if (!directory.sqlTables().inUseById().values().equals(schema.stored().all())) {
       throw SqlErrors.of(Refusals.OTHER_DIRECTORY);
     }

@@ -122,6 +122,11 @@ final class NodeStore implements Store {
   }
 
   @Override
+  public boolean hasControllers() {
+    return context.node().controllers().hasControllers();
+  }
+
+  @Override
   public boolean canSee(TableSpec table) {
     return Temporary.has(table) || grants.canSee(table);
   }

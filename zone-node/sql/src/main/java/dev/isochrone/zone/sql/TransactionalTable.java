@@ -11,8 +11,8 @@ import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.RowScan.Order;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
@@ -165,8 +165,8 @@ final class TransactionalTable extends NodeTable {
     requireWritable();
     if (!owner.hasLockModes) {
       if (onLocked.neverWaits()) {
-        throw SqlException.notSupported("NOWAIT or SKIP LOCKED during an upgrade")
-            .withHint("Run 'isochrone upgrade finalize'.");
+        throw FormatChecks.notSupported(
+            owner.context.node().controllers().hasControllers(), "NOWAIT or SKIP LOCKED");
       }
       return Lists.transform(get(keys, Guard.LOCK), LockedRow::held);
     }

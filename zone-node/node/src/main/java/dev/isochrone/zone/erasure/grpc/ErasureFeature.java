@@ -176,7 +176,9 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
       return Optional.of(
           Refusal.of(
               RefusalCode.NOT_SUPPORTED,
-              "servers may still go back to 0.2.0, which can't erase rows. Upgrade all servers, then run 'isochrone upgrade finalize'"));
+              node.controllers().hasControllers()
+                  ? "servers may still go back to 0.2.0, which can't erase rows. Upgrade all servers, then run 'isochrone upgrade finalize'"
+                  : "a cluster without controllers can't erase rows; move the data to one that has them"));
     }
     boolean isChanging =
         directory.relocation(table).isPresent()

@@ -8,6 +8,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.access.AccessChange;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.directory.AccessDirectoryClient;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.store.TableChange;
 import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.zone.feature.NodeParts;
@@ -68,7 +69,10 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
 
   @Override
   public int reserveTableId(Waiter waiter) {
-    LoadCommit.require(FormatFeature.STAGED_COMMITS.isOn(node.formatLevel()));
+    if (!FormatFeature.STAGED_COMMITS.isOn(node.formatLevel())) {
+      throw FormatChecks.notSupported(
+          node.controllers().hasControllers(), "this migration or large transaction");
+    }
     Integer spare = reservedIds.poll();
     if (spare != null) {
       return spare;
