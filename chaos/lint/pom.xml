@@ -21,16 +21,67 @@
     <lint.files>${lint.modules}/src/*/java/**/*.java</lint.files>
   </properties>
 
-  <!-- The product, and all libraries of tests. -->
+  <!--
+    Only modules that are built early, and the libraries of the later ones and of tests. So the linters use the processor
+    while the tests of nodes and of the command wait for their servers.
+  -->
   <dependencies>
     <dependency>
       <groupId>dev.isochrone</groupId>
-      <artifactId>isochrone-cli</artifactId>
+      <artifactId>isochrone-zone-partition</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.isochrone</groupId>
+      <artifactId>isochrone-backup</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.isochrone</groupId>
       <artifactId>isochrone-hlc</artifactId>
       <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>org.checkerframework</groupId>
+      <artifactId>checker-qual</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jline</groupId>
+      <artifactId>jline-reader</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jline</groupId>
+      <artifactId>jline-terminal</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>jul-to-slf4j</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>me.tongfei</groupId>
+      <artifactId>progressbar</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>eu.rekawek.toxiproxy</groupId>
+      <artifactId>toxiproxy-java</artifactId>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
@@ -130,4 +181,22 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The sources of some modules need the classes of the others. -->
+      <id>some-modules</id>
+      <activation>
+        <property>
+          <name>lint.modules</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.isochrone</groupId>
+          <artifactId>isochrone-cli</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
