@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Erasures and clients tell tables apart, whatever their names. All tests share one backup. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("full")
+@Tag("ci")
 class TableIdentityTest {
   private SecuredCluster cluster;
   private IsochroneClient client;
@@ -109,6 +109,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void restore_afterErasuresInRestoredTableAndNamesake_obeysOnlyTheFirst() throws Exception {
     sql.run("DROP TABLE again");
     cluster.administer(restore("again --as replacement"));
@@ -121,6 +122,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void erase_inCopyBesideItsOriginal_namesAndSparesTheOriginal() throws Exception {
     cluster.administer(restore("copied --as scratch"));
     int predecessor = idOf("copied");
@@ -134,6 +136,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void restore_continuedAfterErasureInTheOriginal_isRefused() throws Exception {
     sql.run("ALTER TABLE resumed RENAME TO original");
     cluster.administer(restore("resumed"));
@@ -154,6 +157,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void restore_toBeforeThePrimaryKey_followsEachRowToItsLaterKey() throws Exception {
     sql.run("ALTER TABLE leads ADD PRIMARY KEY (id)");
     erase("leads 7");
@@ -163,6 +167,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void restore_toBeforeCastOfTheKey_lacksTheErasedRow() throws Exception {
     sql.run("ALTER TABLE retyped ALTER id TYPE text");
     erase("retyped 7");
@@ -171,6 +176,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void restore_toBeforeComputedKey_needsWaiver_andTakesNoOtherRow() throws Exception {
     sql.run("ALTER TABLE shifted ALTER id TYPE int USING id + 1");
     erase("shifted 8");
@@ -182,6 +188,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void restore_withRecordsOfRelease030_appliesEachToTheTableThatHadTheName() throws Exception {
     recordByName("old", 7);
     backUp();
@@ -197,6 +204,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void restore_toMomentWithIndexViewAndChildren_hasErasedValuesInNone() throws Exception {
     sql.run(
         "DROP MATERIALIZED VIEW mails, heads",
@@ -228,6 +236,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void erase_withoutGrantOnAChild_isRefused() throws Exception {
     sql.run(
         "CREATE TABLE patrons (id int PRIMARY KEY, name text UNIQUE)",
@@ -247,6 +256,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void erase_viewThatCallsAFunction_refreshesWithTheCallersRights() throws Exception {
     sql.run(
         "CREATE TABLE guests (id int PRIMARY KEY)",
@@ -283,6 +293,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void undropOfRowsAndColumn_afterErasures_bringsNothingErased() throws Exception {
     sql.run(
         "CREATE TABLE notes (id int PRIMARY KEY, body text)",
@@ -312,6 +323,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void listDropped_sequenceOfATableWithALongWindow_showsTheEndOfThatWindow() throws Exception {
     sql.run(
         "CREATE TABLE lasting (id serial)",
@@ -332,6 +344,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void get_fromDroppedTable_isRefusedToReaderOfAllTables() throws Exception {
     createWithRows("gone");
     var get =
@@ -351,6 +364,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void undrop_ofPlainTableWhoseSuccessorErasedRows_isRefused() throws Exception {
     cluster.administer("table create plain --key id:int64 --pinned eu-west", "put plain 7 {}");
     int id = idOf("plain");
@@ -361,6 +375,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void setFollowUsers_afterTablesSwappedNames_changesTheNamedTable() throws Exception {
     createWithRows("east");
     createWithRows("west");
@@ -373,6 +388,7 @@ class TableIdentityTest {
   }
 
   @Test
+  @Tag("full")
   void scan_tableIsReplacedBetweenTwoDomains_doesNotContinueInTheNewOne() throws Exception {
     String create = "table create split --key region,id --residency by-home";
     cluster.administer(

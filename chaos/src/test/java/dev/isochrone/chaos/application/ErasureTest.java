@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Erasures and subjects on related tables. Each value of the erased customer contains "secret". */
-@Tag("full")
+@Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ErasureTest {
   private static final String VALUES =
@@ -130,6 +130,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void restore_childrenDeletedBeforeTheHistory_leavesThemOut() throws Exception {
     fill();
     HlcTimestamp before = backUp();
@@ -146,6 +147,7 @@ class ErasureTest {
   }
 
   @ParameterizedTest
+  @Tag("full")
   @ValueSource(booleans = {false, true})
   void restore_detachedChildren_hasNullsInRowsAndIndexes(boolean isSpread) throws Exception {
     sql.run(
@@ -168,6 +170,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void restore_peerWithAMandatoryKey_isNotLeftOut() throws Exception {
     sql.run(
         "CREATE TABLE staff (id int PRIMARY KEY, name text UNIQUE, boss int NOT NULL REFERENCES staff)",
@@ -179,6 +182,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_keyWithATenant_detachesWithinTheTenant() throws Exception {
     sql.run(
         "CREATE TABLE users (tenant int, id int, friend int, PRIMARY KEY (tenant, id), FOREIGN KEY (tenant, friend) REFERENCES users)",
@@ -189,6 +193,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_movedTenant_coversAllHomesButNoRowThatLeftIt() throws Exception {
     spread();
     HlcTimestamp start = Cluster.now();
@@ -210,6 +215,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_globalParentWithManyChildren_isRepeatedAfterEachFailure() throws Exception {
     sql.run("ALTER TABLE customers SET (locality = 'global')");
     HlcTimestamp start = Cluster.now();
@@ -231,6 +237,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_deletedChildrenFillSeveralPages_hidesOnlyItsOwn() throws Exception {
     fill();
     sql.run(
@@ -246,6 +253,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_nodeKilledAfterTheDeletion_isFinishedByARepetition() throws Exception {
     HlcTimestamp start = Cluster.now();
     fill();
@@ -269,6 +277,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_uniqueValueOfTwoRows_hidesOnlyTheErasedOne() throws Exception {
     sql.run(
         "CREATE TABLE users (id numeric PRIMARY KEY, login text, name text); CREATE UNIQUE INDEX ON users (login) INCLUDE (name)",
@@ -284,6 +293,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_optionalKeys_needAChoice() throws Exception {
     fill();
     sql.run(
@@ -301,6 +311,7 @@ class ErasureTest {
   }
 
   @ParameterizedTest
+  @Tag("full")
   @CsvSource({"int, id", "text, handle"})
   void restore_parentWasErasedBeforeItsBackup_needsAWaiver(String type, String column)
       throws Exception {
@@ -325,6 +336,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_unsuitableStatement_changesNothing() throws Exception {
     fill();
     sql.run("EXPLAIN SELECT * FROM erase('customers', 1)", "BEGIN");
@@ -343,6 +355,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void undrop_childDroppedBeforeTheErasure_isRefused() throws Exception {
     fill();
     sql.run(
@@ -351,6 +364,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_multiMasterTable_coversAllRegions() throws Exception {
     run("table create %s.carts --key id:int64 --policy lww").requireDone();
     run("put %s.carts 1 {}").requireDone();
@@ -359,6 +373,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_sameKeyInTwoDomains_sparesTheOtherPerson() throws Exception {
     run("residency create eu --regions eu-west").requireDone();
     run("residency create us --regions us-east").requireDone();
@@ -407,6 +422,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_childThatAFailoverLost_removesItsConflictRecords() throws Exception {
     fill();
     sql.run(
@@ -441,6 +457,7 @@ class ErasureTest {
   }
 
   @ParameterizedTest
+  @Tag("full")
   @ValueSource(booleans = {false, true})
   void eraseSubject_relatedTables_leavesNothingDerived(boolean isSpread) throws Exception {
     Path key = dir.resolve(schema + ".key");

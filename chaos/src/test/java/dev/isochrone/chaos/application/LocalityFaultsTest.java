@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tables with localities under concurrent writers, and after a restore into other regions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("full")
+@Tag("ci")
 class LocalityFaultsTest {
   private Cluster cluster;
   private Sql eu;
@@ -88,6 +88,7 @@ class LocalityFaultsTest {
   }
 
   @Test
+  @Tag("full")
   void put_ofAGlobalRow_waitsForTheFirstReplicaWithoutHoldingItsOwn() throws Exception {
     try (IsochroneClient client = cluster.connect(US)) {
       eu.run("BEGIN", "SELECT FROM products WHERE id = 1 FOR SHARE");
@@ -102,6 +103,7 @@ class LocalityFaultsTest {
   }
 
   @Test
+  @Tag("full")
   void restore_withAMap_givesEachRegionTheHomeOfItsPredecessor(@TempDir Path dir) throws Exception {
     Region north = new Region("north");
     var unused = WrappingKeys.createFile(dir.resolve("key"));

@@ -84,7 +84,6 @@ class NodeConformanceTest {
 
   @ParameterizedTest
   @MethodSource("caseFiles")
-  @Tag("full")
   void cases_onANode_giveTheExpectedAnswers(Path path) throws Exception {
     try (Sql sql = cluster.connectSql(Cluster.EU)) {
       List<String> mismatches =

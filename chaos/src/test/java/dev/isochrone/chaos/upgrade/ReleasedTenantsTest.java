@@ -4,58 +4,99 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.server.encryption.WrappingKeys;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Takes the {@link Tenants} of the latest release, and their backup, through an upgrade. */
+/**
+ * Takes the {@link Tenants} of the latest release, and their backup, through an upgrade. The first
+ * two tests are the stages of one cluster.
+ */
 @Tag("ci")
 @Tag("processes")
 @Timeout(900)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // createWithRelease sets the fields.
 class ReleasedTenantsTest {
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private Path dir;
+  private ReleasedCluster cluster;
+  private Tenants tenants;
+
+  @BeforeAll
+  void createWithRelease(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path dir) throws Exception {
+    cluster = createCluster(dir);
+    tenants = new Tenants(cluster);
+    tenants.create();
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  /** Statements and commits travel between a region of the release and one of this build. */
+  @Order(1)
+  @Test
+  void rollingUpgrade_ofOneRegionAndBack_keepsTenantsUsable() throws Exception {
+    cluster.upgrade("eu-west-controller");
+    cluster.upgrade("eu-west-a");
+    tenants.addChildTable("drafts");
+    tenants.verify();
+
+    cluster.downgrade("eu-west-a");
+    cluster.downgrade("eu-west-controller");
+    tenants.verify();
+    tenants.verifyChildTable("drafts");
+  }
 
   /**
    * At the kill, us-east has written its half of the move, and eu-west has only prepared its half.
    */
+  @Order(2)
   @Test
   void start_afterKillDuringMove_completesItAndUsesAllObjects() throws Exception {
-    try (ReleasedCluster cluster = createCluster("cluster")) {
-      Tenants tenants = new Tenants(cluster);
-      tenants.create();
-      Debugger node = cluster.debug("eu-west-a");
-      try (Sql sql = cluster.connectSql(Tenants.EU)) {
-        sql.run(Tenants.move("bob", Tenants.EU));
-        var move =
-            node.runUntil(
-                "coordinator.Commit#decide", () -> sql.start(Tenants.move("bob", Tenants.US)));
 
-        cluster.killAndUpgrade();
+    Debugger node = cluster.debug("eu-west-a");
+    try (Sql sql = cluster.connectSql(Tenants.EU)) {
+      sql.run(Tenants.move("bob", Tenants.EU));
+      var move =
+          node.runUntil(
+              "coordinator.Commit#decide", () -> sql.start(Tenants.move("bob", Tenants.US)));
 
-        assertThat(move.get()).as("a lost connection").isEqualTo("08006");
-      }
-      tenants.verify();
-      cluster.finalizeUpgrade();
-      tenants.verify();
-      tenants.addChildTable("notes");
+      cluster.killAndUpgrade();
+
+      assertThat(move.get()).as("a lost connection").isEqualTo("08006");
     }
+    tenants.verify();
+    cluster.finalizeUpgrade();
+    tenants.verify();
+    tenants.addChildTable("notes");
   }
 
   /** The backup has one move in its scan, and the opposite move in its feed. */
   @Tag("full")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void restore_backupOfReleaseIntoEmptyCluster_usesAllObjects(boolean isFinal) throws Exception {
+  void restore_backupOfReleaseIntoEmptyCluster_usesAllObjects(
+      boolean isFinal, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path dir) throws Exception {
     String place = dir.resolve("backup").toString();
     String key = WrappingKeys.createFile(dir.resolve("key")).toString();
-    try (ReleasedCluster source = createCluster("source");
+    try (ReleasedCluster source = createCluster(dir.resolve("source"));
         Sql sql = source.connectSql()) {
       new Tenants(source).create();
       for (String home : List.of(Tenants.EU, Tenants.US)) {
@@ -65,7 +106,7 @@ class ReleasedTenantsTest {
                 "backup", "run", "--once", "--to", place, "--key", key, "--timeout", "60");
       }
     }
-    try (ReleasedCluster target = createCluster("target")) {
+    try (ReleasedCluster target = createCluster(dir.resolve("target"))) {
       target.killAndUpgrade();
       if (isFinal) {
         target.finalizeUpgrade();
@@ -73,13 +114,13 @@ class ReleasedTenantsTest {
 
       String unused = target.command("restore", "--from", place, "--key", key, "--timeout", "60");
 
-      Tenants tenants = new Tenants(target);
-      tenants.verify();
-      tenants.addChildTable("notes");
+      Tenants restored = new Tenants(target);
+      restored.verify();
+      restored.addChildTable("notes");
     }
   }
 
-  private ReleasedCluster createCluster(String name) throws Exception {
-    return ReleasedCluster.create(Release.latest(), dir.resolve(name), Tenants.ZONES);
+  private static ReleasedCluster createCluster(Path dir) throws Exception {
+    return ReleasedCluster.create(Release.latest(), dir, Tenants.ZONES);
   }
 }

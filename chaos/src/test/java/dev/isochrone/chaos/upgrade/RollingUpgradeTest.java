@@ -138,26 +138,6 @@ class RollingUpgradeTest {
     }
   }
 
-  /** Statements and commits travel between a region of the release and one of this build. */
-  @Test
-  void upgrade_ofOneRegionAndBack_keepsTenantsUsable() throws Exception {
-    try (ReleasedCluster cluster =
-        ReleasedCluster.create(Release.latest(), dir.resolve("cluster"), Tenants.ZONES)) {
-      Tenants tenants = new Tenants(cluster);
-      tenants.create();
-
-      cluster.upgrade("eu-west-controller");
-      cluster.upgrade("eu-west-a");
-      tenants.addChildTable("notes");
-      tenants.verify();
-
-      cluster.downgrade("eu-west-a");
-      cluster.downgrade("eu-west-controller");
-      tenants.verify();
-      tenants.verifyChildTable("notes");
-    }
-  }
-
   @Test
   void upgrade_fromFirstReleaseAndBackAndToItsEnd_answersAllRequestsAndKeepsAllRows()
       throws Exception {
