@@ -134,7 +134,7 @@ measure_kill() {
     sleep 7
     endpoint=$(sed -n 's/.* serves clients at \([^,]*\),.*/\1/p' "kill$round/eu-west-a/log")
     leader=$("$isochrone" status --endpoints "$endpoint" | awk '$4 == "leader" { print $1 }')
-    kill -9 "$(pgrep -f -- "$PWD/kill$round/$leader/node.yaml")"
+    kill -9 "$(cut -d ' ' -f 1 "kill$round/$leader/pid")"
     wait $!
     rm -r "kill$round"
   done

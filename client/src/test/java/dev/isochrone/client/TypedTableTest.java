@@ -17,7 +17,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests how rows become keys and documents. {@code CallerRegionTest} has the requests. */
+/** Tests how rows become keys and documents. {@code CallerRegionCases} has the requests. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TypedTableTest {
   private static final Key KEY = Key.of("FR", 7);

@@ -1,7 +1,9 @@
 package dev.isochrone.local;
 
+import dev.isochrone.client.ClientConfig;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
@@ -40,22 +42,26 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs zone nodes in this JVM, with a fixed directory or with controllers. Servers can be started
+ * Runs zone nodes in this JVM, with controllers or with a fixed directory. Servers can be started
  * and stopped one by one or by region. Thread-safe; {@link #close} waits for a start.
  */
 public final class InProcessCluster implements AutoCloseable {
   private static final int CLUSTER_ID_BYTES = 16;
   private static final String ID_FILE = "cluster.id";
+  private static final long LOOK_AGAIN_MILLIS = 10;
 
   /**
    * All nodes share one cache. RAM disks are allowed, because temporary directories are often in
@@ -104,6 +110,21 @@ public final class InProcessCluster implements AutoCloseable {
   public interface NodeOverrides {
     /** No differences. */
     NodeOverrides NONE = (node, directory) -> directory;
+
+    /** Changes only the settings of nodes. */
+    static NodeOverrides ofSettings(UnaryOperator<ZoneNodeConfig> change) {
+      return new NodeOverrides() {
+        @Override
+        public Directory directory(NodeId node, Directory directory) {
+          return directory;
+        }
+
+        @Override
+        public ZoneNodeConfig settings(ZoneNodeConfig defaults) {
+          return change.apply(defaults);
+        }
+      };
+    }
 
     /** Returns the directory for this node. The node's own address in it must not change. */
     Directory directory(NodeId node, Directory directory);
@@ -162,20 +183,14 @@ public final class InProcessCluster implements AutoCloseable {
   }
 
   /**
-   * Starts all nodes, with a fixed directory.
+   * Starts all nodes with a fixed directory. Such a cluster stays at an old format level.
    *
    * @param onFailure called when a node's replica has stopped after an unrecoverable error; on any
    *     thread
    * @throws IOException a port is taken or the disk can't be written; all started nodes are stopped
    *     again
    */
-  public static InProcessCluster start(
-      InProcessClusterConfig config, BiConsumer<NodeId, Throwable> onFailure) throws IOException {
-    return start(config, NodeOverrides.NONE, onFailure);
-  }
-
-  /** Starts all nodes, with settings that differ by node. */
-  public static InProcessCluster start(
+  public static InProcessCluster startWithoutControllers(
       InProcessClusterConfig config,
       NodeOverrides overrides,
       BiConsumer<NodeId, Throwable> onFailure)
@@ -231,6 +246,14 @@ public final class InProcessCluster implements AutoCloseable {
   public Address sqlAddress(NodeId id) {
     Endpoint client = entryOf(id).client();
     return NodeFile.Sql.beside(new Address(client.host(), client.port())).listen();
+  }
+
+  /** Returns a client configuration with all nodes. */
+  public ClientConfig clientConfig() {
+    ClientConfig plain =
+        ClientConfig.forEndpoints(
+            nodes().stream().map(id -> entryOf(id).client().address()).toArray(String[]::new));
+    return certificates.map(LocalCertificates::ofClient).map(plain::withTls).orElse(plain);
   }
 
   /** Returns the certificates; empty if the cluster does not use TLS. */
@@ -389,6 +412,17 @@ public final class InProcessCluster implements AutoCloseable {
   /** Returns whether every partition of every region has a running leader that accepts writes. */
   public boolean hasLeaders() {
     return directory.regions().values().stream().allMatch(this::hasLeaders);
+  }
+
+  /** Waits until the cluster {@link #hasLeaders()}. */
+  public void awaitLeaders(Duration timeout) throws IOException, InterruptedException {
+    TimeLimit deadline = TimeLimit.in(timeout, Ticker.system());
+    while (!hasLeaders()) {
+      if (deadline.isExpired()) {
+        throw new IOException("a partition has no leader after " + timeout.toSeconds() + " s");
+      }
+      boolean unused = new CountDownLatch(1).await(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   private boolean hasLeaders(RegionEntry region) {

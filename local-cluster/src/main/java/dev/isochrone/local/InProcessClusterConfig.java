@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * @param portBase node i, in the order of regions and zones, listens on port {@code portBase + 10
  *     i} for clients, and on the following ports for servers, Raft, HTTP and SQL
  * @param regions zones by region, with one node per zone
- * @param tables the tables of the directory
+ * @param tables the tables, without controllers
  * @param regionSettings partitions, residency domains and coordinates of the regions
  * @param tls whether all ports use TLS; the certificates are created in {@code dir/tls} at the
  *     first start
@@ -45,25 +45,29 @@ public record InProcessClusterConfig(
    * Partitions, residency domains and coordinates of regions.
    *
    * @param partitions number of partitions by region; one for regions without an entry
-   * @param domains the residency domains
+   * @param replicas number of replicas by region, where not every node has all partitions
+   * @param domains the residency domains, without controllers
    * @param coordinates the coordinates by region
    */
   public record RegionSettings(
       Map<Region, Integer> partitions,
+      Map<Region, Integer> replicas,
       List<ResidencyDomain> domains,
       Map<Region, Coordinates> coordinates) {
     /** One partition in each region, no residency domains and no coordinates. */
-    public static final RegionSettings PLAIN = new RegionSettings(Map.of(), List.of(), Map.of());
+    public static final RegionSettings PLAIN =
+        new RegionSettings(Map.of(), Map.of(), List.of(), Map.of());
 
     public RegionSettings {
       partitions = Map.copyOf(partitions);
+      replicas = Map.copyOf(replicas);
       domains = List.copyOf(domains);
       coordinates = Map.copyOf(coordinates);
     }
 
     /** Returns the plain settings with another number of partitions in one region. */
     public static RegionSettings partitioned(Region region, int count) {
-      return new RegionSettings(Map.of(region, count), List.of(), Map.of());
+      return new RegionSettings(Map.of(region, count), Map.of(), List.of(), Map.of());
     }
   }
 
@@ -71,6 +75,7 @@ public record InProcessClusterConfig(
     regions = Collections.unmodifiableSortedMap(new TreeMap<>(regions));
     tables = List.copyOf(tables);
     requireKnown(regionSettings.partitions().keySet(), regions.keySet());
+    requireKnown(regionSettings.replicas().keySet(), regions.keySet());
     requireKnown(regionSettings.coordinates().keySet(), regions.keySet());
     int nodes = regions.values().stream().mapToInt(List::size).sum();
     if (nodes < 1 || regions.values().stream().anyMatch(List::isEmpty)) {

@@ -17,6 +17,7 @@ import dev.isochrone.region.grpc.ClusterInitializer;
 import dev.isochrone.region.load.BalanceConfig;
 import dev.isochrone.region.load.ScaleConfig;
 import dev.isochrone.server.GrowingPause;
+import dev.isochrone.server.config.CoordinatesPart;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
@@ -82,9 +83,9 @@ final class InProcessControllers {
           new FoundingFile.RegionPart(
               /* witness= */ null,
               entry.layout().partitions().size(),
-              /* replicas= */ entry.nodes().size(),
-              /* nodes= */ null,
-              /* coordinates= */ null,
+              config.regionSettings().replicas().getOrDefault(entry.region(), entry.nodes().size()),
+              entry.nodes().size(),
+              entry.coordinates().map(CoordinatesPart::of).orElse(null),
               new TreeMap<>(Map.of(controllerOf(entry.region()).name(), controller)),
               /* joinedLater= */ null));
     }

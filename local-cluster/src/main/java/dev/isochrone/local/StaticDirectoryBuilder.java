@@ -62,7 +62,10 @@ final class StaticDirectoryBuilder {
         LayoutPlanner.plan(
             nodes.values(),
             config.regionSettings().partitions().getOrDefault(region, 1),
-            LayoutPlanner.REPLICAS_DEFAULT));
+            config
+                .regionSettings()
+                .replicas()
+                .getOrDefault(region, LayoutPlanner.REPLICAS_DEFAULT)));
   }
 
   private static NodeEntry node(Region region, Zone zone, int port) {

@@ -79,12 +79,14 @@ class StaticDirectoryBuilderTest {
         .isThrownBy(
             () ->
                 config(
-                    new RegionSettings(Map.of(), List.of(), Map.of(mars, new Coordinates(0, 0)))));
+                    new RegionSettings(
+                        Map.of(), Map.of(), List.of(), Map.of(mars, new Coordinates(0, 0)))));
   }
 
   private static RegionSettings settings() {
     return new RegionSettings(
         Map.of(EU, 3),
+        Map.of(),
         List.of(new ResidencyDomain(EUROPE, new TreeSet<>(List.of(EU)))),
         Map.of(EU, new Coordinates(53_350_000, -6_260_000)));
   }

@@ -6,13 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.Lists;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.sql.testing.Postgres;
 import dev.isochrone.wire.cluster.PartitionSplit;
@@ -23,12 +20,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,22 +52,7 @@ class LocksThroughFaultsTest {
 
   @BeforeAll
   void start(@TempDir Path dir) throws Exception {
-    SortedMap<Region, List<Zone>> regions =
-        new TreeMap<>(Map.of(EU, List.of(new Zone("a"), new Zone("b"), new Zone("c"))));
-    var config =
-        new InProcessClusterConfig(
-            "locks",
-            dir,
-            FreePorts.baseFor(InProcessCluster.serverCount(regions)),
-            regions,
-            List.of(),
-            RegionSettings.PLAIN,
-            /* tls= */ false);
-    cluster =
-        InProcessCluster.withControllers(
-            config, InProcessCluster.NodeOverrides.NONE, (id, failure) -> failures.add(failure));
-    cluster.start(regions.keySet());
-    await().atMost(DEADLINE).until(cluster::hasLeaders);
+    cluster = ClusterBuilder.in(dir).region(EU, 3).start((id, failure) -> failures.add(failure));
     gateway = cluster.nodes().get(0);
   }
 

@@ -6,14 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.hlc.PhysicalClock;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.local.LocalCertificates;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.certificate.CertificateFiles;
 import dev.isochrone.wire.cluster.ReplicaStatus;
@@ -25,11 +21,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -51,8 +44,11 @@ class RevokedNodeTest implements InProcessCluster.NodeOverrides {
     publish(files.revoke(List.of(), Instant.now()), NODES);
     Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     try (InProcessCluster cluster =
-        InProcessCluster.withControllers(config(), this, (node, cause) -> failures.add(cause))) {
-      cluster.start(List.of(EU));
+        ClusterBuilder.in(dir)
+            .region(EU, 3)
+            .tls()
+            .overrides(this)
+            .start((node, cause) -> failures.add(cause))) {
       NodeId revoked = awaitLeader(cluster, NODES);
       await()
           .atMost(DEADLINE)
@@ -75,19 +71,6 @@ class RevokedNodeTest implements InProcessCluster.NodeOverrides {
       await().atMost(DEADLINE).until(() -> applied(cluster, revoked) >= reached);
     }
     assertThat(failures).isEmpty();
-  }
-
-  private InProcessClusterConfig config() throws Exception {
-    SortedMap<Region, List<Zone>> regions =
-        new TreeMap<>(Map.of(EU, Stream.of("a", "b", "c").map(Zone::new).toList()));
-    return new InProcessClusterConfig(
-        "test",
-        dir,
-        FreePorts.baseFor(InProcessCluster.serverCount(regions)),
-        regions,
-        List.of(),
-        RegionSettings.PLAIN,
-        /* tls= */ true);
   }
 
   private void publish(Path list, List<NodeId> nodes) throws Exception {

@@ -8,16 +8,12 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
-import dev.isochrone.model.NodeId;
+import dev.isochrone.local.InProcessCluster.NodeOverrides;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.certificate.Authority;
 import dev.isochrone.server.certificate.CertificateFiles;
@@ -30,7 +26,6 @@ import dev.isochrone.wire.grpc.TlsContexts;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.wire.tls.TlsConfig;
 import dev.isochrone.zone.config.SecurityConfig;
-import dev.isochrone.zone.config.ZoneNodeConfig;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,8 +39,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
@@ -62,7 +55,7 @@ public final class SecuredCluster implements AutoCloseable {
 
   private final Path dir;
   private final InProcessCluster servers;
-  private final Directory plan;
+
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
   /** What a command has printed on both streams, and its exit code. */
@@ -75,40 +68,21 @@ public final class SecuredCluster implements AutoCloseable {
 
   SecuredCluster(Path dir, UnaryOperator<SecurityConfig> security, Set<Region> withScram)
       throws IOException, InterruptedException {
-    SortedMap<Region, List<Zone>> regions =
-        new TreeMap<>(Map.of(EU, List.of(new Zone("a")), US, List.of(new Zone("a"))));
-    InProcessClusterConfig config =
-        new InProcessClusterConfig(
-            "secured",
-            dir,
-            FreePorts.baseFor(InProcessCluster.serverCount(regions)),
-            regions,
-            List.of(),
-            RegionSettings.PLAIN,
-            /* tls= */ true);
     this.dir = dir;
-    this.plan = InProcessCluster.plan(config);
     this.servers =
-        InProcessCluster.withControllers(
-            config,
-            new InProcessCluster.NodeOverrides() {
-              @Override
-              public Directory directory(NodeId node, Directory directory) {
-                return directory;
-              }
-
-              @Override
-              public ZoneNodeConfig settings(ZoneNodeConfig node) {
-                return node.with(
-                    draft -> {
-                      draft.security = security.apply(node.security());
-                      draft.usesScram = withScram.contains(node.region());
-                    });
-              }
-            },
-            (id, failure) -> failures.add(failure));
-    servers.start(regions.keySet());
-    await().atMost(DEADLINE).until(servers::hasLeaders);
+        ClusterBuilder.in(dir)
+            .region(EU, 1)
+            .region(US, 1)
+            .tls()
+            .overrides(
+                NodeOverrides.ofSettings(
+                    node ->
+                        node.with(
+                            draft -> {
+                              draft.security = security.apply(node.security());
+                              draft.usesScram = withScram.contains(node.region());
+                            })))
+            .start((id, failure) -> failures.add(failure));
   }
 
   InProcessCluster servers() {
@@ -116,7 +90,7 @@ public final class SecuredCluster implements AutoCloseable {
   }
 
   public NodeEntry node(Region region) {
-    return plan.region(region).orElseThrow().nodes().values().iterator().next();
+    return servers.directory().region(region).orElseThrow().nodes().values().iterator().next();
   }
 
   /** Creates {@code orders}, whose rows of FR are at home in eu-west and those of US in us-east. */

@@ -3,23 +3,16 @@ package dev.isochrone.chaos.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.wire.grpc.Address;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,24 +36,12 @@ class SqlFailureTest {
   @Test
   void transfers_whileEachNodeIsKilledInTurn_keepTheTotalAndTheIndex(@TempDir Path dir)
       throws Exception {
-    SortedMap<Region, List<Zone>> regions =
-        new TreeMap<>(
-            Map.of(SecuredCluster.EU, List.of(new Zone("a"), new Zone("b"), new Zone("c"))));
-    var config =
-        new InProcessClusterConfig(
-            "bank",
-            dir,
-            FreePorts.baseFor(InProcessCluster.serverCount(regions)),
-            regions,
-            List.of(),
-            RegionSettings.PLAIN,
-            /* tls= */ false);
+
     Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     try (InProcessCluster cluster =
-        InProcessCluster.withControllers(
-            config, InProcessCluster.NodeOverrides.NONE, (id, failure) -> failures.add(failure))) {
-      cluster.start(regions.keySet());
-      await().atMost(DEADLINE).until(cluster::hasLeaders);
+        ClusterBuilder.in(dir)
+            .region(SecuredCluster.EU, 3)
+            .start((id, failure) -> failures.add(failure))) {
       List<Address> nodes = cluster.nodes().stream().map(cluster::sqlAddress).toList();
       try (Sql sql = connect(nodes.get(0))) {
         sql.run(

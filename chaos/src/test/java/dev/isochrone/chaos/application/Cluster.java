@@ -12,10 +12,8 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
@@ -36,7 +34,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -138,20 +135,12 @@ final class Cluster implements AutoCloseable {
       UnaryOperator<ZoneNodeConfig> settings)
       throws IOException, InterruptedException {
     overrides.settings = settings;
-    Set<Region> regions = zones.keySet();
-    var config =
-        new InProcessClusterConfig(
-            "application",
-            dir,
-            FreePorts.baseFor(InProcessCluster.serverCount(zones)),
-            zones,
-            List.of(),
-            new RegionSettings(Maps.toMap(regions, any -> partitions), List.of(), Map.of()),
-            /* tls= */ false);
     servers =
-        InProcessCluster.withControllers(config, overrides, (id, failure) -> failures.add(failure));
-    servers.start(regions);
-    patiently().until(servers::hasLeaders);
+        ClusterBuilder.in(dir)
+            .regions(zones)
+            .partitions(partitions)
+            .overrides(overrides)
+            .start((id, failure) -> failures.add(failure));
   }
 
   static ConditionFactory patiently() {

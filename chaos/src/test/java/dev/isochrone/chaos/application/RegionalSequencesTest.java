@@ -6,22 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.IsochroneClient;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.server.encryption.WrappingKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,21 +108,7 @@ class RegionalSequencesTest {
 
   @Test
   void insert_throughThreeNodesThatDieInTurn_getsAscendingIds(@TempDir Path dir) throws Exception {
-    var zones = new TreeMap<>(Map.of(EU, List.of(new Zone("a"), new Zone("b"), new Zone("c"))));
-    var config =
-        new InProcessClusterConfig(
-            "sequences",
-            dir,
-            FreePorts.baseFor(InProcessCluster.serverCount(zones)),
-            zones,
-            List.of(),
-            new RegionSettings(Map.of(EU, 1), List.of(), Map.of()),
-            /* tls= */ false);
-    try (var servers =
-        InProcessCluster.withControllers(
-            config, InProcessCluster.NodeOverrides.NONE, (id, failure) -> {})) {
-      servers.start(Set.of(EU));
-      Cluster.patiently().until(servers::hasLeaders);
+    try (var servers = ClusterBuilder.in(dir).region(EU, 3).start((id, failure) -> {})) {
       try (Sql sql = Sql.connect(servers.sqlAddress(servers.nodes().get(0)), "user=postgres")) {
         sql.run("CREATE TABLE t (id serial PRIMARY KEY) WITH (locality = 'by-row')");
       }

@@ -13,21 +13,20 @@ import dev.isochrone.api.v1.TransactionsGrpc;
 import dev.isochrone.cli.bench.BenchTable;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
-import dev.isochrone.local.FreePorts;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.local.NodeCommandLine;
-import dev.isochrone.local.deployment.ChildProcessCluster;
-import dev.isochrone.model.NodeId;
+import dev.isochrone.local.deployment.LocalDeployment;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.placement.Layout;
 import dev.isochrone.wire.RefusalWire;
+import dev.isochrone.wire.grpc.Address;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusException;
@@ -37,9 +36,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -49,22 +48,23 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Kills each role of a commit at each of its steps, with {@code kill -9}. A step is too short to be
  * hit from outside, so the nodes run with {@link MutatedClass#CALLS_STOP}.
  *
  * <p>The primary's region has three nodes, so another one takes over. The deputy and the
- * coordinator have a region of one node each, and start again from their disks.
+ * coordinator have a region of one node each, and start again from their disks. The commit writes
+ * two partitions in the deputy's region, so that the deputy passes the decision on.
+ *
+ * <p>{@code -Dsteps=REGEX} selects steps.
  */
 @Tag("full")
 @Tag("processes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 class CommitKillsTest {
-  private static final List<KeyForm> KEYS =
-      List.of(new KeyForm.Text("ap-south/1"), new KeyForm.Text("eu-west/1"));
 
   /** The moments at which a leader gets a call, and at which it has applied it but not answered. */
   enum Step {
@@ -78,6 +78,8 @@ class CommitKillsTest {
     AFTER_COMMIT("after Commit in ap-south"),
     BEFORE_DEPUTY_COMMITS("before Commit in eu-west"),
     AFTER_DEPUTY_COMMITS("after Commit in eu-west"),
+    BEFORE_DEPUTY_TELLS_ITS_REGION("before Decide in eu-west"),
+    AFTER_DEPUTY_TELLS_ITS_REGION("after Decide in eu-west"),
     BEFORE_DECIDE("before Decide in ap-south"),
     AFTER_DECIDE("after Decide in ap-south"),
     BEFORE_FORGET("before Forget in ap-south"),
@@ -98,8 +100,9 @@ class CommitKillsTest {
   }
 
   private Path stops;
-  private ChildProcessCluster cluster;
+  private LocalDeployment cluster;
   private IsochroneClient client;
+  private List<String> keys;
   private long value;
 
   @BeforeAll
@@ -109,79 +112,91 @@ class CommitKillsTest {
         InstalledServers.program()
             .withClassPath(MutatedClass.CALLS_STOP.classPath(dir))
             .with("-Dstops=" + stops);
-    List<Zone> one = List.of(new Zone("a"));
-    List<Zone> three = List.of(new Zone("a"), new Zone("b"), new Zone("c"));
     cluster =
-        ChildProcessCluster.start(
-            new InProcessClusterConfig(
-                "kills",
-                dir.resolve("cluster"),
-                FreePorts.baseFor(5),
-                new TreeMap<>(Map.of(AP_SOUTH, three, EU_WEST, one, US_EAST, one)),
-                List.of(BenchTable.accounts()),
-                RegionSettings.PLAIN,
-                /* tls= */ false),
-            stopping);
+        ClusterBuilder.in(dir.resolve("cluster"))
+            .region(AP_SOUTH, 3)
+            .region(EU_WEST, 1)
+            .region(US_EAST, 1)
+            .partitions(2)
+            .tables(BenchTable.accounts())
+            .startProcesses(stopping, InstalledServers.program());
     client =
-        IsochroneClient.connect(cluster.clientConfig(US_EAST).withTimeout(Duration.ofMinutes(1)));
+        IsochroneClient.connect(
+            cluster.clientConfig().withRegion(US_EAST).withTimeout(Duration.ofMinutes(1)));
+    keys = List.of("ap-south/1", keyInEurope(0), keyInEurope(1));
+  }
+
+  private String keyInEurope(int partition) throws RefusedException {
+    Layout layout = client.directory().region(EU_WEST).orElseThrow().layout();
+    for (int id = 0; ; id++) {
+      String key = "eu-west/" + id;
+      if (layout.owner(client.table("bench_accounts").locate(key).slot()).id() == partition) {
+        return key;
+      }
+    }
   }
 
   @AfterAll
-  void stop() {
-    cluster.close();
+  void stop() throws Exception {
+    cluster.kill(cluster.serverNames());
     client.close();
   }
 
+  static Stream<Step> steps() {
+    String selected = System.getProperty("steps", ".*");
+    return Stream.of(Step.values()).filter(step -> step.name().matches(selected));
+  }
+
   @ParameterizedTest
-  @EnumSource(Step.class)
+  @MethodSource("steps")
   void coordinator_killed_leavesAllOrNothing(Step step) throws Exception {
     killAt(step, US_EAST);
   }
 
   @ParameterizedTest
-  @EnumSource(Step.class)
+  @MethodSource("steps")
   void leaderOfPrimary_killed_leavesAllOrNothing(Step step) throws Exception {
     killAt(step, AP_SOUTH);
   }
 
   @ParameterizedTest
-  @EnumSource(Step.class)
+  @MethodSource("steps")
   void leaderOfDeputy_killed_leavesAllOrNothing(Step step) throws Exception {
     killAt(step, EU_WEST);
   }
 
   private void killAt(Step step, Region region) throws Exception {
     Table table = client.table("bench_accounts");
+    List<KeyForm> rows = Lists.transform(keys, KeyForm.Text::new);
     long before = ++value;
     long after = ++value;
     client.transact(
         tx -> {
-          for (KeyForm key : KEYS) {
+          for (KeyForm key : rows) {
             tx.put(table, key, Document.of(Map.of("value", before)));
           }
         });
     awaitNoTransactions();
-    List<NodeId> victim =
-        List.copyOf(Objects.requireNonNull(cluster.awaitLeaders().get(region)).values());
+    List<String> victim = Leaders.await(cluster, region);
     Files.createFile(stops.resolve(step.file));
+    Address gateway = cluster.file().part(US_EAST).nodes().values().iterator().next().client();
     ManagedChannel coordinator =
-        ManagedChannelBuilder.forTarget(cluster.clientConfig(US_EAST).endpoints().get(0).toString())
-            .usePlaintext()
-            .build();
+        ManagedChannelBuilder.forTarget(gateway.toString()).usePlaintext().build();
     Answer answer;
     try {
       var stream = TransactionsGrpc.newBlockingV2Stub(coordinator).run();
-      stream.write(writeBoth(after));
+      stream.write(writeAll(after));
       await().until(() -> Files.exists(stops.resolve("stopped")));
 
       cluster.kill(victim);
       Files.delete(stops.resolve("stopped"));
       if (region.equals(US_EAST)) { // The others must unlock the rows without the coordinator.
-        for (KeyForm key : KEYS) {
+        for (KeyForm key : rows) {
           ReadAnswer unused = table.get(key, Consistency.STRONG);
         }
       }
       cluster.start(victim);
+      cluster.awaitHealthy(Duration.ofMinutes(1));
 
       answer = answerOf(stream.read());
     } catch (StatusException lost) {
@@ -192,9 +207,9 @@ class CommitKillsTest {
     awaitNoTransactions();
     List<Long> found =
         Lists.transform(
-            client.<List<Optional<Document>>>transactAndGet(tx -> tx.getAllForUpdate(table, KEYS)),
+            client.<List<Optional<Document>>>transactAndGet(tx -> tx.getAllForUpdate(table, rows)),
             row -> row.orElseThrow().getLong("value"));
-    assertThat(found).isIn(List.of(before, before), List.of(after, after));
+    assertThat(found).isIn(List.of(before, before, before), List.of(after, after, after));
     if (answer == Answer.COMMITTED || step.compareTo(Step.AFTER_COMMIT) >= 0) {
       assertThat(found).containsOnly(after);
     }
@@ -204,17 +219,16 @@ class CommitKillsTest {
     }
   }
 
-  private static TransactionRequest writeBoth(long value) throws IOException {
+  private TransactionRequest writeAll(long value) throws IOException {
     String put =
         """
-        statement { put { table: "bench_accounts" key { text: "HOME/1" }
+        statement { put { table: "bench_accounts" key { text: "KEY" }
           document { fields { field { key: "value" value { int64: VALUE } } } } } }
         """
             .replace("VALUE", String.valueOf(value));
     return TextFormat.parse(
         "timeout_millis: 30000 statement { begin {} }"
-            + put.replace("HOME", "ap-south")
-            + put.replace("HOME", "eu-west")
+            + keys.stream().map(key -> put.replace("KEY", key)).collect(Collectors.joining())
             + "statement { commit {} }",
         TransactionRequest.class);
   }

@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.cli.bench.BenchTable;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
-import dev.isochrone.local.FreePorts;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
-import dev.isochrone.local.deployment.ChildProcessCluster;
-import dev.isochrone.model.NodeId;
+import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.request.Consistency;
@@ -20,6 +16,7 @@ import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,31 +72,24 @@ class KillDrillTest {
   @Test
   @Timeout(1_800)
   void kill_underLoad_losesAndRepeatsNoWrite(@TempDir Path dir) throws Exception {
-    try (ChildProcessCluster cluster = start(dir)) {
+    LocalDeployment cluster =
+        BenchTable.cluster(dir)
+            .tables(BenchTable.table())
+            .startProcesses(InstalledServers.program(), InstalledServers.program());
+    try {
       for (int round = 0; round < ROUNDS; round++) {
         Victims victims = Victims.of(round);
         runRound(cluster, victims);
         assertThat(violations(cluster)).as("round %d, %s", round, victims).isEmpty();
       }
+    } finally {
+      cluster.kill(cluster.serverNames());
     }
     assertThat(clients.clientLog().increments()).isNotEmpty();
   }
 
-  private static ChildProcessCluster start(Path dir) throws Exception {
-    return ChildProcessCluster.start(
-        new InProcessClusterConfig(
-            "drill",
-            dir,
-            FreePorts.baseFor(3),
-            BenchTable.regions(),
-            List.of(BenchTable.table()),
-            RegionSettings.PLAIN,
-            /* tls= */ false),
-        InstalledServers.program());
-  }
-
-  private void runRound(ChildProcessCluster cluster, Victims victims) throws Exception {
-    List<NodeId> killed = nodesOf(victims, cluster);
+  private void runRound(LocalDeployment cluster, Victims victims) throws Exception {
+    List<String> killed = nodesOf(victims, cluster);
     try (IsochroneClient client = client(cluster)) {
       clients.start(client);
       try {
@@ -109,6 +99,7 @@ class KillDrillTest {
           awaitWrites(); // The remaining majority continues.
         }
         cluster.start(killed);
+        cluster.awaitHealthy(TIMEOUT);
         awaitWrites();
       } finally {
         clients.stop();
@@ -117,11 +108,11 @@ class KillDrillTest {
     assertThat(clients.exceptions()).isEmpty();
   }
 
-  private List<NodeId> nodesOf(Victims victims, ChildProcessCluster cluster) throws Exception {
-    List<NodeId> nodes = cluster.nodes();
+  private List<String> nodesOf(Victims victims, LocalDeployment cluster) throws Exception {
+    List<String> nodes = cluster.nodes().stream().map(LocalDeployment.Server::name).toList();
     return switch (victims) {
       case ANY_ONE -> List.of(nodes.get(random.nextInt(nodes.size())));
-      case LEADER -> cluster.awaitLeaders().values().stream().map(region -> region.get(0)).toList();
+      case LEADER -> Leaders.await(cluster, BenchTable.HOME);
       case ALL -> nodes;
     };
   }
@@ -131,7 +122,7 @@ class KillDrillTest {
     await().until(() -> clients.acknowledged() >= target || !clients.exceptions().isEmpty());
   }
 
-  private List<String> violations(ChildProcessCluster cluster) throws Exception {
+  private List<String> violations(LocalDeployment cluster) throws Exception {
     ClientLog clientLog = clients.clientLog();
     Map<String, Long> values;
     try (IsochroneClient client = client(cluster)) {
@@ -170,9 +161,13 @@ class KillDrillTest {
     return values;
   }
 
-  private static List<FinalRows.Replica> replicas(ChildProcessCluster cluster) throws Exception {
+  private static List<FinalRows.Replica> replicas(LocalDeployment cluster) throws Exception {
     List<FinalRows.Replica> replicas = new ArrayList<>();
-    for (Outcome<NodeStatus> status : cluster.status().values()) {
+    Collection<Outcome<NodeStatus>> statuses;
+    try (IsochroneClient client = client(cluster)) {
+      statuses = client.status().values();
+    }
+    for (Outcome<NodeStatus> status : statuses) {
       if (status instanceof Outcome.Done<NodeStatus> done) {
         for (ReplicaStatus replica : done.value().replicas()) {
           replicas.add(
@@ -189,9 +184,8 @@ class KillDrillTest {
     return replicas;
   }
 
-  private static IsochroneClient client(ChildProcessCluster cluster) throws Exception {
-    return IsochroneClient.connect(
-        cluster.clientConfig(BenchTable.HOME).withTimeout(Duration.ofSeconds(20)));
+  private static IsochroneClient client(LocalDeployment cluster) throws Exception {
+    return IsochroneClient.connect(cluster.clientConfig().withTimeout(Duration.ofSeconds(20)));
   }
 
   private static ConditionFactory await() {

@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.cli.Main;
 import dev.isochrone.cli.demo.DemoTable;
 import dev.isochrone.cli.output.StandardOutput;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.key.KeyTuple;
@@ -28,10 +25,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,15 +47,14 @@ class AuditCommandsTest {
 
   @Test
   void exportAndVerify_nodeStopsAndIsTamperedWith_resumeAndFindIt() throws Exception {
-    InProcessClusterConfig config = config();
-    endpoint = "127.0.0.1:" + config.portBase();
+
     Path out = dir.resolve("audit.jsonl");
     String cursor = dir.resolve("cursor").toString();
     String[] export = {"export", "--cursor", cursor, "--out", out.toString()};
-    try (InProcessCluster cluster =
-        InProcessCluster.start(config, (id, fault) -> failures.add(fault))) {
+    try (InProcessCluster cluster = twoRegions().start((id, fault) -> failures.add(fault))) {
+      endpoint = cluster.clientConfig().endpoints().get(0).toString();
       NodeId node = cluster.nodes().get(1);
-      Path data = config.dir().resolve(node.name());
+      Path data = dir.resolve("cluster").resolve(node.name());
       cluster.kill(node);
       recordPuts(data, node, "FR/1", "FR/2");
 
@@ -73,7 +67,7 @@ class AuditCommandsTest {
       assertThat(audit(export)).isEqualTo(new Result(0, "", ""));
       List<String> exported = Files.readAllLines(out);
       assertThat(audit(export).code()).isZero();
-      assertThat(Files.readAllLines(out)).isEqualTo(exported).hasSize(7).doesNotHaveDuplicates();
+      assertThat(Files.readAllLines(out)).isEqualTo(exported).hasSize(9).doesNotHaveDuplicates();
       assertThat(audit("verify", "--cluster", "--cursor", cursor, out.toString()).code()).isZero();
       assertThat(audit("export", "--table", "cities", "--key", "FR/2").out().lines())
           .singleElement()
@@ -156,24 +150,17 @@ class AuditCommandsTest {
     return new Result(code, out.toString(), err.toString());
   }
 
-  private InProcessClusterConfig config() throws Exception {
+  private ClusterBuilder twoRegions() {
     TableSpec demo = DemoTable.cities();
     TableSpec.Placement pinned =
         new TableSpec.Placement(
             TableLocality.REGIONAL_BY_TABLE,
             new HomeRule.Pinned(DemoTable.EU_WEST),
             Partitioning.HASH);
-    return new InProcessClusterConfig(
-        "audit",
-        dir.resolve("cluster"),
-        FreePorts.baseFor(2),
-        new TreeMap<>(
-            Map.of(
-                DemoTable.EU_WEST,
-                List.of(new Zone("a")),
-                DemoTable.US_EAST,
-                List.of(new Zone("a")))),
-        List.of(
+    return ClusterBuilder.in(dir.resolve("cluster"))
+        .region(DemoTable.EU_WEST, 1)
+        .region(DemoTable.US_EAST, 1)
+        .tables(
             new TableSpec(
                 demo.id(),
                 demo.name(),
@@ -181,8 +168,6 @@ class AuditCommandsTest {
                 demo.partitionKeyColumns(),
                 demo.columns(),
                 pinned,
-                demo.versions())),
-        RegionSettings.PLAIN,
-        /* tls= */ false);
+                demo.versions()));
   }
 }

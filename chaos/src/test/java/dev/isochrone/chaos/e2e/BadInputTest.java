@@ -28,12 +28,8 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Table;
-import dev.isochrone.hlc.PhysicalClock;
-import dev.isochrone.hlc.Ticker;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
-import dev.isochrone.model.ClusterId;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
@@ -43,16 +39,11 @@ import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ContextToken;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.scan.ScanRange;
-import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.ResidencyDomain;
-import dev.isochrone.zone.boot.ZoneNode;
-import dev.isochrone.zone.config.ZoneNodeConfig;
-import dev.isochrone.zone.sql.grpc.NodeSql;
 import dev.isochrone.zone.store.record.Digest;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -60,7 +51,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -83,30 +73,25 @@ class BadInputTest {
   private static final String LYON = "FR/1";
   private static final int MIB = 1 << 20;
 
-  private Path dir = Path.of("");
-  private ThreeRegionCluster cluster;
+  private RunningCluster cluster;
   private IsochroneClient client;
   private ManagedChannel channel;
   private DataGrpc.DataBlockingStub data;
   private List<Digest> before = List.of();
 
   @BeforeAll
-  void start(@TempDir Path nodes) throws Exception {
-    dir = nodes;
-    List<Zone> zones = List.of(new Zone("a"), new Zone("b"), new Zone("c"));
+  void start(@TempDir Path dir) throws Exception {
     cluster =
-        ThreeRegionCluster.start(
-            dir,
-            new TreeMap<>(Map.of(EU_WEST, zones, US_EAST, List.of(new Zone("a")))),
-            List.of(
-                StrictTables.cities(),
-                StrictTables.people(),
-                StrictTables.notes(),
-                StrictTables.carts()),
-            new RegionSettings(
-                Map.of(),
-                List.of(new ResidencyDomain(StrictTables.EU, new TreeSet<>(List.of(EU_WEST)))),
-                Map.of()));
+        RunningCluster.start(
+            ClusterBuilder.in(dir)
+                .region(EU_WEST, 3)
+                .region(US_EAST, 1)
+                .domain(new ResidencyDomain(StrictTables.EU, new TreeSet<>(List.of(EU_WEST))))
+                .tables(
+                    StrictTables.cities(),
+                    StrictTables.people(),
+                    StrictTables.notes(),
+                    StrictTables.carts()));
     client = cluster.client(EU_WEST);
     channel = channel(followerOfEurope());
     data = DataGrpc.newBlockingStub(channel);
@@ -128,7 +113,7 @@ class BadInputTest {
     GetRequest lyon = GetRequest.newBuilder().setTable("cities").setKey(text(LYON)).build();
     // Unlike the client, a stub does not outwait an election, which a pause of this JVM can cause.
     GetAnswer answer =
-        ThreeRegionCluster.await()
+        RunningCluster.await()
             .pollDelay(Duration.ZERO)
             .ignoreExceptionsMatching(
                 e -> String.valueOf(e.getMessage()).contains("no known leader"))
@@ -397,59 +382,10 @@ class BadInputTest {
   }
 
   @Test
-  void start_portInUse_failsWithPort(@TempDir Path other) {
-    Directory directory = cluster.cluster.directory();
-    NodeEntry node = cluster.nodes(EU_WEST).get(0);
-
-    assertThatThrownBy(() -> start(node.id(), directory, other).close())
-        .isInstanceOf(IOException.class)
-        .hasMessageContaining(":" + node.raft().orElseThrow().port())
-        .hasMessageContaining("stop the process that uses the port, or choose another port");
-  }
-
-  @Test
-  void start_dataDirectoryOfAnotherNodeOrCluster_fails(@TempDir Path other) throws Exception {
-    Directory directory = cluster.cluster.directory();
-    NodeId first = cluster.nodes(EU_WEST).get(0).id();
-    NodeId second = cluster.nodes(EU_WEST).get(1).id();
-    Directory otherCluster =
-        new Directory(
-            1,
-            new Directory.Cluster(new ClusterId("ab".repeat(16)), "another"),
-            directory.regions(),
-            directory.tables(),
-            directory.domains());
-
-    assertThatThrownBy(() -> start(second, directory, dir.resolve(first.name())).close())
-        .isInstanceOf(IOException.class)
-        .hasMessageContaining(first.name())
-        .hasMessageContaining(second.name())
-        .hasMessageContaining("its own data directory");
-    assertThatThrownBy(() -> start(first, otherCluster, dir.resolve(first.name())).close())
-        .isInstanceOf(IOException.class)
-        .hasMessageContaining(directory.cluster().id().hex())
-        .hasMessageContaining("ab".repeat(16));
-  }
-
-  @Test
   void command_noServer_isTemporaryFailure() {
     assertThat(run(3, "get", "cities", LYON, "--endpoints", "127.0.0.1:1", "--timeout", "1"))
         .contains("HOME_UNREACHABLE");
     assertThat(run(2, "get", "cities", LYON, "--endpoints", "nowhere")).contains("--endpoints");
-  }
-
-  private ZoneNode start(NodeId node, Directory directory, Path data) throws IOException {
-    return ZoneNode.start(
-        ZoneNodeConfig.of(node, EU_WEST, data)
-            .with(
-                draft ->
-                    draft.engine =
-                        new ZoneNodeConfig.EngineConfig(
-                            16L << 20, /* allowRamDisk= */ true, /* converts= */ false)),
-        directory,
-        new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()),
-        NodeSql::new,
-        fault -> {});
   }
 
   private void scan(String table, Bytes token) throws RefusedException {

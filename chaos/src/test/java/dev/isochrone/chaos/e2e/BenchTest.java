@@ -8,25 +8,17 @@ import dev.isochrone.cli.Main;
 import dev.isochrone.cli.bench.BenchTable;
 import dev.isochrone.cli.bench.Workload;
 import dev.isochrone.client.Table;
-import dev.isochrone.local.FreePorts;
-import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.wire.cluster.LinkOrder;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Queue;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,28 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 class BenchTest {
   @Test
   void bench_everyWorkload_hasResults(@TempDir Path dir) throws Exception {
-    Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-    InProcessClusterConfig config =
-        new InProcessClusterConfig(
-            "test",
-            dir,
-            FreePorts.baseFor(BenchTable.regions().values().stream().mapToInt(List::size).sum()),
-            BenchTable.regions(),
-            List.of(
-                BenchTable.table(),
-                BenchTable.accounts(),
-                BenchTable.counters(),
-                BenchTable.sql(BenchTable.HOME)),
-            RegionSettings.PLAIN,
-            /* tls= */ false);
     JsonNode report;
-    try (InProcessCluster cluster =
-        InProcessCluster.start(config, (node, fault) -> failures.add(fault))) {
-      ThreeRegionCluster.await().until(cluster::hasLeaders);
-      report = bench("127.0.0.1:" + config.portBase());
+    try (RunningCluster cluster = RunningCluster.start(BenchTable.cluster(dir))) {
+      BenchTable.createAll(cluster.servers.clientConfig(), TableAttributes.DEFAULT);
+      report = bench(cluster.endpoint(BenchTable.HOME));
+      assertThat(cluster.errors()).isEmpty();
     }
-
-    assertThat(failures).isEmpty();
     assertThat(report.get("figures")).hasSize(Workload.values().length);
     assertThat(report.get("total").longValue()).isEqualTo(20_000);
     for (JsonNode figure : report.get("figures")) {
@@ -81,7 +57,7 @@ class BenchTest {
   @Test
   void lag_twoRegions_seesPutsUnlessLinkIsPaused(@TempDir Path dir) throws Exception {
     Region far = new Region("us-east");
-    try (ThreeRegionCluster cluster = start(dir, BenchTable.HOME, far)) {
+    try (RunningCluster cluster = start(dir, BenchTable.HOME, far)) {
       JsonNode linked = lag(cluster, "--lag-to us-east --timeout 60s").at("/runs/0");
       assertThat(linked.get("samples").longValue()).isPositive();
       assertThat(linked.get("unseen").longValue()).isZero();
@@ -98,24 +74,24 @@ class BenchTest {
 
   @Test
   void staleness_singleRegionWithoutWrites_fallsAgain(@TempDir Path dir) throws Exception {
-    try (ThreeRegionCluster cluster = start(dir, BenchTable.HOME)) {
+    try (RunningCluster cluster = start(dir, BenchTable.HOME)) {
       Table table = cluster.client(BenchTable.HOME).table(BenchTable.NAME);
       Callable<Long> staleness =
           () -> table.get("a", Consistency.EVENTUAL).header().staleness().orElseThrow().toMillis();
-      long high = ThreeRegionCluster.await().until(staleness, millis -> millis > 50);
-      ThreeRegionCluster.await().until(staleness, millis -> millis < high);
+      long high = RunningCluster.await().until(staleness, millis -> millis > 50);
+      RunningCluster.await().until(staleness, millis -> millis < high);
     }
   }
 
-  private static ThreeRegionCluster start(Path dir, Region... regions) throws Exception {
-    SortedMap<Region, List<Zone>> zones = new TreeMap<>();
+  private static RunningCluster start(Path dir, Region... regions) throws Exception {
+    ClusterBuilder builder = ClusterBuilder.in(dir).tables(BenchTable.table());
     for (Region region : regions) {
-      zones.put(region, List.of(new Zone("a")));
+      builder.region(region, 1);
     }
-    return ThreeRegionCluster.start(dir, zones, List.of(BenchTable.table()), RegionSettings.PLAIN);
+    return RunningCluster.start(builder);
   }
 
-  private static JsonNode lag(ThreeRegionCluster cluster, String options) throws Exception {
+  private static JsonNode lag(RunningCluster cluster, String options) throws Exception {
     String endpoint = cluster.nodes(BenchTable.HOME).get(0).client().address();
     return run(
         "bench --rate 10 --keys 1 --warm 0s --seconds 1 --repeat 1 -o json --endpoints "

@@ -4,9 +4,8 @@ import static dev.isochrone.cli.demo.DemoTable.EU_WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.table.Cut;
@@ -16,10 +15,7 @@ import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,14 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CutCallsTest {
   @Test
   void cut_askedOfFollowers_isRedirectedToAPortThatServesIt(@TempDir Path dir) throws Exception {
-    List<Zone> zones = List.of(new Zone("a"), new Zone("b"), new Zone("c"));
-    try (ThreeRegionCluster cluster =
-            ThreeRegionCluster.start(
-                dir,
-                new TreeMap<>(Map.of(EU_WEST, zones)),
-                List.of(),
-                RegionSettings.PLAIN,
-                (node, directory) -> directory);
+
+    try (RunningCluster cluster = RunningCluster.start(ClusterBuilder.in(dir).region(EU_WEST, 3));
         Channels channels =
             Channels.open(ChannelConfig.DEFAULT, Ticker.system(), Optional.empty())) {
       Directory directory = cluster.client(EU_WEST).directory();
@@ -46,10 +36,10 @@ class CutCallsTest {
 
       // The leader refuses this cut for now. So a call tries further replicas, and may end with a
       // follower's redirect; the next one begins with another replica.
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .untilAsserted(
               () -> {
-                for (int i = 0; i < zones.size(); i++) {
+                for (int i = 0; i < cluster.nodes(EU_WEST).size(); i++) {
                   String answer =
                       calls
                           .cut(directory, partition, unknown)

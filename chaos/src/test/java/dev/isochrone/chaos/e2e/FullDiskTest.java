@@ -7,10 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.InProcessCluster.NodeOverrides;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.Refusal;
@@ -20,7 +19,6 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.model.table.TableAttributes;
-import dev.isochrone.placement.Directory;
 import dev.isochrone.wire.cluster.LeaderOrder;
 import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.DiskWatermarks;
@@ -32,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,18 +48,17 @@ class FullDiskTest {
   @TempDir Path dir;
 
   private final Set<NodeId> full = ConcurrentHashMap.newKeySet();
-  private ThreeRegionCluster cluster;
+  private RunningCluster cluster;
   private Table table;
 
   @BeforeEach
   void start() throws Exception {
     cluster =
-        ThreeRegionCluster.start(
-            dir,
-            new TreeMap<>(Map.of(EU_WEST, List.of(new Zone("a"), new Zone("b"), new Zone("c")))),
-            List.of(StrictTables.letters().with(TableAttributes.DEFAULT.transactional())),
-            RegionSettings.PLAIN,
-            new Disks());
+        RunningCluster.start(
+            ClusterBuilder.in(dir)
+                .region(EU_WEST, 3)
+                .tables(StrictTables.letters().with(TableAttributes.DEFAULT.transactional()))
+                .overrides(NodeOverrides.ofSettings(this::withDisk)));
     table = cluster.client(EU_WEST).table("letters");
   }
 
@@ -76,13 +72,13 @@ class FullDiskTest {
   void oneDiskFull_nodeHandsOverAndIsNotGivenLeadershipBack() throws Exception {
     fill(A);
 
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .until(() -> cluster.replica(cluster.leader(EU_WEST)).transferLeadership(A).join());
 
     table.put("FR/1", ROW);
     assertThat(cluster.leader(EU_WEST)).isNotEqualTo(A);
     IsochroneClient client = cluster.client(EU_WEST);
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .untilAsserted(
             () ->
                 assertThatThrownBy(
@@ -104,11 +100,11 @@ class FullDiskTest {
     fill(A);
     fill(B);
 
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .until(
             () -> cluster.replica(C).checkWritable().map(Refusal::code),
             Optional.of(RefusalCode.DISK_FULL)::equals);
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .until(
             () -> {
               table.delete("FR/1");
@@ -133,7 +129,7 @@ class FullDiskTest {
     }
 
     for (NodeId node : List.of(A, B, C)) {
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .until(() -> cluster.replica(node).store().historyLog().bytes() < 10 << 20);
     }
     assertThatThrownBy(() -> client.transact(tx -> tx.put(table, key, ROW)))
@@ -152,29 +148,20 @@ class FullDiskTest {
   }
 
   private void fill(NodeId node) throws IOException {
-    cluster.cluster.kill(node);
+    cluster.servers.kill(node);
     full.add(node);
-    cluster.cluster.start(node);
+    cluster.servers.start(node);
   }
 
-  private final class Disks implements InProcessCluster.NodeOverrides {
-    @Override
-    public Directory directory(NodeId node, Directory directory) {
-      return directory;
-    }
-
-    @Override
-    public ZoneNodeConfig settings(ZoneNodeConfig config) {
-      return config.with(
-          draft -> {
-            draft.store =
-                new StoreConfig(
-                    40L << 20, 192L << 20, Duration.ofSeconds(1), 64L << 20, 256L << 20);
-            draft.disk =
-                full.contains(config.node())
-                    ? new DiskWatermarks(1e-12, 2e-12, 1e-12, Optional.empty())
-                    : config.disk();
-          });
-    }
+  private ZoneNodeConfig withDisk(ZoneNodeConfig config) {
+    return config.with(
+        draft -> {
+          draft.store =
+              new StoreConfig(40L << 20, 192L << 20, Duration.ofSeconds(1), 64L << 20, 256L << 20);
+          draft.disk =
+              full.contains(config.node())
+                  ? new DiskWatermarks(1e-12, 2e-12, 1e-12, Optional.empty())
+                  : config.disk();
+        });
   }
 }

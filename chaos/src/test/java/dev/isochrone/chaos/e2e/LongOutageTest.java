@@ -5,18 +5,15 @@ import static dev.isochrone.cli.demo.DemoTable.US_EAST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.isochrone.cli.demo.DemoTable;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.consensus.StateSource;
-import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.InProcessCluster.NodeOverrides;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.FormatLevel;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
@@ -25,7 +22,6 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.row.RowKey;
-import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.config.ZoneNodeConfig;
@@ -44,7 +40,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -67,35 +62,8 @@ class LongOutageTest {
   /** Some rows of this size fill a log segment; the log is only purged in whole segments. */
   private static final int LARGE_ROW_BYTES = 800_000;
 
-  /** Creates checkpoints often and keeps few log entries. */
-  private static final InProcessCluster.NodeOverrides SHORT_LOG =
-      new InProcessCluster.NodeOverrides() {
-        @Override
-        public Directory directory(NodeId node, Directory directory) {
-          return directory;
-        }
-
-        @Override
-        public ZoneNodeConfig settings(ZoneNodeConfig config) {
-          GroupConfig group = config.group();
-          return config.with(
-              draft -> {
-                draft.group =
-                    new GroupConfig(
-                        group.electionTimeoutMin(),
-                        group.electionTimeoutMax(),
-                        group.confirmTimeout(),
-                        group.entryBytesMax(),
-                        LOG_ENTRIES_KEPT);
-                draft.store =
-                    new StoreConfig(
-                        32L << 20, 96L << 20, Duration.ofMillis(200), 1L << 20, 1L << 20);
-              });
-        }
-      };
-
   @TempDir Path dir;
-  private @Nullable ThreeRegionCluster started;
+  private @Nullable RunningCluster started;
   private int expectedErrors;
 
   @AfterEach
@@ -107,19 +75,36 @@ class LongOutageTest {
   }
 
   /** Starts one region of three nodes that keep few log entries. */
-  private ThreeRegionCluster startWithShortLog(int partitions) throws IOException {
-    ThreeRegionCluster cluster =
-        ThreeRegionCluster.start(
-            dir,
-            new TreeMap<Region, List<Zone>>(Map.of(EU_WEST, DemoTable.regions().get(EU_WEST))),
-            List.of(StrictTables.letters()),
-            RegionSettings.partitioned(EU_WEST, partitions),
-            SHORT_LOG);
+  private RunningCluster startWithShortLog(int partitions) throws Exception {
+    RunningCluster cluster =
+        RunningCluster.start(
+            ClusterBuilder.in(dir)
+                .region(EU_WEST, 3)
+                .partitions(partitions)
+                .tables(StrictTables.letters())
+                .overrides(NodeOverrides.ofSettings(LongOutageTest::withShortLog)));
     started = cluster;
     return cluster;
   }
 
-  private static NodeId follower(ThreeRegionCluster cluster) {
+  /** Creates checkpoints often and keeps few log entries. */
+  private static ZoneNodeConfig withShortLog(ZoneNodeConfig config) {
+    GroupConfig group = config.group();
+    return config.with(
+        draft -> {
+          draft.group =
+              new GroupConfig(
+                  group.electionTimeoutMin(),
+                  group.electionTimeoutMax(),
+                  group.confirmTimeout(),
+                  group.entryBytesMax(),
+                  LOG_ENTRIES_KEPT);
+          draft.store =
+              new StoreConfig(32L << 20, 96L << 20, Duration.ofMillis(200), 1L << 20, 1L << 20);
+        });
+  }
+
+  private static NodeId follower(RunningCluster cluster) {
     NodeId leader = cluster.leader(EU_WEST);
     return cluster.nodes(EU_WEST).stream()
         .map(NodeEntry::id)
@@ -139,33 +124,33 @@ class LongOutageTest {
   }
 
   private void assertFetchesState(int partitions) throws Exception {
-    ThreeRegionCluster cluster = startWithShortLog(partitions);
+    RunningCluster cluster = startWithShortLog(partitions);
     NodeId follower = follower(cluster);
     Table table = cluster.client(EU_WEST).table("letters");
     for (int id = 0; id < 50; id++) {
       table.put("FR/" + id, text("old"));
     }
     cluster.awaitConverged(EU_WEST);
-    cluster.cluster.kill(follower);
+    cluster.servers.kill(follower);
     table.delete("FR/7");
     writeUntilPurged(cluster, table);
 
-    cluster.cluster.start(follower);
+    cluster.servers.start(follower);
 
     awaitEqualReplicas(cluster, partitions);
     assertThat(table.get("FR/7", Consistency.STRONG).document()).isEmpty();
     table.put("FR/8", text("new"));
     awaitEqualReplicas(cluster, partitions);
 
-    cluster.cluster.kill(follower);
-    cluster.cluster.start(follower); // Starts from the installed state.
+    cluster.servers.kill(follower);
+    cluster.servers.start(follower); // Starts from the installed state.
     awaitEqualReplicas(cluster, partitions);
   }
 
   /** Store and checkpoint share the damaged files, and the log that made them is purged. */
   @Test
   void read_storeAndCheckpointDamaged_isRefusedAndTheNextStartFetchesTheState() throws Exception {
-    ThreeRegionCluster cluster = startWithShortLog(3);
+    RunningCluster cluster = startWithShortLog(3);
     NodeId follower = follower(cluster);
     Path data = dir.resolve(follower.name());
     Table table = cluster.client(EU_WEST).table("letters");
@@ -174,9 +159,9 @@ class LongOutageTest {
     }
     awaitEqualReplicas(cluster, 3);
     IntFunction<PartitionStore> stores =
-        id -> cluster.cluster.node(follower).orElseThrow().replica(id).orElseThrow().store();
+        id -> cluster.servers.node(follower).orElseThrow().replica(id).orElseThrow().store();
     int partition =
-        ThreeRegionCluster.await()
+        RunningCluster.await()
             .until(
                 () -> {
                   put(cluster, table, "FR/100", text("x".repeat(LARGE_ROW_BYTES)));
@@ -190,20 +175,20 @@ class LongOutageTest {
     try (KvSnapshot stored = stores.apply(partition).flushed()) {
       first = RowKey.rowOf(stored.from(ColumnFamily.ROWS, Bytes.EMPTY).next().key());
     }
-    cluster.cluster.stop(follower);
+    cluster.servers.stop(follower);
     Files.delete(files(data, "log_0-.*").get(0)); // as a purge does
     for (Path file : files(data.resolve("partition-" + partition), ".*[.]run")) {
       byte[] content = Files.readAllBytes(file);
       content[0] |= 4; // Also if a link leads here twice.
       Files.write(file, content);
     }
-    cluster.cluster.start(follower);
+    cluster.servers.start(follower);
 
     assertThat(new RecordReader(stores.apply(partition)).row(first)).asString().contains("CORRUPT");
-    ThreeRegionCluster.await().until(() -> cluster.errors().toString().contains("DAMAGED"));
-    cluster.cluster.kill(follower); // as the process ends, and its supervisor starts it again
+    RunningCluster.await().until(() -> cluster.errors().toString().contains("DAMAGED"));
+    cluster.servers.kill(follower); // as the process ends, and its supervisor starts it again
     expectedErrors = cluster.errors().size();
-    cluster.cluster.start(follower);
+    cluster.servers.start(follower);
 
     awaitEqualReplicas(cluster, 3);
     assertThat(new RecordReader(stores.apply(partition)).row(first).orThrow()).isPresent();
@@ -212,8 +197,8 @@ class LongOutageTest {
     assertThat(data.resolve("identity.properties"))
         .content()
         .contains("format.level=" + FormatLevel.NEWEST);
-    cluster.cluster.kill(follower);
-    cluster.cluster.start(follower);
+    cluster.servers.kill(follower);
+    cluster.servers.start(follower);
     awaitEqualReplicas(cluster, 3);
   }
 
@@ -231,14 +216,14 @@ class LongOutageTest {
   /** A fetched state remains on disk until its installation has completed. */
   @Test
   void start_afterInterruptedInstall_installsAgain() throws Exception {
-    ThreeRegionCluster cluster = startWithShortLog(1);
+    RunningCluster cluster = startWithShortLog(1);
     NodeId follower = follower(cluster);
     Table table = cluster.client(EU_WEST).table("letters");
-    cluster.cluster.kill(follower);
+    cluster.servers.kill(follower);
     for (int id = 0; id < 20; id++) {
       table.put("FR/" + id, text("new"));
     }
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .until(
             () -> {
               table.put(
@@ -254,7 +239,7 @@ class LongOutageTest {
       assertThat(saved.position()).isEqualTo(state.position());
     }
 
-    cluster.cluster.start(follower);
+    cluster.servers.start(follower);
 
     awaitEqualReplicas(cluster, 1);
     assertThat(replica).isDirectoryNotContaining("glob:**/state*");
@@ -262,13 +247,13 @@ class LongOutageTest {
 
   @Test
   void connect_endpointsDown_usesSavedDirectory(@TempDir Path dir) throws Exception {
-    List<Zone> zones = List.of(new Zone("a"));
-    try (ThreeRegionCluster cluster =
-        ThreeRegionCluster.start(
-            dir.resolve("nodes"),
-            new TreeMap<>(Map.of(EU_WEST, zones, US_EAST, zones)),
-            List.of(StrictTables.cities()),
-            RegionSettings.PLAIN)) {
+
+    try (RunningCluster cluster =
+        RunningCluster.start(
+            ClusterBuilder.in(dir.resolve("nodes"))
+                .region(EU_WEST, 1)
+                .region(US_EAST, 1)
+                .tables(StrictTables.cities()))) {
       NodeEntry bootstrap = cluster.nodes(EU_WEST).get(0);
       ClientConfig plain =
           ClientConfig.forEndpoints(bootstrap.client().address())
@@ -279,7 +264,7 @@ class LongOutageTest {
         first.table("cities").put("US/1", BOSTON);
       }
 
-      cluster.cluster.stop(bootstrap.id());
+      cluster.servers.stop(bootstrap.id());
 
       try (IsochroneClient second = IsochroneClient.connect(withDirectoryCache)) {
         Table cities = second.table("cities");
@@ -298,7 +283,7 @@ class LongOutageTest {
     }
   }
 
-  private static void writeUntilPurged(ThreeRegionCluster cluster, Table table) {
+  private static void writeUntilPurged(RunningCluster cluster, Table table) {
     for (int large = 0; large < 48; large++) {
       put(cluster, table, "FR/" + (100 + large), text("x".repeat(LARGE_ROW_BYTES)));
     }
@@ -314,7 +299,7 @@ class LongOutageTest {
   }
 
   /** Two of three nodes must take every write, so a refusal fails with the state of the cluster. */
-  private static void put(ThreeRegionCluster cluster, Table table, String key, Document document) {
+  private static void put(RunningCluster cluster, Table table, String key, Document document) {
     try {
       table.put(key, document);
     } catch (RefusedException e) {
@@ -322,7 +307,7 @@ class LongOutageTest {
     }
   }
 
-  private static void awaitEqualReplicas(ThreeRegionCluster cluster, int partitions) {
+  private static void awaitEqualReplicas(RunningCluster cluster, int partitions) {
     for (int partition = 0; partition < partitions; partition++) {
       List<PartitionMetadata> metadata = cluster.awaitConverged(EU_WEST, partition);
       assertThat(metadata).hasSize(3);

@@ -7,13 +7,10 @@ import dev.isochrone.cli.demo.DemoTable;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.ConflictPolicy;
@@ -28,7 +25,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -58,8 +54,12 @@ class MultiMasterCommandsTest {
   void commands_afterConcurrentWrites_resolveSiblingsAndListLosses(@TempDir Path dir)
       throws Exception {
     try (InProcessCluster cluster =
-        InProcessCluster.start(config(dir), (id, fault) -> failures.add(fault))) {
-      ThreeRegionCluster.await().until(cluster::hasLeaders);
+        ClusterBuilder.in(dir)
+            .region(EU, 1)
+            .region(ASIA, 1)
+            .tables(
+                table(1, "carts", ConflictPolicy.VECTOR), table(2, "visits", ConflictPolicy.LWW))
+            .start((id, fault) -> failures.add(fault))) {
       writeApart(cluster);
 
       checkSiblings(cluster);
@@ -75,15 +75,15 @@ class MultiMasterCommandsTest {
     put(cluster, EU, "eu");
     cluster.stop(node(cluster, EU));
     cluster.start(node(cluster, ASIA));
-    ThreeRegionCluster.await().until(() -> isServing(cluster, ASIA));
+    RunningCluster.await().until(() -> isServing(cluster, ASIA));
     put(cluster, ASIA, "asia");
     cluster.start(node(cluster, EU));
-    ThreeRegionCluster.await().until(cluster::hasLeaders);
+    RunningCluster.await().until(cluster::hasLeaders);
   }
 
   private void checkSiblings(InProcessCluster cluster) {
     for (Region region : List.of(EU, ASIA)) {
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .until(
               () ->
                   runSuccessfully(cluster, region, "get carts ann").contains("2 siblings, above"));
@@ -98,7 +98,7 @@ class MultiMasterCommandsTest {
     runSuccessfully(cluster, EU, "put carts ann {\"from\":\"both\"} --context " + context);
 
     for (Region region : List.of(EU, ASIA)) {
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .until(
               () ->
                   runSuccessfully(cluster, region, "get carts ann -o json")
@@ -112,12 +112,12 @@ class MultiMasterCommandsTest {
   private void checkLossRecord(InProcessCluster cluster) {
     List<String> lists = new ArrayList<>();
     for (Region region : List.of(EU, ASIA)) {
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .until(
               () ->
                   runSuccessfully(cluster, region, "get visits ann")
                       .contains("{\"from\":\"asia\"}"));
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .until(
               () -> runSuccessfully(cluster, region, "conflicts list visits").contains("recorded"));
       lists.add(runSuccessfully(cluster, region, "conflicts list visits -o json"));
@@ -129,8 +129,9 @@ class MultiMasterCommandsTest {
         runSuccessfully(
             cluster, EU, "conflicts show visits " + firstMatch(ID, lists.get(0)) + " -o json");
     assertThat(shown).contains("\"key\":\"ann\"", "\"row\":{\"from\":\"eu\"}", "\"found\":true");
-    // Without controllers, nothing says that no server of the first release is left.
-    assertThat(run(cluster, EU, "conflicts drop visits --all").err()).contains("upgrade finalize");
+    runSuccessfully(cluster, EU, "conflicts drop visits --all");
+    RunningCluster.await()
+        .until(() -> runSuccessfully(cluster, ASIA, "conflicts list visits").contains("dropped"));
   }
 
   /** Two devices read a row that does not exist yet, and both write it. */
@@ -158,7 +159,7 @@ class MultiMasterCommandsTest {
   }
 
   private static void put(InProcessCluster cluster, Region region, String from) {
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .untilAsserted(
             () ->
                 assertThat(
@@ -202,20 +203,6 @@ class MultiMasterCommandsTest {
         Main.run(
             new PrintWriter(out, true), new PrintWriter(err, true), args.toArray(String[]::new));
     return new CommandResult(exitCode, out.toString(), err.toString());
-  }
-
-  private static InProcessClusterConfig config(Path dir) throws Exception {
-    TreeMap<Region, List<Zone>> regions = new TreeMap<>();
-    regions.put(EU, List.of(new Zone("a")));
-    regions.put(ASIA, List.of(new Zone("a")));
-    return new InProcessClusterConfig(
-        "two-masters",
-        dir,
-        FreePorts.baseFor(2),
-        regions,
-        List.of(table(1, "carts", ConflictPolicy.VECTOR), table(2, "visits", ConflictPolicy.LWW)),
-        RegionSettings.PLAIN,
-        /* tls= */ false);
   }
 
   private static TableSpec table(int id, String name, ConflictPolicy policy) {

@@ -5,9 +5,8 @@ import static dev.isochrone.cli.demo.DemoTable.US_EAST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.client.Table;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
@@ -53,7 +52,7 @@ class MultiMasterConvergenceTest {
   private static final TableName CARTS = TableName.parse("carts");
 
   @TempDir Path dir;
-  private @Nullable ThreeRegionCluster cluster;
+  private @Nullable RunningCluster cluster;
 
   @AfterEach
   void stop() {
@@ -123,26 +122,25 @@ class MultiMasterConvergenceTest {
   }
 
   private void start(ConflictPolicy policy) throws Exception {
-    List<Zone> zones = List.of(new Zone("a"), new Zone("b"), new Zone("c"));
-    List<Zone> oneZone = List.of(new Zone("a"));
     cluster =
-        ThreeRegionCluster.start(
-            dir,
-            new TreeMap<>(Map.of(EU_WEST, zones, US_EAST, oneZone)),
-            List.of(carts(policy)),
-            RegionSettings.partitioned(US_EAST, 3));
+        RunningCluster.start(
+            ClusterBuilder.in(dir)
+                .region(EU_WEST, 3)
+                .region(US_EAST, 1)
+                .partitions(US_EAST, 3)
+                .tables(carts(policy)));
   }
 
   /** Returns the number of lost writes in the metrics of a region's nodes. */
   private double lossesInMetrics(Region region) {
     return cluster().nodes(region).stream()
-        .map(node -> cluster().cluster.node(node.id()).orElseThrow().metrics().metrics().text())
+        .map(node -> cluster().servers.node(node.id()).orElseThrow().metrics().metrics().text())
         .flatMap(page -> RECORDED.matcher(page).results())
         .mapToDouble(sum -> Double.parseDouble(sum.group(1)))
         .sum();
   }
 
-  private ThreeRegionCluster cluster() {
+  private RunningCluster cluster() {
     return Objects.requireNonNull(cluster);
   }
 
@@ -160,7 +158,7 @@ class MultiMasterConvergenceTest {
   private void setLinksPaused(boolean paused) throws RefusedException {
     for (Region from : List.of(EU_WEST, US_EAST)) {
       Region to = from.equals(EU_WEST) ? US_EAST : EU_WEST;
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .ignoreExceptions()
           .until(
               () -> cluster().client(from).setLinkPaused(new LinkOrder(from, to, paused)),
@@ -182,7 +180,7 @@ class MultiMasterConvergenceTest {
   }
 
   private int partitions(Region region) {
-    return cluster().cluster.directory().region(region).orElseThrow().layout().partitions().size();
+    return cluster().region(region).layout().partitions().size();
   }
 
   private static void putAll(Table table, String text) {

@@ -13,10 +13,9 @@ import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Session;
 import dev.isochrone.client.Table;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
@@ -70,7 +69,7 @@ class NearbyReadsTest {
   private static final int STEPS = 400;
 
   @TempDir Path dir;
-  private @Nullable ThreeRegionCluster cluster;
+  private @Nullable RunningCluster cluster;
   private @Nullable IsochroneClient clientInEurope;
   private @Nullable IsochroneClient clientInAmerica;
 
@@ -79,13 +78,9 @@ class NearbyReadsTest {
 
   @BeforeEach
   void start() throws Exception {
-    List<Zone> zones = List.of(new Zone("a"));
     cluster =
-        ThreeRegionCluster.start(
-            dir,
-            new TreeMap<>(Map.of(EU_WEST, zones, US_EAST, zones)),
-            List.of(pages(), drafts()),
-            RegionSettings.PLAIN);
+        RunningCluster.start(
+            ClusterBuilder.in(dir).region(EU_WEST, 1).region(US_EAST, 1).tables(pages(), drafts()));
     clientInEurope = cluster.client(EU_WEST);
     clientInAmerica = cluster.client(US_EAST);
   }
@@ -171,7 +166,7 @@ class NearbyReadsTest {
     write(europe);
     Origin home = europe.get(KEY).header().version().orElseThrow().stamp().origin();
 
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .alias("a read that is fresher than the frontier")
         .until(
             () -> {
@@ -186,7 +181,7 @@ class NearbyReadsTest {
     write(europe);
     long written = System.nanoTime();
     Duration someNotices = Duration.ofMillis(600);
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .until(
             () -> {
               Duration missedFor = Duration.ofNanos(System.nanoTime() - written);
@@ -231,10 +226,10 @@ class NearbyReadsTest {
     try (impatient) {
       Table america = impatient.table("pages");
       Table patient = clientInAmerica().table("pages");
-      ThreeRegionCluster.await().until(() -> patient.get(KEY, Consistency.EVENTUAL).isFound());
+      RunningCluster.await().until(() -> patient.get(KEY, Consistency.EVENTUAL).isFound());
       pause(true);
       session.table("pages").put(KEY, document(1));
-      cluster().cluster.kill(cluster().leader(EU_WEST));
+      cluster().servers.kill(cluster().leader(EU_WEST));
 
       Table inSession = impatient.session(session.token()).table("pages");
       assertThat(
@@ -255,7 +250,7 @@ class NearbyReadsTest {
   void get_withoutLevel_usesLevelOfTable() throws Exception {
     clientInEurope().table("drafts").put(KEY, document(7));
     Table america = clientInAmerica().table("drafts");
-    ThreeRegionCluster.await().until(() -> america.get(KEY).isFound());
+    RunningCluster.await().until(() -> america.get(KEY).isFound());
     ManagedChannel channel = RawGrpcClient.channel(cluster().nodes(US_EAST).get(0));
     try {
       DataGrpc.DataBlockingStub raw = DataGrpc.newBlockingStub(channel);
@@ -327,14 +322,14 @@ class NearbyReadsTest {
   }
 
   private void pause(boolean paused) {
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .ignoreExceptions()
         .until(
             () -> clientInEurope().setLinkPaused(new LinkOrder(EU_WEST, US_EAST, paused)),
             orders -> orders.size() == 1);
   }
 
-  private ThreeRegionCluster cluster() {
+  private RunningCluster cluster() {
     return Objects.requireNonNull(cluster);
   }
 

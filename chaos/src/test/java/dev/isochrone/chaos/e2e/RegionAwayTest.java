@@ -5,16 +5,13 @@ import static dev.isochrone.cli.demo.DemoTable.US_EAST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.client.Table;
-import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.InProcessCluster.NodeOverrides;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.request.Consistency;
-import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
-import dev.isochrone.zone.config.ZoneNodeConfig;
 import dev.isochrone.zone.disk.DiskWatermarks;
 import dev.isochrone.zone.disk.OutboxLimits;
 import dev.isochrone.zone.store.record.PeerProgress;
@@ -23,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,44 +30,35 @@ class RegionAwayTest {
   private static final int ROWS = 400;
   private static final int ROW_BYTES = 2_000;
 
-  private static final InProcessCluster.NodeOverrides SMALL_OUTBOX =
-      new InProcessCluster.NodeOverrides() {
-        @Override
-        public Directory directory(NodeId node, Directory directory) {
-          return directory;
-        }
-
-        @Override
-        public ZoneNodeConfig settings(ZoneNodeConfig config) {
-          OutboxLimits limits = new OutboxLimits(100_000, Duration.ofDays(1));
-          return config.with(
-              draft -> draft.disk = new DiskWatermarks(0.85, 0.92, 0.9, Optional.of(limits)));
-        }
-      };
+  private static final DiskWatermarks SMALL_OUTBOX =
+      new DiskWatermarks(
+          0.85, 0.92, 0.9, Optional.of(new OutboxLimits(100_000, Duration.ofDays(1))));
 
   @Test
   void region_awayTooLong_getsAllRowsWhenItReturns(@TempDir Path dir) throws Exception {
-    List<Zone> zones = List.of(new Zone("a"));
-    try (ThreeRegionCluster cluster =
-        ThreeRegionCluster.start(
-            dir,
-            new TreeMap<>(Map.of(EU_WEST, zones, US_EAST, zones)),
-            List.of(StrictTables.letters()),
-            RegionSettings.PLAIN,
-            SMALL_OUTBOX)) {
+
+    try (RunningCluster cluster =
+        RunningCluster.start(
+            ClusterBuilder.in(dir)
+                .region(EU_WEST, 1)
+                .region(US_EAST, 1)
+                .tables(StrictTables.letters())
+                .overrides(
+                    NodeOverrides.ofSettings(
+                        node -> node.with(draft -> draft.disk = SMALL_OUTBOX))))) {
       Table table = cluster.client(EU_WEST).table("letters");
       table.put("FR/9999", text("old"));
       table.put("FR/0", text("old"));
       cluster.awaitConverged(EU_WEST);
       List<NodeId> away = cluster.nodes(US_EAST).stream().map(NodeEntry::id).toList();
-      away.forEach(cluster.cluster::kill);
+      away.forEach(cluster.servers::kill);
 
       table.delete("FR/9999");
       for (int id = 0; id < ROWS; id++) {
         table.put("FR/" + id, text("x".repeat(ROW_BYTES)));
       }
 
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .untilAsserted(
               () -> {
                 assertThat(peer(cluster).state()).isEqualTo(PeerProgress.State.NEEDS_BOOTSTRAP);
@@ -81,10 +68,10 @@ class RegionAwayTest {
               });
 
       for (NodeId node : away) {
-        cluster.cluster.start(node);
+        cluster.servers.start(node);
       }
 
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .until(() -> peer(cluster), peer -> peer.copy().isEmpty() && peer.acknowledged() > ROWS);
       Table copy = cluster.client(US_EAST).table("letters");
       for (int id = 0; id < ROWS; id++) {
@@ -98,7 +85,7 @@ class RegionAwayTest {
     }
   }
 
-  private static PeerProgress peer(ThreeRegionCluster cluster) {
+  private static PeerProgress peer(RunningCluster cluster) {
     return cluster
         .replica(cluster.leader(EU_WEST))
         .metadata()

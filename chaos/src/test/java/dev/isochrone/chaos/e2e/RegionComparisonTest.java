@@ -16,7 +16,6 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.document.Value;
-import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.model.row.ChangeBatch;
@@ -133,7 +132,7 @@ class RegionComparisonTest {
           .hasSize(PARTITIONS)
           .allMatch(answer -> answer.regions().size() == 2 && answer.complete().millis() > 0);
       assertThat(answers.stream().mapToLong(PartitionProgress::written).sum()).isEqualTo(10);
-      cluster.kill(cluster.onlyNode());
+      cluster.killOnlyNode();
       assertThat(survey.ask(cluster.replica(THREE, 0).metadata().identity().orElseThrow()).get())
           .isEmpty();
     }
@@ -156,7 +155,7 @@ class RegionComparisonTest {
     falsifyNextChange(cities, "FR/8888", Optional.of(row(2)));
     client.setLinkPaused(new LinkOrder(ONE, THREE, false));
 
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .until(() -> verify("--from", "eu-west").results().equals(List.of("diverged")));
     Compared diverged = verify("--from", "eu-west");
     assertThat(diverged.exitCode()).isEqualTo(1);
@@ -164,7 +163,7 @@ class RegionComparisonTest {
         .containsExactlyInAnyOrder(
             "default.cities FR/7777 missing", "default.cities FR/8888 altered");
     assertThat(verify("--from", "us-east").exitCode()).isZero();
-    ThreeRegionCluster.await() // The next round in the background finds them, too.
+    RunningCluster.await() // The next round in the background finds them, too.
         .until(() -> wrongCopies(client).equals(List.of(0, 0, 0, 2)));
 
     assertThat(verify("--repair").exitCode()).isZero();
@@ -172,7 +171,7 @@ class RegionComparisonTest {
     assertThat(repaired.rows()).isEqualTo(ROWS + 2);
     Table nearby = cluster.client(THREE).table("cities");
     for (String key : List.of("FR/7777", "FR/8888")) {
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .until(
               () -> nearby.get(key, Consistency.EVENTUAL).document().equals(Optional.of(row(1))));
     }
@@ -185,14 +184,14 @@ class RegionComparisonTest {
     Table far = cluster.client(THREE).table("carts");
     awaitMatch();
     client.setLinkPaused(new LinkOrder(ONE, THREE, true));
-    ThreeRegionCluster.await().until(() -> verify("--from", "eu-west").exitCode() == 3);
+    RunningCluster.await().until(() -> verify("--from", "eu-west").exitCode() == 3);
     falsifyNextChange(carts, "FR/1", Optional.empty());
     falsifyNextChange(carts, "FR/2", Optional.empty());
     falsifyNextChange(carts, "FR/3", Optional.of(row(2)));
     far.put("FR/2", row(2));
     client.setLinkPaused(new LinkOrder(ONE, THREE, false));
     String altered = "default.carts FR/3 altered";
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .untilAsserted(
             () ->
                 assertThat(verify().different())
@@ -204,7 +203,7 @@ class RegionComparisonTest {
 
     assertThat(verify("--repair").exitCode()).isEqualTo(1);
 
-    ThreeRegionCluster.await().until(() -> verify().different().equals(List.of(altered, altered)));
+    RunningCluster.await().until(() -> verify().different().equals(List.of(altered, altered)));
     assertThat(far.get("FR/1", Consistency.EVENTUAL).documents()).containsExactly(row(1));
     assertThat(far.get("FR/2", Consistency.EVENTUAL).documents())
         .containsExactlyInAnyOrder(row(1), row(2));
@@ -277,7 +276,7 @@ class RegionComparisonTest {
     long before = cluster.replica(ONE, 0).metadata().outbox().last();
     table.put(key, row(1));
     OutboxWatermark announced =
-        ThreeRegionCluster.await()
+        RunningCluster.await()
             .until(
                 () -> cluster.replica(ONE, 0).metadata().time().announced(),
                 watermark -> watermark.sequence() == before + 1);
@@ -289,7 +288,7 @@ class RegionComparisonTest {
             .slice(before, 1, /* withCopies= */ false)
             .changes()
             .get(0);
-    int owner = table.locate(key).slot().number() * PARTITIONS / Slot.COUNT;
+    int owner = cluster.owner(table.locate(key).slot());
     for (int partition = 0; partition < PARTITIONS; partition++) {
       PartitionMetadata metadata = cluster.replica(THREE, partition).metadata();
       Cursor cursor = metadata.parts().cursors().getOrDefault(SENDER, Cursor.NONE);
@@ -328,7 +327,7 @@ class RegionComparisonTest {
 
   /** Compares all regions until no link is starved any more. */
   private Compared awaitMatch() {
-    return ThreeRegionCluster.await()
+    return RunningCluster.await()
         .until(this::verify, compared -> compared.results().stream().allMatch("match"::equals));
   }
 

@@ -47,7 +47,7 @@ class ResidencyTest {
     try (UnevenCluster cluster = UnevenCluster.start(dir)) {
       bound = put(cluster.client(ONE).table("people"));
       unrestricted = put(cluster.client(ONE).table("cities"));
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .until(
               () -> {
                 PartitionMetadata.OutboxMarks outbox = cluster.replica(ONE, 0).metadata().outbox();

@@ -81,7 +81,7 @@ class ScanAcrossPartitionsTest {
     }
 
     for (Table table : List.of(inOnePartition, inThreePartitions)) {
-      ThreeRegionCluster.await().untilAsserted(() -> assertThat(scanAll(table)).isEqualTo(model));
+      RunningCluster.await().untilAsserted(() -> assertThat(scanAll(table)).isEqualTo(model));
     }
     assertThat(scanAtOnce(inThreePartitions))
         .isEqualTo(scanAtOnce(inOnePartition)); // Rows are ordered by slot.
@@ -161,7 +161,7 @@ class ScanAcrossPartitionsTest {
 
     // The scan is refused until the other home, too, has closed the session's last timestamp.
     var firstAnswer =
-        ThreeRegionCluster.await()
+        RunningCluster.await()
             .ignoreExceptionsMatching(e -> String.valueOf(e.getMessage()).contains("staler than"))
             .until(() -> RawGrpcClient.rows(node, inSession), any -> true);
     assertThat(firstAnswer).hasSize(ROWS).doesNotHaveDuplicates();
@@ -176,7 +176,7 @@ class ScanAcrossPartitionsTest {
     get.getHeaderBuilder().setNoForward(true);
     assertThat(
             RawGrpcClient.refusalOf(() -> RawGrpcClient.call(node, data -> data.get(get.build()))))
-        .contains("NOT_LEADER", "us-east-a has one");
+        .contains("NOT_LEADER", cluster.node(THREE, 0) + " has one");
   }
 
   private void put(Table table, String key, int number) throws RefusedException {

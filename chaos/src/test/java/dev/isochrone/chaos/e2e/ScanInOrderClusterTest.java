@@ -10,12 +10,9 @@ import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Session;
 import dev.isochrone.client.Table;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.KeyText;
 import dev.isochrone.model.key.ScanDirection;
@@ -29,9 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -52,28 +47,14 @@ class ScanInOrderClusterTest {
   @Test
   void scanInOrder_atEveryNodeAndThroughASplit_returnsEachRowOnce(@TempDir Path dir)
       throws Exception {
-    var zones =
-        new TreeMap<>(
-            Map.of(
-                EU,
-                List.of(new Zone("a"), new Zone("b"), new Zone("c")),
-                US,
-                List.of(new Zone("a"))));
-    var config =
-        new InProcessClusterConfig(
-            "order",
-            dir,
-            FreePorts.baseFor(InProcessCluster.serverCount(zones)),
-            zones,
-            List.of(),
-            RegionSettings.partitioned(EU, 5),
-            /* tls= */ false);
+
     Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     try (var cluster =
-        InProcessCluster.withControllers(
-            config, InProcessCluster.NodeOverrides.NONE, (id, failure) -> failures.add(failure))) {
-      cluster.start(zones.keySet());
-      ThreeRegionCluster.await().until(cluster::hasLeaders);
+        ClusterBuilder.in(dir)
+            .region(EU, 3)
+            .region(US, 1)
+            .partitions(EU, 5)
+            .start((id, failure) -> failures.add(failure))) {
       List<String> nodes = addresses(cluster, EU);
       create(nodes.get(0), "carts --policy lww");
       create(nodes.get(0), "orders --by-hash eu-west=1 --copies none");
@@ -93,7 +74,7 @@ class ScanInOrderClusterTest {
         for (ReadLevel level :
             List.of(
                 ReadLevel.EVENTUAL, ReadLevel.within(Duration.ofMinutes(1)), ReadLevel.SNAPSHOT)) {
-          ThreeRegionCluster.await()
+          RunningCluster.await()
               .untilAsserted(
                   () ->
                       assertThat(idsByGrpc(addresses(cluster, US).get(0), "orders", level))
@@ -108,12 +89,12 @@ class ScanInOrderClusterTest {
   private static void scanThroughSplit(IsochroneClient client) throws Exception {
     Table orders = client.table("orders");
     ScanOptions snapshot = DOWN.withLevel(ReadLevel.SNAPSHOT);
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .untilAsserted(() -> assertThat(ids(orders.scan(ScanRange.ALL, snapshot))).isEqualTo(IDS));
     var split = client.partitions().split(EU, 1);
     RowScan first = orders.scan(ScanRange.ALL, snapshot.withLimit(10));
     assertThat(ids(first)).isEqualTo(IDS.subList(0, 10));
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .pollInterval(Duration.ofMillis(1))
         .until(
             () -> {

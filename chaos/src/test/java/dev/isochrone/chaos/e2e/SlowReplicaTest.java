@@ -12,10 +12,10 @@ import dev.isochrone.client.routing.Balancing;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
 import dev.isochrone.local.proxy.Direction;
 import dev.isochrone.local.proxy.Toxic;
 import dev.isochrone.local.proxy.Toxiproxy;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
@@ -32,6 +32,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.grpc.Address;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,10 +66,7 @@ class SlowReplicaTest {
   @Timeout(900)
   void eventualGets_oneSlowReplica_areAnsweredByTheOthers(@TempDir Path dir) throws Exception {
     Path program = Tool.find("toxiproxy-server", "chaos/tools/install-toxiproxy.sh").program();
-    SortedMap<Region, List<Zone>> zones =
-        new TreeMap<>(Map.of(EU, Stream.of("a", "b", "c").map(Zone::new).toList()));
-    int ports = FreePorts.baseFor(5);
-    int front = ports + 30;
+    int front = FreePorts.baseFor(1);
     var table =
         new TableSpec(
             1,
@@ -80,32 +77,24 @@ class SlowReplicaTest {
             new TableSpec.Placement(
                 TableLocality.REGIONAL_BY_TABLE, new HomeRule.Pinned(EU), Partitioning.HASH),
             TableSpec.Versions.FIRST);
-    var config =
-        new InProcessClusterConfig(
-            "slow",
-            dir,
-            ports,
-            zones,
-            List.of(table),
-            InProcessClusterConfig.RegionSettings.PLAIN,
-            /* tls= */ false);
+
     Process proxies =
         new ProcessBuilder(program.toString(), "-host", "127.0.0.1", "-port", "" + (front + 4))
             .redirectErrorStream(true)
             .redirectOutput(dir.resolve("toxiproxy.log").toFile())
             .start();
     try (InProcessCluster cluster =
-        InProcessCluster.start(
-            config,
-            (node, directory) -> behindProxy(directory, node, front),
-            (node, failure) -> {})) {
+        ClusterBuilder.in(dir)
+            .region(EU, 3)
+            .tables(table)
+            .overrides((node, directory) -> behindProxy(directory, node, front))
+            .start((node, failure) -> {})) {
       Toxiproxy toxiproxy = Toxiproxy.at("127.0.0.1", front + 4);
-      await()
-          .atMost(DEADLINE)
-          .ignoreExceptions()
-          .until(() -> toxiproxy.proxies().isEmpty() && cluster.hasLeaders());
-      toxiproxy.create("c", "127.0.0.1:" + front, "127.0.0.1:" + (ports + 20));
-      ClientConfig client = ClientConfig.forEndpoints("127.0.0.1:" + ports).withTimeout(DEADLINE);
+      await().atMost(DEADLINE).ignoreExceptions().until(() -> toxiproxy.proxies().isEmpty());
+      List<Address> nodes = cluster.clientConfig().endpoints();
+      toxiproxy.create("c", "127.0.0.1:" + front, nodes.get(2).toString());
+      ClientConfig client =
+          ClientConfig.forEndpoints(nodes.get(0).toString()).withTimeout(DEADLINE);
       Map<String, Balancing> balancings = new LinkedHashMap<>();
       Arrays.stream(Balancing.Policy.values())
           .forEach(policy -> balancings.put(policy.name(), Balancing.DEFAULT.with(policy)));

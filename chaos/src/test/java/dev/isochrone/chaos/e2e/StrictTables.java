@@ -34,6 +34,11 @@ final class StrictTables {
         byCountry(Map.of("FR", EU_WEST, "BE", EU_WEST, "US", US_EAST)));
   }
 
+  /** Any document; the country decides the home. */
+  static TableSpec openCities() {
+    return table(1, "cities", List.of(), byCountry(Map.of("FR", EU_WEST, "US", US_EAST)));
+  }
+
   /** Restricted to the residency domain in Europe. */
   static TableSpec people() {
     return table(2, "people", List.of(), byCountry(Map.of("FR", EU_WEST)).withResidency(EU));
@@ -75,6 +80,11 @@ final class StrictTables {
   /** A multi-master table with siblings. */
   static TableSpec carts() {
     return tableWithTitle(4, "carts", TableSpec.Placement.multiMaster(ConflictPolicy.VECTOR));
+  }
+
+  /** A multi-master table whose last write wins. */
+  static TableSpec visits() {
+    return tableWithTitle(5, "visits", TableSpec.Placement.multiMaster(ConflictPolicy.LWW));
   }
 
   private static TableSpec tableWithTitle(int id, String name, TableSpec.Placement placement) {

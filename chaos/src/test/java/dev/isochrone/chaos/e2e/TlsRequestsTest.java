@@ -8,12 +8,10 @@ import dev.isochrone.cli.demo.DemoTable;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.Endpoint;
-import dev.isochrone.model.Zone;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.Refusal;
@@ -36,7 +34,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,12 +65,9 @@ class TlsRequestsTest {
 
   @Test
   void cluster_withTls_servesOnlyTrustedClients() throws Exception {
-    InProcessClusterConfig config = config(dir.resolve("ours"));
-    try (InProcessCluster cluster =
-        InProcessCluster.start(config, (id, fault) -> failures.add(fault))) {
-      ThreeRegionCluster.await().until(cluster::hasLeaders);
+    try (InProcessCluster cluster = start(dir.resolve("ours"))) {
       TlsConfig tls = cluster.certificates().orElseThrow().ofClient();
-      String endpoint = "127.0.0.1:" + config.portBase();
+      String endpoint = cluster.clientConfig().endpoints().get(0).toString();
 
       writeAndReadInAnotherRegion(endpoint, tls);
       assertThat(runWithTls(tls, "get", "cities", "FR/1", "--endpoints", endpoint))
@@ -96,12 +90,12 @@ class TlsRequestsTest {
     for (String node : List.of("eu-west-a", "eu-west-b", "eu-west-c", "us-east-a", "ap-south-a")) {
       openssl.issue(node, key, "ca");
     }
-    InProcessClusterConfig config = config(dir);
-    try (InProcessCluster cluster =
-        InProcessCluster.start(config, (id, fault) -> failures.add(fault))) {
-      ThreeRegionCluster.await().until(cluster::hasLeaders);
+    for (Region region : DemoTable.regions().keySet()) {
+      openssl.issue(region + "-controller", key, "ca");
+    }
+    try (InProcessCluster cluster = start(dir)) {
       TlsConfig tls = cluster.certificates().orElseThrow().ofClient();
-      String endpoint = "127.0.0.1:" + config.portBase();
+      String endpoint = cluster.clientConfig().endpoints().get(0).toString();
 
       writeAndReadInAnotherRegion(endpoint, tls);
       assertThat(runWithTls(tls, "get", "cities", "FR/1", "--endpoints", endpoint))
@@ -121,9 +115,9 @@ class TlsRequestsTest {
       cities.put("FR/1", CITY);
       cities.put("IN/1", CITY); // This row has its home in the other region.
       assertThat(cities.get("FR/1", Consistency.STRONG).isFound()).isTrue();
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .until(() -> remoteClient.table("cities").get("FR/1", Consistency.EVENTUAL).isFound());
-      ThreeRegionCluster.await().until(() -> cities.get("IN/1", Consistency.EVENTUAL).isFound());
+      RunningCluster.await().until(() -> cities.get("IN/1", Consistency.EVENTUAL).isFound());
     }
   }
 
@@ -188,22 +182,14 @@ class TlsRequestsTest {
     }
   }
 
-  private static InProcessClusterConfig config(Path dir) throws IOException {
-    return new InProcessClusterConfig(
-        "secured",
-        dir,
-        FreePorts.baseFor(5),
-        new TreeMap<>(
-            Map.of(
-                DemoTable.EU_WEST,
-                List.of(new Zone("a"), new Zone("b"), new Zone("c")),
-                DemoTable.US_EAST,
-                List.of(new Zone("a")),
-                DemoTable.AP_SOUTH,
-                List.of(new Zone("a")))),
-        List.of(DemoTable.cities()),
-        RegionSettings.PLAIN,
-        /* tls= */ true);
+  private InProcessCluster start(Path files) throws Exception {
+    return ClusterBuilder.in(files)
+        .region(DemoTable.EU_WEST, 3)
+        .region(DemoTable.US_EAST, 1)
+        .region(DemoTable.AP_SOUTH, 1)
+        .tables(DemoTable.cities())
+        .tls()
+        .start((id, fault) -> failures.add(fault));
   }
 
   private static String runWithTls(TlsConfig tls, String... args) {

@@ -79,10 +79,10 @@ class UnevenRegionsTest {
     awaitRows(client.table("cities"), "US", ROWS);
     assertThat(liveCitiesPerPartition()).allMatch(rows -> rows > 0);
     awaitAcknowledged();
-    ThreeRegionCluster.await().until(() -> linkText("state").equals("streaming"));
+    RunningCluster.await().until(() -> linkText("state").equals("streaming"));
     assertThat(linkNumber("rows_behind")).isZero();
     assertThat(linkNumber("held_back")).isEqualTo(BOUND_ROWS);
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .untilAsserted(() -> assertThat(linkNumber("lag_millis")).isBetween(0L, 10_000L));
 
     assertThat(runReplicationCommand("pause", "--from", "eu-west", "--to", "us-east")).isZero();
@@ -90,7 +90,7 @@ class UnevenRegionsTest {
     put(remoteClient.table("cities"), "US", ROWS, LATER_ROWS);
     awaitRows(
         client.table("cities"), "US", ROWS + LATER_ROWS); // The opposite direction is not paused.
-    ThreeRegionCluster.await().until(() -> linkText("state").equals("paused"));
+    RunningCluster.await().until(() -> linkText("state").equals("paused"));
     assertThat(linkNumber("rows_behind")).isEqualTo(LATER_ROWS);
     assertThat(linkNumber("bytes_behind")).isPositive();
     assertThat(cursors()).allMatch(cursor -> cursor == ROWS + BOUND_ROWS);
@@ -99,15 +99,14 @@ class UnevenRegionsTest {
     long trueLagAfter = PhysicalClock.system().millis() - leastFrontier().millis();
     assertThat(reportedLag).isBetween(trueLag, trueLagAfter + 10_000);
 
-    cluster.kill(cluster.onlyNode()); // The next leader must keep the link paused.
-    cluster.start(ONE, cluster.onlyNode());
-    cluster.awaitLeaders();
-    ThreeRegionCluster.await().until(() -> linkText("state").equals("paused"));
+    cluster.killOnlyNode(); // The next leader must keep the link paused.
+    cluster.restartOnlyNode();
+    RunningCluster.await().until(() -> linkText("state").equals("paused"));
     assertThat(linkNumber("rows_behind")).isEqualTo(LATER_ROWS);
     assertThat(cursors()).allMatch(cursor -> cursor == ROWS + BOUND_ROWS);
 
     // A new leader may refuse temporarily, which the exit code shows.
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .until(() -> runReplicationCommand("resume", "--from", "eu-west", "--to", "us-east") == 0);
     awaitRows(remoteClient.table("cities"), "FR", ROWS + LATER_ROWS);
     awaitAcknowledged();
@@ -137,14 +136,15 @@ class UnevenRegionsTest {
         .extracting(copy -> copy.region())
         .containsExactly(ONE);
 
-    ThreeRegionCluster.await() // A link that is not connected yet is a finding, too.
+    RunningCluster.await() // A link that is not connected yet is a finding, too.
         .untilAsserted(
             () -> {
               StringWriter json = new StringWriter();
               assertThat(run(json, "status", "-o", "json")).isZero();
               assertThat(new ObjectMapper().readTree(json.toString()).path("findings"))
                   .extracting(finding -> finding.path("what").asText())
-                  .containsExactly("residency");
+                  .containsExactlyInAnyOrder(
+                      "residency", "few-votes"); // Two regions lack a witness.
             });
     StringWriter status = new StringWriter();
     assertThat(run(status, "status")).isZero();
@@ -199,7 +199,7 @@ class UnevenRegionsTest {
   }
 
   private static void awaitRows(Table table, String country, int rows) {
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .untilAsserted(
             () -> {
               for (int i = 0; i < rows; i++) {
@@ -211,7 +211,7 @@ class UnevenRegionsTest {
 
   /** Waits until all changes of the sending region are acknowledged, also in its log. */
   private void awaitAcknowledged() {
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .until(
             () -> {
               PartitionMetadata.OutboxMarks outbox = cluster.replica(ONE, 0).metadata().outbox();

@@ -8,9 +8,8 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.RefusedException;
@@ -19,9 +18,7 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,18 +40,17 @@ class WrongClockTest {
   /** How far the nodes' wall clocks are ahead. */
   private final Map<NodeId, Long> aheadMillis = new ConcurrentHashMap<>();
 
-  private ThreeRegionCluster cluster;
+  private RunningCluster cluster;
   private int writes;
 
   @BeforeEach
   void start() throws Exception {
     cluster =
-        ThreeRegionCluster.start(
-            dir,
-            new TreeMap<>(Map.of(EU_WEST, List.of(new Zone("a"), new Zone("b"), new Zone("c")))),
-            List.of(StrictTables.notes()),
-            RegionSettings.PLAIN,
-            new OwnWallClocks());
+        RunningCluster.start(
+            ClusterBuilder.in(dir)
+                .region(EU_WEST, 3)
+                .tables(StrictTables.notes())
+                .overrides(new OwnWallClocks()));
   }
 
   @AfterEach
@@ -71,7 +67,7 @@ class WrongClockTest {
     NodeId wrong = cluster.leader(EU_WEST);
 
     aheadMillis.put(wrong, stepMillis);
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .until(
             () -> {
               writeAndRead(table);
@@ -79,13 +75,13 @@ class WrongClockTest {
             });
     NodeId other = cluster.leader(EU_WEST);
     replica(other).transferLeadership(wrong).join();
-    ThreeRegionCluster.await().until(() -> !cluster.leader(EU_WEST).equals(wrong));
+    RunningCluster.await().until(() -> !cluster.leader(EU_WEST).equals(wrong));
     writeAndRead(table);
     assertThat(replica(wrong).metadata().time().closed().millis())
         .isLessThan(PhysicalClock.system().millis() + 1_000);
 
     aheadMillis.clear();
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .until(
             () -> {
               NodeId leader = cluster.leader(EU_WEST);
@@ -98,13 +94,13 @@ class WrongClockTest {
   void follower_startsWithClockAhead_servesWritesOfItsClients() throws Exception {
     NodeId leader = cluster.leader(EU_WEST);
     NodeId wrong =
-        cluster.cluster.nodes().stream()
+        cluster.servers.nodes().stream()
             .filter(node -> !node.equals(leader))
             .findFirst()
             .orElseThrow();
-    cluster.cluster.kill(wrong);
+    cluster.servers.kill(wrong);
     aheadMillis.put(wrong, HOUR_MILLIS);
-    cluster.cluster.start(wrong);
+    cluster.servers.start(wrong);
 
     String address =
         cluster.nodes(EU_WEST).stream()

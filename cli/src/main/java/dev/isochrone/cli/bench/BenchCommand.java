@@ -59,8 +59,7 @@ public final class BenchCommand extends PrintingCommand {
   @Option(
       names = "--local-processes",
       description =
-          "Start a cluster of three nodes in one region on this machine, measure it and stop"
-              + " it.")
+          "Start one region of three nodes and a controller on this machine, measure it and stop it.")
   private boolean localProcesses;
 
   @Option(
@@ -82,7 +81,7 @@ public final class BenchCommand extends PrintingCommand {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "With --local-processes: directory for the data and logs of the nodes (default: a"
+          "With --local-processes: directory for the data and logs of the servers (default: a"
               + " temporary directory, which is removed).")
   private Optional<Path> dir = Optional.empty();
 

@@ -1,12 +1,10 @@
 package dev.isochrone.cli.bench;
 
+import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
-import dev.isochrone.local.FreePorts;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.Column;
@@ -20,14 +18,11 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Optional;
 
-/** The region and table of {@code isochrone bench --local-processes}. */
+/** The region and tables of {@code isochrone bench --local-processes}. */
 public final class BenchTable {
   public static final Region HOME = new Region("eu-west");
   public static final String NAME = "bench";
@@ -38,11 +33,6 @@ public final class BenchTable {
   static final String SQL = "bench_sql";
 
   private BenchTable() {}
-
-  /** Returns one region with three zones. */
-  public static SortedMap<Region, List<Zone>> regions() {
-    return new TreeMap<>(Map.of(HOME, List.of(new Zone("a"), new Zone("b"), new Zone("c"))));
-  }
 
   /** Returns the table {@code bench(id)}, whose home is that region. */
   public static TableSpec table() {
@@ -115,22 +105,41 @@ public final class BenchTable {
         TableSpec.Versions.FIRST);
   }
 
-  /** Returns a cluster with this region and these tables, on free ports. */
-  static InProcessClusterConfig cluster(Path dir, int partitions, TableAttributes ofTable)
-      throws IOException {
-    int nodes = regions().values().stream().mapToInt(List::size).sum();
-    return new InProcessClusterConfig(
-        "bench",
-        dir,
-        FreePorts.baseFor(nodes),
-        regions(),
+  /** Describes a cluster of three nodes in this region. */
+  public static ClusterBuilder cluster(Path dir) {
+    return ClusterBuilder.in(dir).region(HOME, 3);
+  }
+
+  /**
+   * Creates the tables of all workloads, unless they exist. Unlike other new tables, they get
+   * history only if their attributes say so.
+   *
+   * @param ofTable the attributes that the table {@code bench} has afterwards
+   */
+  public static void createAll(ClientConfig config, TableAttributes ofTable)
+      throws RefusedException, InterruptedException {
+    List<TableSpec> tables =
         List.of(
             table().with(ofTable),
             accounts(),
             counters(),
             multiMaster(4, "bench_lww", ConflictPolicy.LWW, List.of()),
-            sql(HOME)),
-        RegionSettings.partitioned(HOME, partitions),
-        /* tls= */ false);
+            sql(HOME));
+    try (IsochroneClient client = IsochroneClient.connect(config)) {
+      for (TableSpec table : tables) {
+        TableAttributes.Change attributes = TableAttributes.Change.to(table.attributes());
+        Optional<TableSpec> existing = client.directory().table(table.name());
+        if (existing.isEmpty()) {
+          var unused = client.schema().createTable(table, attributes);
+        } else if (!attributes.isMetBy(existing.get().attributes())) {
+          var unused = client.schema().setAttributes(table.name(), attributes);
+        }
+      }
+      var unused =
+          client
+              .schema()
+              .awaitPropagation(
+                  copy -> tables.stream().allMatch(table -> copy.table(table.name()).isPresent()));
+    }
   }
 }

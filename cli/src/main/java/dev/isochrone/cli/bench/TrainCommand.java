@@ -3,8 +3,9 @@ package dev.isochrone.cli.bench;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.Program;
 import dev.isochrone.cli.command.Subcommand;
+import dev.isochrone.client.ClientConfig;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableAttributes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ public final class TrainCommand extends Subcommand {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException, SQLException {
+  public Integer call() throws Exception {
     if (subject == Subject.SERVERS) {
       trainServers();
     } else {
@@ -79,30 +80,30 @@ public final class TrainCommand extends Subcommand {
               TableAttributes.DEFAULT,
               List.of(),
               /* isEncrypted= */ false)) {
-        runAll(SHORT_COMMANDS, cluster.client().endpoints().get(0).toString());
+        runAll(SHORT_COMMANDS, cluster.client());
       }
     }
     return ExitCode.DONE.number();
   }
 
-  private void trainServers() throws IOException, InterruptedException, SQLException {
+  private void trainServers()
+      throws IOException, InterruptedException, RefusedException, SQLException {
     new DevTraining(program, dir.resolve("dev")).run();
     run("demo --exit --short --population 400000 --port 0");
-    InProcessClusterConfig config =
-        BenchTable.cluster(dir, /* partitions= */ 1, TableAttributes.DEFAULT);
+
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    InProcessCluster cluster =
-        InProcessCluster.start(config, (node, cause) -> failure.complete(cause));
-    try (cluster) {
-      runAll(LOADS, "127.0.0.1:" + config.portBase());
+    try (InProcessCluster cluster =
+        BenchTable.cluster(dir).start((server, cause) -> failure.complete(cause))) {
+      BenchTable.createAll(cluster.clientConfig(), TableAttributes.DEFAULT);
+      runAll(LOADS, cluster.clientConfig());
     }
     if (failure.isDone()) {
-      throw new IllegalStateException("a node failed", failure.join());
+      throw new IllegalStateException("a server failed", failure.join());
     }
   }
 
-  private void runAll(List<String> commands, String endpoint) {
-    commands.forEach(command -> run(command + " --endpoints " + endpoint));
+  private void runAll(List<String> commands, ClientConfig cluster) {
+    commands.forEach(command -> run(command + " --endpoints " + cluster.endpoints().get(0)));
   }
 
   private void run(String command) {

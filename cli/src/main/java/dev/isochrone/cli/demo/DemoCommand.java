@@ -144,7 +144,7 @@ public final class DemoCommand extends Subcommand {
     InProcessCluster cluster =
         hasControllers
             ? InProcessCluster.withControllers(config, overrides, onFailure)
-            : InProcessCluster.start(config, overrides, onFailure);
+            : InProcessCluster.startWithoutControllers(config, overrides, onFailure);
     cleanup.add(cluster::close);
     DemoConsoles.serve(cluster, hasControllers);
     if (hasControllers) {

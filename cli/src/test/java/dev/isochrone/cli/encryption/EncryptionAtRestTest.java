@@ -11,13 +11,10 @@ import dev.isochrone.client.Table;
 import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.RefusedException;
@@ -43,7 +40,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -98,24 +94,14 @@ class EncryptionAtRestTest {
   @BeforeEach
   void start() throws Exception {
     vault = VaultServer.start(secrets);
-    SortedMap<Region, List<Zone>> regions = new TreeMap<>();
-    regions.put(EU, List.of(new Zone("a"), new Zone("b"), new Zone("c")));
-    regions.put(US, List.of(new Zone("a")));
-    InProcessClusterConfig config =
-        new InProcessClusterConfig(
-            "test",
-            servers,
-            FreePorts.baseFor(InProcessCluster.serverCount(regions)),
-            regions,
-            List.of(),
-            RegionSettings.partitioned(EU, 2),
-            /* tls= */ false);
-    plan = InProcessCluster.plan(config);
     cluster =
-        InProcessCluster.withControllers(
-            config, new Settings(), (node, cause) -> failures.add(cause));
-    cluster.start(regions.keySet());
-    await().atMost(PATIENCE).until(cluster::hasLeaders);
+        ClusterBuilder.in(servers)
+            .region(EU, 3)
+            .region(US, 1)
+            .partitions(EU, 2)
+            .overrides(new Settings())
+            .start((node, cause) -> failures.add(cause));
+    plan = cluster.directory();
     run("table", "create", "rows", "--key", "id", "--pinned", "eu-west");
     client = IsochroneClient.connect(ClientConfig.forEndpoints(endpoint()).withTimeout(PATIENCE));
   }

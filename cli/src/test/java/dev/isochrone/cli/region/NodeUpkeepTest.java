@@ -7,10 +7,8 @@ import com.google.common.io.MoreFiles;
 import dev.isochrone.cli.Command;
 import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
@@ -243,24 +241,14 @@ class NodeUpkeepTest {
   }
 
   private void start(int partitions, String... zones) throws Exception {
-    SortedMap<Region, List<Zone>> regions =
-        new TreeMap<>(Map.of(EU, Stream.of(zones).map(Zone::new).toList()));
-    InProcessClusterConfig config =
-        new InProcessClusterConfig(
-            "test",
-            dir,
-            FreePorts.baseFor(InProcessCluster.serverCount(regions)),
-            regions,
-            List.of(),
-            RegionSettings.partitioned(EU, partitions),
-            /* tls= */ false);
-    var nodes = InProcessCluster.plan(config).region(EU).orElseThrow().nodes();
-    endpoint = Objects.requireNonNull(nodes.get(A)).client().address();
     started =
-        InProcessCluster.withControllers(
-            config, new Overrides(), (node, cause) -> failures.add(cause));
-    cluster().start(regions.keySet());
-    await().atMost(PATIENCE).until(cluster()::hasLeaders);
+        ClusterBuilder.in(dir)
+            .regions(Map.of(EU, Stream.of(zones).map(Zone::new).toList()))
+            .partitions(partitions)
+            .overrides(new Overrides())
+            .start((node, cause) -> failures.add(cause));
+    var nodes = started.directory().region(EU).orElseThrow().nodes();
+    endpoint = Objects.requireNonNull(nodes.get(A)).client().address();
     run("table create rows --key id:int64 --pinned eu-west");
     writeRows();
   }

@@ -7,23 +7,17 @@ import dev.isochrone.cli.Command;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -48,24 +42,9 @@ class ReturningNodeTest {
 
   @BeforeEach
   void start(@TempDir Path dir) throws Exception {
-    SortedMap<Region, List<Zone>> regions =
-        new TreeMap<>(Map.of(EU, List.of(new Zone("a"), new Zone("b"), new Zone("c"))));
-    InProcessClusterConfig config =
-        new InProcessClusterConfig(
-            "test",
-            dir,
-            FreePorts.baseFor(InProcessCluster.serverCount(regions)),
-            regions,
-            List.of(),
-            RegionSettings.PLAIN,
-            /* tls= */ false);
-    var nodes = InProcessCluster.plan(config).region(EU).orElseThrow().nodes();
+    cluster = ClusterBuilder.in(dir).region(EU, 3).start((node, cause) -> failures.add(cause));
+    var nodes = cluster.directory().region(EU).orElseThrow().nodes();
     endpoint = Objects.requireNonNull(nodes.get(C)).client().address();
-    cluster =
-        InProcessCluster.withControllers(
-            config, InProcessCluster.NodeOverrides.NONE, (node, cause) -> failures.add(cause));
-    cluster.start(regions.keySet());
-    await().atMost(PATIENCE).until(cluster::hasLeaders);
     run("table create rows --key id:int64 --pinned eu-west --timeout 60");
   }
 

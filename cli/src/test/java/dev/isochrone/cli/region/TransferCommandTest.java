@@ -4,19 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.cli.Command;
 import dev.isochrone.cli.command.ExitCode;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -32,23 +26,12 @@ class TransferCommandTest {
   @Test
   void transfer_movesLeadership_andRejectsInvalidTargets() throws Exception {
     Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-    int base = FreePorts.baseFor(3);
-    InProcessClusterConfig config =
-        new InProcessClusterConfig(
-            "test",
-            dir,
-            base,
-            new TreeMap<>(Map.of(EU, List.of(new Zone("a"), new Zone("b"), new Zone("c")))),
-            List.of(),
-            RegionSettings.PLAIN,
-            /* tls= */ false);
     try (InProcessCluster cluster =
-        InProcessCluster.start(config, (node, fault) -> failures.add(fault))) {
-      Awaitility.await().atMost(Duration.ofSeconds(60)).until(cluster::hasLeaders);
+        ClusterBuilder.in(dir).region(EU, 3).start((node, fault) -> failures.add(fault))) {
       NodeId from = leader(cluster);
       NodeId to =
           cluster.nodes().stream().filter(node -> !node.equals(from)).findFirst().orElseThrow();
-      String endpoint = "127.0.0.1:" + base;
+      String endpoint = cluster.clientConfig().endpoints().get(0).toString();
 
       Command moved = transfer(endpoint, "eu-west", "0", to.name());
       assertThat(moved.code()).as(moved.err() + moved.out()).isZero();
@@ -64,12 +47,6 @@ class TransferCommandTest {
       assertThat(withoutReplica.err()).contains("its replicas on eu-west-a, eu-west-b, eu-west-c");
       assertThat(transfer(endpoint, "eu-west", "4", to.name()).err()).contains("no partition 4");
       assertThat(transfer(endpoint, "mars", "0", to.name()).err()).contains("no region mars");
-
-      // A cluster whose tables are defined in a file refuses changes.
-      assertThat(
-              Command.at(endpoint, "table", "create", "t", "--key", "id", "--pinned", "eu-west")
-                  .err())
-          .contains("NOT_SUPPORTED", "no controllers");
     }
     assertThat(failures).isEmpty();
   }

@@ -6,12 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.isochrone.cli.Main;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.importer.format.DocumentJson;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.HomeRule;
@@ -57,30 +54,25 @@ class TransferTest {
   @BeforeAll
   void start(@TempDir Path temporary) throws Exception {
     dir = temporary;
-    int base = FreePorts.baseFor(2);
+
     Column name = new Column("name", ValueType.STRING);
     Column people = new Column("people", ValueType.INT64);
     cluster =
-        InProcessCluster.start(
-            new InProcessClusterConfig(
-                "test",
-                dir.resolve("nodes"),
-                base,
-                new TreeMap<>(Map.of(EU, List.of(new Zone("a")), US, List.of(new Zone("a")))),
-                List.of(
-                    places(1, "a", name, people),
-                    places(2, "b", name, people),
-                    places(3, "open"),
-                    places(4, "open2"),
-                    places(5, "texts", name),
-                    places(6, "sheet", name)),
-                RegionSettings.PLAIN,
-                /* tls= */ false),
-            (node, fault) -> {
-              throw new AssertionError(node.name(), fault);
-            });
-    endpoint = "127.0.0.1:" + base;
-    Awaitility.await().atMost(TIMEOUT).until(cluster::hasLeaders);
+        ClusterBuilder.in(dir.resolve("nodes"))
+            .region(EU, 1)
+            .region(US, 1)
+            .tables(
+                places(1, "a", name, people),
+                places(2, "b", name, people),
+                places(3, "open"),
+                places(4, "open2"),
+                places(5, "texts", name),
+                places(6, "sheet", name))
+            .start(
+                (node, fault) -> {
+                  throw new AssertionError(node.name(), fault);
+                });
+    endpoint = cluster.clientConfig().endpoints().get(0).toString();
   }
 
   /** Returns a table with the key (country, id); the country selects the home. */

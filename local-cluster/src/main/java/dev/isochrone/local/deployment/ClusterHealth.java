@@ -12,7 +12,6 @@ import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.cluster.NodeStatus;
-import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.tls.Credentials;
 import dev.isochrone.wire.tls.TlsConfig;
@@ -22,14 +21,11 @@ import java.net.Proxy;
 import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -59,9 +55,11 @@ final class ClusterHealth {
       }
       // A leader refuses writes for seconds after its start.
       long leaders =
-          leaders(responses.values(), leader -> leader.writesRefused().isEmpty()).values().stream()
-              .mapToLong(Map::size)
-              .sum();
+          responses.values().stream()
+              .flatMap(response -> response.toOptional().stream())
+              .flatMap(ClusterHealth::writablePartitions)
+              .distinct()
+              .count();
       long partitions = partitions(directory);
       return Optional.of(
           leaders < partitions
@@ -72,25 +70,16 @@ final class ClusterHealth {
     }
   }
 
-  /** Returns the leaders that count by region and partition; other partitions are missing. */
-  static SortedMap<Region, SortedMap<Integer, NodeId>> leaders(
-      Collection<Outcome<NodeStatus>> responses, Predicate<ReplicaStatus.Leadership> counts) {
-    SortedMap<Region, SortedMap<Integer, NodeId>> leaders = new TreeMap<>();
-    for (Outcome<NodeStatus> response : responses) {
-      if (response instanceof Outcome.Done<NodeStatus> done) {
-        for (ReplicaStatus replica : done.value().replicas()) {
-          if (replica.leadership().leads() && counts.test(replica.leadership())) {
-            leaders
-                .computeIfAbsent(done.value().region(), region -> new TreeMap<>())
-                .put(replica.partition(), done.value().node());
-          }
-        }
-      }
-    }
-    return leaders;
+  /** Returns the partitions whose writes a node accepts. */
+  private static Stream<Map.Entry<Region, Integer>> writablePartitions(NodeStatus node) {
+    return node.replicas().stream()
+        .filter(
+            replica ->
+                replica.leadership().leads() && replica.leadership().writesRefused().isEmpty())
+        .map(replica -> Map.entry(node.region(), replica.partition()));
   }
 
-  static long partitions(Directory directory) {
+  private static long partitions(Directory directory) {
     return directory.regions().values().stream()
         .mapToLong(region -> region.layout().partitions().size())
         .sum();

@@ -32,11 +32,12 @@ import java.util.stream.Collectors;
 
 /**
  * A complete local cluster of nodes and controllers, each a background process that keeps running
- * when this process ends. The cluster's directory contains {@code cluster.yaml} and for each server
- * {@code SERVER/server.yaml}, {@code SERVER/data}, {@code SERVER/log} and {@code SERVER/pid}, and
- * {@code SERVER/hosts} if servers address each other by name, and {@code SERVER/clock} if drills
- * can set its clock. Only one process may control a cluster at a time, and only one thread, except
- * that others may list, kill and start servers.
+ * when this process ends, unless it is to {@link #endWithThisProcess}. The cluster's directory
+ * contains {@code cluster.yaml} and for each server {@code SERVER/server.yaml}, {@code
+ * SERVER/data}, {@code SERVER/log} and {@code SERVER/pid}, and {@code SERVER/hosts} if servers
+ * address each other by name, and {@code SERVER/clock} if drills can set its clock. Only one
+ * process may control a cluster at a time, and only one thread, except that others may list, kill
+ * and start servers.
  */
 public final class LocalDeployment {
   private static final String CLUSTER = "cluster.yaml";
@@ -55,6 +56,7 @@ public final class LocalDeployment {
   private final Ticker ticker = Ticker.system();
   private volatile NodeCommandLine baseCommandLine;
   private volatile LocalDeploymentFile file;
+  private volatile boolean endsWithThisProcess;
   private Optional<LocalCertificates> certificates;
 
   private LocalDeployment(Path dir, NodeCommandLine commandLine) throws IOException {
@@ -129,6 +131,11 @@ public final class LocalDeployment {
   /** Returns all servers, running or not; controllers first. */
   public List<Server> servers() {
     return file.servers();
+  }
+
+  /** Returns the names of all servers. */
+  public List<String> serverNames() {
+    return servers().stream().map(Server::name).toList();
   }
 
   /** Returns the nodes among the servers. */
@@ -213,7 +220,7 @@ public final class LocalDeployment {
     for (Server node : nodes()) {
       isCreated |= disk(node.name()).hasJoinedPartition();
     }
-    start(servers().stream().map(Server::name).toList());
+    start(serverNames());
     progress.accept("controllers");
     createCluster(isCreated, deadline);
     awaitHealthy(deadline, progress);
@@ -272,6 +279,14 @@ public final class LocalDeployment {
     baseCommandLine = program;
   }
 
+  /**
+   * Starts servers from now on as children of this process, which stop when it ends. New nodes also
+   * get the default buffers of a server, so that a benchmark measures what users run.
+   */
+  public void endWithThisProcess() {
+    endsWithThisProcess = true;
+  }
+
   /** Ends the servers of regions that were removed from the cluster, for good. Their files stay. */
   public synchronized void dropRemovedRegions() throws IOException, InterruptedException {
     Set<Region> removed = new TreeSet<>();
@@ -308,17 +323,24 @@ public final class LocalDeployment {
       }
     }
     for (Server server : servers()) {
-      if (names.contains(server.name())) {
-        ServerProcess process = process(server.name());
-        if (process.running().isEmpty()) {
-          Path config = config(server);
-          String command = server.isNode() ? "node" : "controller";
-          process.launch(
-              commandLine(server.name())
-                  .command(server.name(), List.of(command, "--config", config.toString())),
-              ServerVariables.of(server, clock(server.name()), baseCommandLine));
-        }
+      if (names.contains(server.name()) && process(server.name()).running().isEmpty()) {
+        launch(server);
       }
+    }
+  }
+
+  private void launch(Server server) throws IOException {
+    String name = server.name();
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                server.isNode() ? "node" : "controller", "--config", config(server).toString()));
+    Map<String, String> variables = ServerVariables.of(server, clock(name), baseCommandLine);
+    if (endsWithThisProcess) {
+      arguments.add("--exit-on-stdin-close");
+      process(name).launchChild(commandLine(name).command(name, arguments), variables);
+    } else {
+      process(name).launch(commandLine(name).command(name, arguments), variables);
     }
   }
 
@@ -327,7 +349,13 @@ public final class LocalDeployment {
     Path config = Files.createDirectories(process(server.name()).dir()).resolve(SERVER);
     if (!Files.exists(config)) {
       YamlFile.write(
-          config, new ServerFiles(file, certificates, baseCommandLine.engine()).of(server));
+          config,
+          new ServerFiles(
+                  file,
+                  certificates,
+                  baseCommandLine.engine(),
+                  /* hasSmallBuffers= */ !endsWithThisProcess)
+              .of(server));
     }
     return config;
   }
@@ -409,7 +437,7 @@ public final class LocalDeployment {
   /** Kills all servers and deletes the cluster's directory. */
   public void remove() throws IOException {
     try {
-      kill(servers().stream().map(Server::name).toList());
+      kill(serverNames());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted before " + dir + " was removed", e);

@@ -21,9 +21,13 @@ import java.util.Optional;
  * @param file the deployment
  * @param certificates empty if the deployment does not use TLS
  * @param engine storage engine section of the nodes' files
+ * @param hasSmallBuffers whether nodes use less memory than by default
  */
 record ServerFiles(
-    LocalDeploymentFile file, Optional<LocalCertificates> certificates, NodeFile.Engine engine) {
+    LocalDeploymentFile file,
+    Optional<LocalCertificates> certificates,
+    NodeFile.Engine engine,
+    boolean hasSmallBuffers) {
   /** Smaller buffers than the defaults, because many servers share a machine. */
   private static final NodeFile.Store STORE =
       new NodeFile.Store(
@@ -83,7 +87,7 @@ record ServerFiles(
             join,
             engine,
             new NodeFile.Http(at.http()))
-        .withPorts(bound, ports, STORE, LOG)
+        .withPorts(bound, ports, hasSmallBuffers ? STORE : null, LOG)
         .with(part(server.name()));
   }
 

@@ -42,9 +42,16 @@ record ServerProcess(String name, Path dir) {
    * @param variables additional environment variables
    */
   void launch(List<String> command, Map<String, String> variables) throws IOException {
-    ProcessBuilder builder = builder(inOwnSession(command)).redirectInput(new File("/dev/null"));
-    builder.environment().putAll(variables);
-    Process started = builder.start();
+    noteStart(
+        builder(inOwnSession(command), variables).redirectInput(new File("/dev/null")).start());
+  }
+
+  /** Starts the process as a child. Its standard input stays open as long as this process lives. */
+  void launchChild(List<String> command, Map<String, String> variables) throws IOException {
+    noteStart(builder(command, variables).start());
+  }
+
+  private void noteStart(Process started) throws IOException {
     String start = ProcessStat.read(started.pid()).map(stat -> " " + stat.start()).orElse("");
     Files.writeString(
         dir.resolve(PID),
@@ -52,18 +59,14 @@ record ServerProcess(String name, Path dir) {
         StandardCharsets.US_ASCII);
   }
 
-  /** Starts the process as a child. Its standard input stays open as long as this process lives. */
-  Process launchChild(List<String> command) throws IOException {
-    return builder(command).start();
-  }
-
-  private ProcessBuilder builder(List<String> command) {
+  private ProcessBuilder builder(List<String> command, Map<String, String> variables) {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
     // Variables set for clients in this shell, such as a region, would override the server's file.
     builder.environment().keySet().removeIf(name -> name.startsWith(EnvironmentOverrides.PREFIX));
+    builder.environment().putAll(variables);
     return builder;
   }
 

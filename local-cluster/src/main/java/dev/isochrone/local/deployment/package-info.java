@@ -1,7 +1,4 @@
-/**
- * Local clusters whose servers are processes. Those of a {@link LocalDeployment} keep running when
- * their starter ends; those of a {@link ChildProcessCluster} end with it.
- */
+/** Local clusters whose servers are processes: see {@link LocalDeployment}. */
 @NullMarked
 package dev.isochrone.local.deployment;
 

@@ -20,7 +20,8 @@ public record CoordinatesPart(BigDecimal latitude, BigDecimal longitude) {
     int unused = new Coordinates(micros(latitude), micros(longitude)).latitude();
   }
 
-  static CoordinatesPart of(Coordinates coordinates) {
+  /** The coordinates as a file has them. */
+  public static CoordinatesPart of(Coordinates coordinates) {
     return new CoordinatesPart(degrees(coordinates.latitude()), degrees(coordinates.longitude()));
   }
 

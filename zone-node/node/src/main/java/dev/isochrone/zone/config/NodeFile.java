@@ -13,7 +13,6 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.config.ByteSize;
 import dev.isochrone.server.config.ClusterFile;
 import dev.isochrone.server.config.ConfigException;
-import dev.isochrone.server.config.EncryptionPart;
 import dev.isochrone.server.config.EnvironmentOverrides;
 import dev.isochrone.server.config.LogPart;
 import dev.isochrone.server.config.TlsPart;
@@ -312,35 +311,11 @@ public record NodeFile(
   /** The file of a node that joins a cluster with controllers. */
   public static NodeFile joining(
       NodeId node, Region region, String dataDir, Join join, Engine engine, Http http) {
-    return of(node, region, dataDir, null, join, engine, http, null);
-  }
-
-  /** The file of a node in a cluster without controllers. */
-  public static NodeFile fixed(
-      NodeId node,
-      Region region,
-      String dataDir,
-      String cluster,
-      Engine engine,
-      Http http,
-      Sql sql) {
-    return of(node, region, dataDir, cluster, null, engine, http, sql);
-  }
-
-  private static NodeFile of(
-      NodeId node,
-      Region region,
-      String dataDir,
-      @Nullable String cluster,
-      @Nullable Join join,
-      Engine engine,
-      Http http,
-      @Nullable Sql sql) {
     return new NodeFile(
         node.name(),
         region.name(),
         dataDir,
-        cluster,
+        null,
         join,
         null,
         null,
@@ -351,7 +326,7 @@ public record NodeFile(
         null,
         null,
         http,
-        sql,
+        null,
         null,
         null,
         null,
@@ -364,7 +339,7 @@ public record NodeFile(
    * @param bound the addresses to bind
    * @param ports the addresses under which others reach the node
    */
-  public NodeFile withPorts(Ports bound, Ports ports, Store store, LogPart logPart) {
+  public NodeFile withPorts(Ports bound, Ports ports, @Nullable Store store, LogPart logPart) {
     return new NodeFile(
         node,
         region,
@@ -389,10 +364,7 @@ public record NodeFile(
 
   /** The same file with other TLS settings. */
   public NodeFile with(Optional<TlsPart> tlsPart) {
-    return with(tlsPart, security);
-  }
 
-  private NodeFile with(Optional<TlsPart> tlsPart, @Nullable Security security) {
     return new NodeFile(
         node,
         region,
@@ -413,11 +385,6 @@ public record NodeFile(
         slowRequest,
         tlsPart.orElse(null),
         security);
-  }
-
-  /** The same file with these settings as its only ones for security. */
-  public NodeFile with(EncryptionPart encryption) {
-    return with(Optional.ofNullable(tls), new Security(null, null, encryption));
   }
 
   /**

@@ -13,11 +13,7 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Table;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
-import dev.isochrone.model.Coordinates;
-import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
@@ -37,53 +33,36 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests tables with fewer copies than regions: which regions store the rows, which ones serve them,
  * and what clients see.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("ci")
-class RegionCopiesTest {
-  private static final int EVERYWHERE = 1;
-  private static final int NEAREST = 2;
-  private static final int HOME_ONLY = 3;
+abstract class RegionCopiesCases {
+  private static final String EVERYWHERE = "everywhere";
+  private static final String NEAREST = "nearest";
+  private static final String HOME_ONLY = "alone";
   private static final int ROWS = 20;
 
-  private ThreeRegionCluster cluster;
+  private final RunningCluster cluster;
+
+  RegionCopiesCases(RunningCluster cluster) {
+    this.cluster = cluster;
+  }
 
   @BeforeAll
-  void start(@TempDir Path dir) throws Exception {
-    List<Zone> zone = List.of(new Zone("a"));
-    cluster =
-        ThreeRegionCluster.start(
-            dir,
-            new TreeMap<>(Map.of(EU_WEST, zone, US_EAST, zone, AP_SOUTH, zone)),
-            List.of(
-                table(EVERYWHERE, "everywhere", Copies.ALL),
-                table(NEAREST, "nearest", new Copies(1)),
-                table(HOME_ONLY, "alone", Copies.NONE)),
-            new RegionSettings(
-                Map.of(),
-                List.of(),
-                Map.of(
-                    EU_WEST,
-                    new Coordinates(53_350_000, -6_260_000),
-                    US_EAST,
-                    new Coordinates(40_000_000, -83_000_000),
-                    AP_SOUTH,
-                    new Coordinates(19_080_000, 72_880_000))));
+  void fillTables() throws Exception {
+    cluster.replaceTables(
+        table(EVERYWHERE, Copies.ALL),
+        table(NEAREST, new Copies(1)),
+        table(HOME_ONLY, Copies.NONE));
     for (Region home : List.of(EU_WEST, US_EAST, AP_SOUTH)) {
       IsochroneClient client = cluster.client(home);
       for (String table : List.of("nearest", "alone", "everywhere")) {
@@ -95,7 +74,7 @@ class RegionCopiesTest {
     // Once the last row has arrived, all earlier ones have, too.
     for (Region region : List.of(EU_WEST, US_EAST, AP_SOUTH)) {
       Table last = cluster.client(region).table("everywhere");
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .untilAsserted(
               () -> {
                 for (Region home : List.of(EU_WEST, US_EAST, AP_SOUTH)) {
@@ -106,14 +85,8 @@ class RegionCopiesTest {
     }
   }
 
-  @AfterAll
-  void stop() {
-    assertThat(cluster.errors()).isEmpty();
-    cluster.close();
-  }
-
   @Test
-  void rows_areOnlyStoredInRegionsWithCopies() {
+  void rows_areOnlyStoredInRegionsWithCopies() throws Exception {
     assertThat(rows(EU_WEST, EVERYWHERE)).isEqualTo(3 * ROWS);
     // The region nearest to Dublin is Ohio; the one nearest to the others is Dublin.
     assertThat(rows(EU_WEST, NEAREST)).isEqualTo(3 * ROWS);
@@ -218,11 +191,17 @@ class RegionCopiesTest {
         .toList();
   }
 
-  /** Returns the number of rows of the table on the region's replica. */
-  private long rows(Region region, int table) {
-    NodeId node = cluster.nodes(region).get(0).id();
-    return cluster.replica(node).metadata().parts().rowCounts().entrySet().stream()
-        .filter(count -> count.getKey().tableId() == table)
+  /** Returns the number of rows of the table at the region's leader. */
+  private long rows(Region region, String table) throws RefusedException {
+    int id = cluster.client(region).directory().table(TableName.parse(table)).orElseThrow().id();
+    return cluster
+        .replica(cluster.leader(region))
+        .metadata()
+        .parts()
+        .rowCounts()
+        .entrySet()
+        .stream()
+        .filter(count -> count.getKey().tableId() == id)
         .mapToLong(Map.Entry::getValue)
         .sum();
   }
@@ -231,9 +210,9 @@ class RegionCopiesTest {
     return Document.of(Map.of("name", new Value.Text(home + " " + id)));
   }
 
-  private static TableSpec table(int id, String name, Copies copies) {
+  private static TableSpec table(String name, Copies copies) {
     return new TableSpec(
-        id,
+        1,
         TableName.parse(name),
         List.of(
             new KeyColumn(HomeRule.REGION_COLUMN, KeyType.STRING),

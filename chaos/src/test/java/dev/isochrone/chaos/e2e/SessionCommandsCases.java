@@ -1,81 +1,40 @@
 package dev.isochrone.chaos.e2e;
 
 import static dev.isochrone.cli.demo.DemoTable.EU_WEST;
-import static dev.isochrone.cli.demo.DemoTable.US_EAST;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.isochrone.cli.Main;
-import dev.isochrone.local.FreePorts;
-import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.model.ClusterId;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.request.SessionToken;
-import dev.isochrone.model.table.HomeRule;
-import dev.isochrone.model.table.KeyColumn;
-import dev.isochrone.model.table.KeyType;
-import dev.isochrone.model.table.Partitioning;
-import dev.isochrone.model.table.TableLocality;
-import dev.isochrone.model.table.TableName;
-import dev.isochrone.model.table.TableSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the session and consistency options of commands in two regions. */
-@Tag("ci")
-class SessionCommandsTest {
+/** Tests the session and consistency options of commands. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class SessionCommandsCases {
   private static final String LYON = "FR/1";
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  @TempDir static Path dir;
-  private static @Nullable InProcessCluster cluster;
-  private static String endpoint = "";
+  private final RunningCluster cluster;
+  private final String endpoint;
 
-  @BeforeAll
-  static void start() throws IOException {
-    List<Zone> zones = List.of(new Zone("a"));
-    InProcessClusterConfig config =
-        new InProcessClusterConfig(
-            "sessions",
-            dir.resolve("nodes"),
-            FreePorts.baseFor(2),
-            new TreeMap<>(Map.of(EU_WEST, zones, US_EAST, zones)),
-            List.of(cities()),
-            RegionSettings.PLAIN,
-            /* tls= */ false);
-    endpoint = "127.0.0.1:" + config.portBase();
-    InProcessCluster started =
-        InProcessCluster.start(
-            config,
-            (node, fault) -> {
-              throw new AssertionError(fault);
-            });
-    cluster = started;
-    await().atMost(Duration.ofSeconds(60)).until(started::hasLeaders);
+  SessionCommandsCases(RunningCluster cluster) {
+    this.cluster = cluster;
+    this.endpoint = cluster.endpoint(EU_WEST);
   }
 
-  @AfterAll
-  static void stop() {
-    if (cluster != null) {
-      cluster.close();
-    }
+  @BeforeAll
+  void createTables() throws Exception {
+    cluster.replaceTables(StrictTables.openCities());
   }
 
   @Test
@@ -157,7 +116,7 @@ class SessionCommandsTest {
   }
 
   @Test
-  void remember_writesDirectoryToFile() {
+  void remember_writesDirectoryToFile(@TempDir Path dir) {
     Path memory = dir.resolve("memory/cluster");
 
     String remembered = run(0, "where", "cities", LYON, "--remember", memory.toString());
@@ -166,13 +125,13 @@ class SessionCommandsTest {
     assertThat(memory).isNotEmptyFile();
   }
 
-  private static JsonNode runJson(String... args) throws IOException {
+  private JsonNode runJson(String... args) throws IOException {
     return JSON.readTree(
         run(0, Stream.concat(Stream.of(args), Stream.of("-o", "json")).toArray(String[]::new)));
   }
 
   /** Returns standard output and standard error of a command. */
-  private static String run(int exitCode, String... args) {
+  private String run(int exitCode, String... args) {
     StringWriter out = new StringWriter();
     String[] allArgs =
         Stream.concat(Stream.of(args), Stream.of("--endpoints", endpoint)).toArray(String[]::new);
@@ -180,19 +139,5 @@ class SessionCommandsTest {
     int code = Main.run(output, output, allArgs);
     assertThat(code).as(out.toString()).isEqualTo(exitCode);
     return out.toString();
-  }
-
-  static TableSpec cities() {
-    return new TableSpec(
-        1,
-        TableName.parse("cities"),
-        List.of(new KeyColumn("country", KeyType.STRING), new KeyColumn("id", KeyType.INT64)),
-        /* partitionKeyColumns= */ 1,
-        List.of(),
-        new TableSpec.Placement(
-            TableLocality.REGIONAL_BY_ROW,
-            new HomeRule.ByValue("country", new TreeMap<>(Map.of("FR", EU_WEST, "US", US_EAST))),
-            Partitioning.HASH),
-        TableSpec.Versions.FIRST);
   }
 }

@@ -5,6 +5,7 @@ import static dev.isochrone.cli.demo.DemoTable.EU_WEST;
 import static dev.isochrone.cli.demo.DemoTable.US_EAST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.cli.demo.DemoTable;
 import dev.isochrone.client.Table;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
@@ -18,7 +19,6 @@ import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.WriteAnswer;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.zone.store.record.PartitionMetadata;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,45 +28,44 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.TestInstance;
 
 /**
- * Tests that nodes recover from a crash with Xodus and their logs, and that no replica of any
+ * Tests that nodes recover from a crash with their stores and logs, and that no replica of any
  * region misses an acknowledged write.
  */
-@Tag("ci")
-@Isolated("beside its writers, other clusters miss their deadlines")
-class KilledNodesTest {
-  @TempDir Path dir;
-  private ThreeRegionCluster cluster;
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class KilledNodesCases {
 
-  @BeforeEach
-  void start() throws Exception {
-    cluster = ThreeRegionCluster.start(dir);
+  private final RunningCluster cluster;
+
+  /** Decides the home of the rows that a test writes. */
+  private String country = "";
+
+  KilledNodesCases(RunningCluster cluster) {
+    this.cluster = cluster;
   }
 
-  @AfterEach
-  void stop() {
-    assertThat(cluster.errors()).isEmpty();
-    cluster.close();
+  @BeforeEach
+  void createTables() throws Exception {
+    cluster.replaceTables(DemoTable.cities());
   }
 
   @Test
   void kill_leaderDuringWrites_losesNothing() throws Exception {
+    country = "FR";
     Table table = cluster.client(EU_WEST).table("cities");
     SortedMap<Integer, Document> acknowledged = new TreeMap<>(putAll(table, 0, 400));
     NodeId leader = cluster.leader(EU_WEST);
 
     List<CompletableFuture<WriteAnswer>> pending = putAsync(table, 400, 800);
-    cluster.cluster.kill(leader);
+    cluster.servers.kill(leader);
     acknowledged.putAll(acknowledged(pending, 400));
     acknowledged.putAll(putAll(table, 800, 1_000));
-    cluster.cluster.start(leader);
+    cluster.servers.start(leader);
 
     cluster.awaitLeaders();
     assertThat(acknowledged).hasSizeGreaterThanOrEqualTo(600);
@@ -76,13 +75,14 @@ class KilledNodesTest {
   @Test
   @Tag("full")
   void kill_allNodesOfRegion_losesNothingAndOthersCatchUp() throws Exception {
+    country = "FR";
     Table table = cluster.client(AP_SOUTH).table("cities");
     SortedMap<Integer, Document> acknowledged = putAll(table, 0, 500);
 
     List<NodeId> nodes = cluster.nodes(EU_WEST).stream().map(NodeEntry::id).toList();
-    cluster.cluster.kill(nodes);
+    cluster.servers.kill(nodes);
     for (NodeId node : nodes) {
-      cluster.cluster.start(node);
+      cluster.servers.start(node);
     }
     cluster.awaitLeaders();
     acknowledged.putAll(putAll(table, 500, 600));
@@ -95,17 +95,18 @@ class KilledNodesTest {
   @Test
   @Tag("full")
   void kill_receivingRegion_catchesUpFromItsCursor() throws Exception {
-    Table table = cluster.client(EU_WEST).table("cities");
+    country = "US";
+    Table table = cluster.client(US_EAST).table("cities");
     SortedMap<Integer, Document> acknowledged = putAll(table, 0, 200);
-    List<NodeId> nodes = cluster.nodes(US_EAST).stream().map(NodeEntry::id).toList();
+    List<NodeId> nodes = cluster.nodes(EU_WEST).stream().map(NodeEntry::id).toList();
 
-    cluster.cluster.kill(nodes);
+    cluster.servers.kill(nodes);
     acknowledged.putAll(putAll(table, 200, 400));
     for (NodeId node : nodes) {
-      cluster.cluster.start(node);
+      cluster.servers.start(node);
     }
 
-    checkReplicas(US_EAST, acknowledged);
+    checkReplicas(EU_WEST, acknowledged);
   }
 
   /**
@@ -116,23 +117,24 @@ class KilledNodesTest {
       throws RefusedException {
     Table table = cluster.client(region).table("cities");
     int last = rows.lastKey();
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .untilAsserted(
             () ->
-                assertThat(table.get("FR/" + last, Consistency.EVENTUAL).document())
+                assertThat(table.get(country + "/" + last, Consistency.EVENTUAL).document())
                     .contains(rows.get(last)));
     List<PartitionMetadata> metadata = cluster.awaitConverged(region);
     assertThat(metadata.stream().map(PartitionMetadata::digest).distinct()).hasSize(1);
     rows.forEach(
         (id, document) -> {
           try {
-            assertThat(table.get("FR/" + id, Consistency.STRONG).document()).contains(document);
-            ThreeRegionCluster.await()
+            assertThat(table.get(country + "/" + id, Consistency.STRONG).document())
+                .contains(document);
+            RunningCluster.await()
                 .pollDelay(Duration.ZERO)
                 .until(
                     () ->
                         table
-                            .get("FR/" + id, Consistency.EVENTUAL)
+                            .get(country + "/" + id, Consistency.EVENTUAL)
                             .document()
                             .equals(Optional.of(document)));
           } catch (RefusedException e) {
@@ -141,17 +143,18 @@ class KilledNodesTest {
         });
   }
 
-  private static SortedMap<Integer, Document> putAll(Table table, int from, int to) {
+  private SortedMap<Integer, Document> putAll(Table table, int from, int to) {
     List<CompletableFuture<WriteAnswer>> puts = putAsync(table, from, to);
     SortedMap<Integer, Document> done = acknowledged(puts, from);
     assertThat(done).hasSize(to - from);
     return done;
   }
 
-  private static List<CompletableFuture<WriteAnswer>> putAsync(Table table, int from, int to) {
+  private List<CompletableFuture<WriteAnswer>> putAsync(Table table, int from, int to) {
     List<CompletableFuture<WriteAnswer>> puts = new ArrayList<>();
     for (int id = from; id < to; id++) {
-      puts.add(table.putAsync(new KeyForm.Text("FR/" + id), document(id), Condition.None.NONE));
+      puts.add(
+          table.putAsync(new KeyForm.Text(country + "/" + id), document(id), Condition.None.NONE));
     }
     return puts;
   }

@@ -1,11 +1,9 @@
 package dev.isochrone.chaos.e2e;
 
 import static dev.isochrone.cli.demo.DemoTable.EU_WEST;
-import static dev.isochrone.cli.demo.DemoTable.US_EAST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.isochrone.api.v1.Condition;
@@ -19,11 +17,6 @@ import dev.isochrone.cli.Main;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
-import dev.isochrone.local.FreePorts;
-import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.RefusedException;
@@ -36,57 +29,32 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes some fields of a row, or several rows, by command, Java client and gRPC. */
-@Tag("ci")
-class PartialWritesTest {
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class PartialWritesCases {
   private static final int WRITES = 40;
 
-  @TempDir static Path dir;
-  private static @Nullable InProcessCluster cluster;
-  private static String endpoint = "";
+  private final RunningCluster cluster;
+  private final String endpoint;
 
-  @BeforeAll
-  static void start() throws IOException {
-    List<Zone> zones = List.of(new Zone("a"));
-    InProcessClusterConfig config =
-        new InProcessClusterConfig(
-            "merges",
-            dir.resolve("nodes"),
-            FreePorts.baseFor(2),
-            new TreeMap<>(Map.of(EU_WEST, zones, US_EAST, zones)),
-            List.of(SessionCommandsTest.cities()),
-            RegionSettings.PLAIN,
-            /* tls= */ false);
-    endpoint = "127.0.0.1:" + config.portBase();
-    InProcessCluster started =
-        InProcessCluster.start(
-            config,
-            (node, fault) -> {
-              throw new AssertionError(fault);
-            });
-    cluster = started;
-    await().atMost(Duration.ofSeconds(60)).until(started::hasLeaders);
+  PartialWritesCases(RunningCluster cluster) {
+    this.cluster = cluster;
+    this.endpoint = cluster.endpoint(EU_WEST);
   }
 
-  @AfterAll
-  static void stop() {
-    if (cluster != null) {
-      cluster.close();
-    }
+  @BeforeAll
+  void createTables() throws Exception {
+    cluster.replaceTables(StrictTables.openCities());
   }
 
   @Test
@@ -102,7 +70,7 @@ class PartialWritesTest {
   }
 
   @Test
-  void put_documentFromFile_isWritten() throws IOException {
+  void put_documentFromFile_isWritten(@TempDir Path dir) throws IOException {
     Path file =
         Files.writeString(dir.resolve("row.json"), "{\"name\": \"" + "x".repeat(200_000) + "\"}");
 
@@ -123,7 +91,7 @@ class PartialWritesTest {
   }
 
   @Test
-  void batch_writesAllOrNone() throws IOException {
+  void batch_writesAllOrNone(@TempDir Path dir) throws IOException {
     String create = "{\"put\":\"FR/7\",\"row\":{\"name\":\"Albi\"},\"if_absent\":true}";
     Path file =
         Files.writeString(
@@ -190,7 +158,7 @@ class PartialWritesTest {
         .containsExactly(Map.entry("name", FieldValue.newBuilder().setString("Pau").build()));
   }
 
-  private static void mergeByClient(String field) {
+  private void mergeByClient(String field) {
     try (IsochroneClient client = IsochroneClient.connect(ClientConfig.forEndpoints(endpoint))) {
       Table cities = client.table("cities");
       for (int i = 1; i <= WRITES; i++) {
@@ -202,7 +170,7 @@ class PartialWritesTest {
     }
   }
 
-  private static void mergeByGrpc(String field) {
+  private void mergeByGrpc(String field) {
     withStub(
         stub -> {
           for (int i = 1; i <= WRITES; i++) {
@@ -222,7 +190,7 @@ class PartialWritesTest {
                         .putField(field, FieldValue.newBuilder().setInt64(value).build())));
   }
 
-  private static void withStub(Consumer<DataGrpc.DataBlockingStub> calls) {
+  private void withStub(Consumer<DataGrpc.DataBlockingStub> calls) {
     ManagedChannel channel = NettyChannelBuilder.forTarget(endpoint).usePlaintext().build();
     try {
       calls.accept(DataGrpc.newBlockingStub(channel));
@@ -236,7 +204,7 @@ class PartialWritesTest {
     return Refusal.parseFrom(refused.getTrailers().get(GrpcRefusals.DETAILS));
   }
 
-  private static String run(int code, String... command) {
+  private String run(int code, String... command) {
     List<String> words = new ArrayList<>(List.of(command));
     words.addAll(List.of("--endpoints", endpoint));
     StringWriter printed = new StringWriter();

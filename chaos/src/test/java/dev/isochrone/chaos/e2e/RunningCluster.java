@@ -1,94 +1,98 @@
 package dev.isochrone.chaos.e2e;
 
-import dev.isochrone.cli.demo.DemoTable;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
-import dev.isochrone.local.FreePorts;
 import dev.isochrone.local.InProcessCluster;
-import dev.isochrone.local.InProcessClusterConfig;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
-import dev.isochrone.model.Endpoint;
+import dev.isochrone.local.setup.ClusterBuilder;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.diagnostics.ThreadDump;
 import dev.isochrone.zone.boot.ZoneNode;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.SortedMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 
-/**
- * A running cluster for end-to-end tests, by default with the demo's three regions on free ports.
- */
-final class ThreeRegionCluster implements AutoCloseable {
+/** A cluster in this JVM, with its clients and with views of its replicas. */
+final class RunningCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int DUMP_CHARS_MAX = 4 << 20;
 
-  final InProcessCluster cluster;
+  final InProcessCluster servers;
+  private final Directory founded;
   private final Queue<Throwable> errors;
   private final List<IsochroneClient> clients = new ArrayList<>();
 
-  private ThreeRegionCluster(InProcessCluster cluster, Queue<Throwable> faults) {
-    this.cluster = cluster;
-    this.errors = faults;
+  private RunningCluster(InProcessCluster servers, Queue<Throwable> errors)
+      throws RefusedException {
+    this.servers = servers;
+    this.errors = errors;
+    try (IsochroneClient client = connect()) {
+      this.founded = client.directory();
+    }
   }
 
-  /** Starts all nodes with the data in this directory, and waits for their leaders. */
-  static ThreeRegionCluster start(Path dir) throws IOException {
-    return start(dir, DemoTable.regions(), List.of(DemoTable.cities()), RegionSettings.PLAIN);
+  static RunningCluster start(ClusterBuilder builder)
+      throws IOException, InterruptedException, RefusedException {
+    Queue<Throwable> errors = new ConcurrentLinkedQueue<>();
+    return new RunningCluster(builder.start((server, fault) -> errors.add(fault)), errors);
   }
 
-  /** Starts a cluster with other regions and tables. */
-  static ThreeRegionCluster start(
-      Path dir,
-      SortedMap<Region, List<Zone>> regions,
-      List<TableSpec> tables,
-      RegionSettings settings)
-      throws IOException {
-    return start(dir, regions, tables, settings, InProcessCluster.NodeOverrides.NONE);
+  /** Closes all clients, drops all tables for good, and creates these. */
+  void replaceTables(TableSpec... tables) throws RefusedException, InterruptedException {
+    closeClients();
+    try (IsochroneClient client = connect()) {
+      for (TableSpec old : client.directory().tables().values()) {
+        client.schema().purgeTable(old);
+      }
+      for (TableSpec table : tables) {
+        int id = client.schema().createTable(table).id();
+        assertThat(client.schema().awaitPropagation(copy -> copy.table(id).isPresent())).isEmpty();
+      }
+    }
   }
 
-  /** Starts a cluster with changed node settings. */
-  static ThreeRegionCluster start(
-      Path dir,
-      SortedMap<Region, List<Zone>> regions,
-      List<TableSpec> tables,
-      RegionSettings settings,
-      InProcessCluster.NodeOverrides overrides)
-      throws IOException {
-    Queue<Throwable> faults = new ConcurrentLinkedQueue<>();
-    InProcessClusterConfig config =
-        new InProcessClusterConfig(
-            "test",
-            dir,
-            FreePorts.baseFor(regions.values().stream().mapToInt(List::size).sum()),
-            regions,
-            tables,
-            settings,
-            /* tls= */ false);
-    ThreeRegionCluster cluster =
-        new ThreeRegionCluster(
-            InProcessCluster.start(config, overrides, (node, fault) -> faults.add(fault)), faults);
-    cluster.awaitLeaders();
-    return cluster;
+  private IsochroneClient connect() throws RefusedException {
+    return IsochroneClient.connect(servers.clientConfig().withTimeout(TIMEOUT));
   }
 
-  /** Returns the unrecoverable errors of all nodes. */
+  /** Returns a region as the controllers have laid it out at the start. */
+  RegionEntry region(Region region) {
+    return founded.region(region).orElseThrow();
+  }
+
+  /** Returns the client address of a region's first node. */
+  String endpoint(Region region) {
+    return nodes(region).get(0).client().address();
+  }
+
+  /** Starts the nodes that are not running, and waits for leaders. */
+  void restartNodes() throws IOException {
+    for (NodeId node : servers.nodes()) {
+      if (servers.node(node).isEmpty()) {
+        servers.start(node);
+      }
+    }
+    awaitLeaders();
+  }
+
+  /** Returns the unrecoverable errors of all servers. */
   Queue<Throwable> errors() {
     return errors;
   }
@@ -98,15 +102,15 @@ final class ThreeRegionCluster implements AutoCloseable {
   }
 
   void awaitLeaders() {
-    await().until(cluster::hasLeaders);
+    await().until(servers::hasLeaders);
   }
 
   /** Returns a client in this region that initially knows one of its nodes. */
   IsochroneClient client(Region region) throws RefusedException {
-    Endpoint first = nodes(region).get(0).client();
+
     IsochroneClient client =
         IsochroneClient.connect(
-            ClientConfig.forEndpoints(first.address())
+            ClientConfig.forEndpoints(endpoint(region))
                 .withRegion(region)
                 .withTimeout(Duration.ofSeconds(30)));
     clients.add(client);
@@ -114,9 +118,7 @@ final class ThreeRegionCluster implements AutoCloseable {
   }
 
   List<NodeEntry> nodes(Region region) {
-    return cluster.directory().region(region).stream()
-        .flatMap(entry -> entry.nodes().values().stream())
-        .toList();
+    return List.copyOf(region(region).nodes().values());
   }
 
   NodeId leader(Region region) {
@@ -126,7 +128,7 @@ final class ThreeRegionCluster implements AutoCloseable {
                 nodes(region).stream()
                     .map(NodeEntry::id)
                     .filter(
-                        id -> cluster.node(id).map(node -> node.canServeWrites(0)).orElse(false))
+                        id -> servers.node(id).map(node -> node.canServeWrites(0)).orElse(false))
                     .findAny(),
             Optional::isPresent)
         .orElseThrow();
@@ -137,8 +139,8 @@ final class ThreeRegionCluster implements AutoCloseable {
     return replica(id, 0);
   }
 
-  private PartitionReplica replica(NodeId id, int partition) {
-    return cluster.node(id).flatMap((ZoneNode node) -> node.replica(partition)).orElseThrow();
+  PartitionReplica replica(NodeId id, int partition) {
+    return servers.node(id).flatMap((ZoneNode node) -> node.replica(partition)).orElseThrow();
   }
 
   /**
@@ -170,14 +172,14 @@ final class ThreeRegionCluster implements AutoCloseable {
   /** Describes a region that is stuck: errors, the state of its replicas, and all threads. */
   String describe(Region region) {
     StringBuilder text = new StringBuilder("errors: " + errors);
-    for (var partition : cluster.directory().region(region).orElseThrow().layout().partitions()) {
+    for (var partition : region(region).layout().partitions()) {
       for (NodeId node : partition.replicas()) {
         text.append("\npartition ").append(partition.id()).append(" on ").append(node).append(": ");
         text.append(
-            cluster
+            servers
                 .node(node)
                 .flatMap(running -> running.replica(partition.id()))
-                .map(ThreeRegionCluster::describe)
+                .map(RunningCluster::describe)
                 .orElse("not running"));
       }
     }
@@ -193,8 +195,8 @@ final class ThreeRegionCluster implements AutoCloseable {
             replica.checkWritable().map(Refusal::message).orElse("takes writes"));
   }
 
-  private List<NodeId> holders(Region region, int partition) {
-    return cluster.directory().region(region).orElseThrow().layout().partitions().stream()
+  List<NodeId> holders(Region region, int partition) {
+    return region(region).layout().partitions().stream()
         .filter(entry -> entry.id() == partition)
         .flatMap(entry -> entry.replicas().stream())
         .toList();
@@ -202,7 +204,12 @@ final class ThreeRegionCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    closeClients();
+    servers.close();
+  }
+
+  private void closeClients() {
     clients.forEach(IsochroneClient::close);
-    cluster.close();
+    clients.clear();
   }
 }

@@ -14,6 +14,7 @@ import dev.isochrone.api.v1.GetRequest;
 import dev.isochrone.api.v1.Key;
 import dev.isochrone.api.v1.PutRequest;
 import dev.isochrone.cli.Main;
+import dev.isochrone.cli.demo.DemoTable;
 import dev.isochrone.client.Table;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Origin;
@@ -35,35 +36,28 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests reads, writes and commands against three regions, from the request to the replicated row.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("ci")
-class RequestPathTest {
-  private ThreeRegionCluster cluster;
+abstract class RequestPathCases {
+  private final RunningCluster cluster;
 
-  @BeforeAll
-  void start(@TempDir Path dir) throws Exception {
-    cluster = ThreeRegionCluster.start(dir);
+  RequestPathCases(RunningCluster cluster) {
+    this.cluster = cluster;
   }
 
-  @AfterAll
-  void stop() {
-    assertThat(cluster.errors()).isEmpty();
-    cluster.close();
+  @BeforeAll
+  void createTables() throws Exception {
+    cluster.replaceTables(DemoTable.cities());
   }
 
   @Test
@@ -81,7 +75,7 @@ class RequestPathTest {
     for (Region region : List.of(EU_WEST, US_EAST, AP_SOUTH)) {
       Table nearby = cluster.client(region).table("cities");
       ReadAnswer arrived =
-          ThreeRegionCluster.await()
+          RunningCluster.await()
               .until(
                   () -> nearby.get("FR/1", Consistency.EVENTUAL),
                   answer -> answer.document().isPresent());
@@ -98,7 +92,7 @@ class RequestPathTest {
     Duration first = knownStaleness(inAsia, "FR/2");
     assertThat(first).isLessThan(Duration.ofSeconds(30));
     var frontier = cluster.replica(cluster.leader(AP_SOUTH)).frontier(origin(EU_WEST)).frontier();
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .until(
             () ->
                 cluster
@@ -192,7 +186,7 @@ class RequestPathTest {
     assertThat(put.exitCode()).isZero();
     assertThat(get.exitCode()).isZero();
     assertThat(get.out()).contains("\"row\":{\"name\":\"Lille\"}", "\"home\":\"eu-west\"");
-    assertThat(where.out()).contains("eu-west", "ap-south-c");
+    assertThat(where.out()).contains("eu-west-c", "ap-south-a");
     assertThat(deleted.exitCode()).isZero();
     assertThat(afterDelete.exitCode()).isEqualTo(1);
   }
@@ -228,7 +222,7 @@ class RequestPathTest {
 
   @Test
   void healthCheck_everyPort_isServing() {
-    for (NodeEntry node : cluster.nodes(AP_SOUTH)) {
+    for (NodeEntry node : cluster.nodes(EU_WEST)) {
       for (Endpoint endpoint : List.of(node.client(), node.internal())) {
         ManagedChannel channel = channel(endpoint);
         try {
@@ -247,7 +241,7 @@ class RequestPathTest {
   private void awaitReplicated(String key, Optional<Document> expected) throws RefusedException {
     for (Region region : List.of(EU_WEST, US_EAST, AP_SOUTH)) {
       Table nearby = cluster.client(region).table("cities");
-      ThreeRegionCluster.await()
+      RunningCluster.await()
           .untilAsserted(
               () ->
                   assertThat(nearby.get(key, Consistency.EVENTUAL).document()).isEqualTo(expected));
@@ -255,11 +249,11 @@ class RequestPathTest {
   }
 
   private Origin origin(Region region) {
-    return cluster.cluster.directory().region(region).orElseThrow().origin();
+    return cluster.region(region).origin();
   }
 
   private static Duration knownStaleness(Table table, String key) {
-    return ThreeRegionCluster.await()
+    return RunningCluster.await()
         .until(() -> table.get(key, Consistency.EVENTUAL).header().staleness(), Optional::isPresent)
         .orElseThrow();
   }

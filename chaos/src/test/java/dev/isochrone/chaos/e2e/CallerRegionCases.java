@@ -30,11 +30,9 @@ import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Table;
 import dev.isochrone.client.TypedTable;
-import dev.isochrone.local.InProcessClusterConfig.RegionSettings;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.document.MappingException;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
@@ -71,9 +69,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,29 +77,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests keys without a region: every node fills in the caller's region. Typed tables and the Java
- * of the READMEs share the cluster.
+ * Tests keys without a region: every node fills in the caller's region. Also typed tables, and the
+ * Java of the READMEs.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("ci")
-class CallerRegionTest {
-  private ThreeRegionCluster cluster;
+abstract class CallerRegionCases {
+  private final RunningCluster cluster;
 
-  @BeforeAll
-  void start(@TempDir Path dir) throws Exception {
-    List<Zone> zone = List.of(new Zone("a"));
-    cluster =
-        ThreeRegionCluster.start(
-            dir,
-            new TreeMap<>(Map.of(EU_WEST, zone, US_EAST, zone, AP_SOUTH, zone)),
-            List.of(DemoTable.cities(), users(), example(10, "carts"), example(11, "orders")),
-            RegionSettings.PLAIN);
+  CallerRegionCases(RunningCluster cluster) {
+    this.cluster = cluster;
   }
 
-  @AfterAll
-  void stop() {
-    assertThat(cluster.errors()).isEmpty();
-    cluster.close();
+  @BeforeAll
+  void createTables() throws Exception {
+    cluster.replaceTables(DemoTable.cities(), users(), example(10, "carts"), example(11, "orders"));
   }
 
   @Test

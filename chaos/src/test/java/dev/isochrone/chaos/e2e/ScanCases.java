@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.api.v1.ScanPage;
 import dev.isochrone.api.v1.ScanRequest;
 import dev.isochrone.cli.Main;
+import dev.isochrone.cli.demo.DemoTable;
 import dev.isochrone.client.RowScan;
 import dev.isochrone.client.ScanOptions;
 import dev.isochrone.client.Table;
@@ -30,7 +31,6 @@ import dev.isochrone.placement.NodeEntry;
 import io.grpc.Status;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -40,28 +40,22 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Scans real regions: at home, nearby, and while a leader is killed. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("ci")
-class ScanTest {
-  private ThreeRegionCluster cluster;
+abstract class ScanCases {
+  private final RunningCluster cluster;
 
-  @BeforeAll
-  void start(@TempDir Path dir) throws Exception {
-    cluster = ThreeRegionCluster.start(dir);
+  ScanCases(RunningCluster cluster) {
+    this.cluster = cluster;
   }
 
-  @AfterAll
-  void stop() {
-    assertThat(cluster.errors()).isEmpty();
-    cluster.close();
+  @BeforeAll
+  void createTables() throws Exception {
+    cluster.replaceTables(DemoTable.cities());
   }
 
   @Test
@@ -84,7 +78,7 @@ class ScanTest {
     putAll(cluster.client(EU_WEST).table("cities"), "DE", 0, 200);
     Table nearby = cluster.client(US_EAST).table("cities");
 
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .untilAsserted(
             () -> {
               try (RowScan scan =
@@ -103,7 +97,7 @@ class ScanTest {
     putAll(cluster.client(EU_WEST).table("cities"), "IN", 0, 50);
     Table nearby = cluster.client(AP_SOUTH).table("cities");
 
-    ThreeRegionCluster.await()
+    RunningCluster.await()
         .untilAsserted(
             () -> {
               assertThat(keys(nearby, ScanRange.ALL)).doesNotHaveDuplicates();
@@ -154,7 +148,7 @@ class ScanTest {
 
   /** A relay that finds no leader asks its caller to repeat the scan. Other failures count. */
   private static ConditionFactory whenAvailable() {
-    return ThreeRegionCluster.await()
+    return RunningCluster.await()
         .ignoreExceptionsMatching(
             e -> Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE);
   }
@@ -184,18 +178,17 @@ class ScanTest {
   void scan_leaderKilled_resumesWithoutGapsOrDuplicates() throws Exception {
     Table table = cluster.client(US_EAST).table("cities");
     // More than the connection buffers: gRPC lets its window grow up to 8 MiB.
-    putAll(table, "US", 0, 600, "x".repeat(20_000));
+    putAll(table, "PL", 0, 600, "x".repeat(20_000));
 
     List<Long> ids = new ArrayList<>();
-    try (RowScan scan = table.scan(of("US"), ScanOptions.DEFAULT.withPageSize(20))) {
+    try (RowScan scan = table.scan(of("PL"), ScanOptions.DEFAULT.withPageSize(20))) {
       ids.add(id(scan.next().orElseThrow().key()));
       NodeId leader = scan.header().orElseThrow().served().node();
-      cluster.cluster.kill(leader);
+      cluster.servers.kill(leader);
       try {
         ids.addAll(ids(scan));
       } finally {
-        cluster.cluster.start(leader);
-        cluster.awaitLeaders();
+        cluster.restartNodes();
       }
 
       assertThat(scan.resumeCount()).isPositive();
