@@ -47,8 +47,8 @@
  * can ignore the writes after a mark, and a rollback removes them.
  *
  * <ul>
- *   <li>A statement that reads what it writes <b>hides</b> its writes behind a mark. Locks and
- *       the checks of constraints read with a {@code Guard}, and still see them.
+ *   <li>A statement that reads what it writes <b>hides</b> its writes behind a mark. Locks and the
+ *       checks of constraints read with a {@code Guard}, and still see them.
  *   <li>A trigger or volatile function runs <b>nested</b> statements, which see all writes.
  *   <li>With READ COMMITTED, a conflict undoes the <b>attempt</b> of the outermost statement, which
  *       runs again with a new snapshot.

@@ -86,8 +86,8 @@ public final class Workspace {
   private final Map<Integer, TableSpec> closed = new LinkedHashMap<>();
 
   /**
-   * By the ids of tables, which are closed, new or temporary. A closed one gets its overlay on first
-   * use. Marks share this map, so each change copies it.
+   * By the ids of tables, which are closed, new or temporary. A closed one gets its overlay on
+   * first use. Marks share this map, so each change copies it.
    */
   private Map<Integer, Overlay> overlays = Map.of();
 
