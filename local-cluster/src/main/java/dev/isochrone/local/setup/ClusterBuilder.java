@@ -41,6 +41,8 @@ import java.util.stream.IntStream;
  * <pre>{@code
  * try (InProcessCluster cluster =
  *     ClusterBuilder.in(dir).region(EU, 3).region(US, 1).tables(cities).start(onFailure)) {
+ *   ...
+ * }
  * }</pre>
  */
 public final class ClusterBuilder {
