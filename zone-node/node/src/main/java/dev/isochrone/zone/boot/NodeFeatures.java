@@ -70,7 +70,6 @@ import dev.isochrone.zone.security.grpc.AccessInterceptor;
 import dev.isochrone.zone.security.grpc.AccessService;
 import dev.isochrone.zone.security.grpc.Delegations;
 import dev.isochrone.zone.security.grpc.SecurityFeature;
-import dev.isochrone.zone.transaction.TransactionMeters;
 import dev.isochrone.zone.transaction.Transactions;
 import dev.isochrone.zone.transaction.grpc.DeletedRowsFeature;
 import dev.isochrone.zone.transaction.grpc.TransactionsFeature;
@@ -93,7 +92,6 @@ final class NodeFeatures {
   private final SecurityFeature security;
   private final ClusterView view;
   private final NodeMetrics metrics;
-  private final HistoryUpkeep historyUpkeep;
   private final SqlLayer sql;
   private final GossipFeature gossip;
 
@@ -128,11 +126,8 @@ final class NodeFeatures {
         view(localNode, gateway, replicas, monitors(replicas, watchdog, comparisons.rounds()));
     this.metrics =
         new NodeMetrics(view::status, node.directory(), node.stats(), counts(links, replicas));
-    TransactionMeters.bind(metrics.registry(), transactions);
-    this.historyUpkeep = new HistoryUpkeep(node, replicas, gateway::directory);
     var eraser = new RowEraser(gateway, replicas, node.clock(), new HistoryThreads(historyReads));
     var views = new RowViews(node.directory(), node::formatLevel);
-    feeds.bind(metrics.registry());
     this.features =
         List.of(
             security,
@@ -144,8 +139,8 @@ final class NodeFeatures {
             new ClocksFeature(node),
             gossip,
             new ReplicasFeature(node, replicas, gossip::takeAnswering),
-            storeMonitor(node, replicas, metrics),
-            historyUpkeep,
+            new StoreMonitor(node, replicas),
+            new HistoryUpkeep(node, replicas, gateway::directory),
             expiry(localNode, gateway, replicas),
             new IdleFeature(
                 node, replicas::all, gossip::suspected, gateway.replicaStaleness()::onIdleNotice),
@@ -181,17 +176,14 @@ final class NodeFeatures {
   }
 
   private ExpiryFeature expiry(LocalNode local, Gateway gateway, ReplicaManager replicas) {
-    var expiry =
-        new ExpiryFeature(
-            local,
-            gateway,
-            node.clock(),
-            replicas::all,
-            node.stalls(),
-            node::formatLevel,
-            sql.writes());
-    expiry.bind(metrics.registry());
-    return expiry;
+    return new ExpiryFeature(
+        local,
+        gateway,
+        node.clock(),
+        replicas::all,
+        node.stalls(),
+        node::formatLevel,
+        sql.writes());
   }
 
   private ClusterView view(
@@ -289,9 +281,9 @@ final class NodeFeatures {
     node.tls().ifPresent(tls -> CertificateMeter.bind(metrics.registry(), tls));
     connections.bind(metrics.registry());
     security.audit().bind(metrics.registry());
-    historyUpkeep.bind(metrics.registry());
     Services clients = new Services();
     Services servers = new Services();
+    features.forEach(feature -> feature.bind(metrics.registry()));
     features.forEach(feature -> feature.declare(permissions));
     features.forEach(feature -> feature.serve(clients, servers));
     delegations().serve(clients.all(), servers);
@@ -383,12 +375,5 @@ final class NodeFeatures {
 
   Permissions permissions() {
     return permissions;
-  }
-
-  private static StoreMonitor storeMonitor(
-      NodeParts node, ReplicaManager replicas, NodeMetrics metrics) {
-    StoreMonitor monitor = new StoreMonitor(node, replicas);
-    monitor.bind(metrics.registry());
-    return monitor;
   }
 }

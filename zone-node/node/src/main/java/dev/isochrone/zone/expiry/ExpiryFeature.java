@@ -97,6 +97,7 @@ public final class ExpiryFeature implements NodeFeature {
     this.thread = Threads.daemon("expiry-" + node.node(), this::run);
   }
 
+  @Override
   public void bind(MeterRegistry registry) {
     FunctionCounter.builder("isochrone_expired_rows", deleted, LongAdder::sum)
         .description("Rows that this node deleted as a leader, because their ttl had ended")

@@ -2,13 +2,14 @@ package dev.isochrone.zone.feature;
 
 import dev.isochrone.server.Services;
 import dev.isochrone.zone.grpc.Permissions;
+import io.micrometer.core.instrument.MeterRegistry;
 
 /**
  * A feature of a zone node. It lives in its own package, takes what it needs in its constructor,
  * and is listed in {@code NodeFeatures}. The node calls each method at most once.
  *
  * <pre>
- * start   declare, serve, (the ports open), schedule
+ * start   bind, declare, serve, (the ports open), schedule
  * close   closeReaders, closeStreams, (the ports close), close, (the replicas close)
  * kill    (the ports close), closeReaders, (the replicas stop), kill
  * </pre>
@@ -16,6 +17,9 @@ import dev.isochrone.zone.grpc.Permissions;
  * Each step of the start visits the features in the order of the list, each other step in reverse.
  */
 public interface NodeFeature {
+
+  /** Adds its meters to the node's metrics. */
+  default void bind(MeterRegistry registry) {}
 
   /** Declares the permission of each method that {@link #serve} offers to clients. */
   default void declare(Permissions permissions) {}

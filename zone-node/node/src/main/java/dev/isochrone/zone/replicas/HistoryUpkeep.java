@@ -83,6 +83,7 @@ public final class HistoryUpkeep implements NodeFeature {
   }
 
   /** Registers the metrics of history. */
+  @Override
   public void bind(MeterRegistry registry) {
     Gauge.builder(
             "isochrone_history_bytes",

@@ -34,6 +34,7 @@ public final class StoreMonitor implements NodeFeature {
   }
 
   /** Registers the metrics of the stores. */
+  @Override
   public void bind(MeterRegistry registry) {
     Gauge.builder(
             "isochrone_store_unconverted_bytes",

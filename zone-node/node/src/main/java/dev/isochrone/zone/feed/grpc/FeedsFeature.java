@@ -105,6 +105,7 @@ public final class FeedsFeature implements NodeFeature {
     return feeds;
   }
 
+  @Override
   public void bind(MeterRegistry registry) {
     meters.bind(registry);
   }

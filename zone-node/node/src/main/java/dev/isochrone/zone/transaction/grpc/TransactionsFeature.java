@@ -24,12 +24,14 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.grpc.CallDeadlines;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.transaction.TransactionMeters;
 import dev.isochrone.zone.transaction.Transactions;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.CallCodec;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.stub.ServerCalls;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -61,6 +63,11 @@ public final class TransactionsFeature implements NodeFeature {
 
   public Transactions transactions() {
     return transactions;
+  }
+
+  @Override
+  public void bind(MeterRegistry registry) {
+    TransactionMeters.bind(registry, transactions);
   }
 
   @Override
