@@ -7,13 +7,13 @@ import dev.isochrone.sql.session.Client;
 import dev.isochrone.sql.session.Formats;
 import dev.isochrone.sql.session.Portal;
 import dev.isochrone.sql.session.Session;
-import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.zone.sql.grpc.NodeSql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,9 +117,9 @@ final class SqlRun implements Client {
   }
 
   private void runOnce(Session session, String text) {
-    List<Parsed> statements = session.parse(text);
+    List<Supplier<Portal>> statements = session.split(text);
     for (int i = 0; i < statements.size(); i++) {
-      Portal portal = session.open(statements.get(i), text);
+      Portal portal = statements.get(i).get();
       portal.columns().ifPresent(columns -> columns.forEach(column -> count(column.name())));
       rows = new ArrayList<>();
       // One row more than the limit tells a result that has ended from one that was cut.

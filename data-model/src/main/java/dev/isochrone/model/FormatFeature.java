@@ -188,7 +188,13 @@ public enum FormatFeature {
   SURVIVAL(5),
 
   /** DDL goes on without a region that is away, which then inherits no rows until it catches up. */
-  BARRED_HEIRS(5);
+  BARRED_HEIRS(5),
+
+  /** An entry of a shared log closes its time for all partitions of that log. */
+  LOG_TIMES(5),
+
+  /** A short query travels to the node that leads its partitions, among the calls to that node. */
+  QUERIES_AT_LEADERS(5);
 
   private final int level;
 

@@ -5,12 +5,16 @@ import dev.isochrone.consensus.MemberId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Confirms without clocks that a leader still leads. A round asks all members, including the leader
- * itself, for their current term. It succeeds once a majority has reported the leader's term.
+ * Confirms without clocks that a leader still leads. A round asks members, including the leader
+ * itself, for their current term. It succeeds once a majority has reported the leader's term. It
+ * begins with the majority that answered first last time, and asks the others only if that is slow
+ * or disagrees.
  *
  * <p>A request joins the <em>next</em> round, which starts after the request arrived. Only one
  * round runs at a time; all requests that arrive meanwhile share the following one.
@@ -51,21 +55,19 @@ public final class ConfirmationRounds<W> {
     /** Request the member's current term and report it with {@link #onTermReceived}. */
     record RequestTerm<W>(long round, MemberId member) implements Action<W> {}
 
-    /** Call {@link #onTimeout} with this round after the timeout. */
-    record StartTimeout<W>(long round) implements Action<W> {}
-
-    /** Cancel the timeout of this round, which has ended. */
-    record CancelTimeout<W>(long round) implements Action<W> {}
-
     /** Complete the waiters with this result. */
     record CompleteWaiters<W>(List<W> waiters, Confirmation confirmation) implements Action<W> {}
   }
 
   private static final long NOT_LEADING = -1;
 
+  /** So often a round asks all members at once, to find the fastest ones again. */
+  static final int ROUNDS_PER_RACE = 64;
+
   private final Supplier<Membership> newestMembers;
   private final int waitersMax;
   private final Set<MemberId> awaited = new HashSet<>();
+  private final Set<MemberId> unasked = new TreeSet<>();
   private final Set<MemberId> agreeing = new HashSet<>();
   private Membership members = Membership.of(Set.of());
   private long term = NOT_LEADING;
@@ -141,8 +143,24 @@ public final class ConfirmationRounds<W> {
       finishRound(Confirmation.NOT_CONFIRMED, actions);
     } else if (members.isMajority(agreeing)) {
       finishRound(Confirmation.CONFIRMED, actions);
+    } else if (reportedTerm < term && !unasked.isEmpty()) {
+      askRest(actions);
     } else if (awaited.isEmpty()) {
       finishRound(Confirmation.NOT_CONFIRMED, actions);
+    }
+    return actions;
+  }
+
+  /** The number of the running round. The caller watches how long it takes. */
+  public OptionalLong runningRound() {
+    return running ? OptionalLong.of(round) : OptionalLong.empty();
+  }
+
+  /** A round takes longer than healthy members need. Ignored if the round has ended. */
+  public List<Action<W>> onSlow(long ofRound) {
+    List<Action<W>> actions = new ArrayList<>();
+    if (running && ofRound == round) {
+      askRest(actions);
     }
     return actions;
   }
@@ -160,20 +178,33 @@ public final class ConfirmationRounds<W> {
     currentWaiters = nextWaiters;
     nextWaiters = new ArrayList<>();
     members = newestMembers.get();
-    awaited.clear();
-    awaited.addAll(members.all());
-    agreeing.clear();
     running = true;
     round++;
-    actions.add(new Action.StartTimeout<>(round));
+    boolean isRace = round % ROUNDS_PER_RACE == 0 || !members.isMajority(agreeing);
+    awaited.clear();
+    unasked.clear();
     for (MemberId member : members.all()) {
-      actions.add(new Action.RequestTerm<>(round, member));
+      if (isRace || agreeing.contains(member)) {
+        ask(member, actions);
+      } else {
+        unasked.add(member);
+      }
     }
+    agreeing.clear();
+  }
+
+  private void askRest(List<Action<W>> actions) {
+    unasked.forEach(member -> ask(member, actions));
+    unasked.clear();
+  }
+
+  private void ask(MemberId member, List<Action<W>> actions) {
+    awaited.add(member);
+    actions.add(new Action.RequestTerm<>(round, member));
   }
 
   private void finishRound(Confirmation confirmation, List<Action<W>> actions) {
     running = false;
-    actions.add(new Action.CancelTimeout<>(round));
     actions.add(new Action.CompleteWaiters<>(currentWaiters, confirmation));
     currentWaiters = List.of();
     if (!nextWaiters.isEmpty()) {
@@ -182,10 +213,7 @@ public final class ConfirmationRounds<W> {
   }
 
   private void failAll(List<Action<W>> actions) {
-    if (running) {
-      running = false;
-      actions.add(new Action.CancelTimeout<>(round));
-    }
+    running = false;
     List<W> all = new ArrayList<>(currentWaiters);
     all.addAll(nextWaiters);
     currentWaiters = List.of();

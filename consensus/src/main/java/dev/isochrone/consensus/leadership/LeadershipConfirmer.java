@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms with a majority that this member still leads. This is the thread-safe driver of {@link
@@ -17,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * after it is released, on the thread that delivered the event.
  */
 public final class LeadershipConfirmer {
+  /** One timer watches all rounds, because a timer for each would wake a thread for each read. */
+  static final Duration TICK = Duration.ofMillis(10);
+
   private final MemberId self;
   private final LongSupplier ownTerm;
   private final PeerTermClient peers;
@@ -25,8 +27,9 @@ public final class LeadershipConfirmer {
 
   private final Object lock = new Object();
   private final ConfirmationRounds<CompletableFuture<Confirmation>> rounds; // guarded by lock
-  private long timeoutRound; // guarded by lock
-  private @Nullable Runnable cancelTimeout; // guarded by lock
+  private boolean isTicking; // guarded by lock
+  private long watchedRound; // guarded by lock
+  private int ticks; // guarded by lock
 
   /**
    * Creates a confirmer for a member that does not lead yet.
@@ -73,8 +76,14 @@ public final class LeadershipConfirmer {
               List<Action<CompletableFuture<Confirmation>>>>
           event) {
     List<Action<CompletableFuture<Confirmation>>> actions;
+    boolean needsTick;
     synchronized (lock) {
       actions = event.apply(rounds);
+      needsTick = !isTicking && rounds.runningRound().isPresent();
+      isTicking |= needsTick;
+    }
+    if (needsTick) {
+      timeouts.after(TICK, () -> process(machine -> onTick()));
     }
     actions.forEach(this::perform);
   }
@@ -82,10 +91,6 @@ public final class LeadershipConfirmer {
   private void perform(Action<CompletableFuture<Confirmation>> action) {
     if (action instanceof Action.RequestTerm<CompletableFuture<Confirmation>> request) {
       requestTerm(request.round(), request.member());
-    } else if (action instanceof Action.StartTimeout<CompletableFuture<Confirmation>> start) {
-      startTimeout(start.round());
-    } else if (action instanceof Action.CancelTimeout<CompletableFuture<Confirmation>> cancel) {
-      cancelTimeout(cancel.round());
     } else if (action instanceof Action.CompleteWaiters<CompletableFuture<Confirmation>> complete) {
       complete.waiters().forEach(waiter -> waiter.complete(complete.confirmation()));
     } else {
@@ -103,27 +108,15 @@ public final class LeadershipConfirmer {
     }
   }
 
-  private void startTimeout(long round) {
-    Runnable cancel = timeouts.after(timeout, () -> process(machine -> machine.onTimeout(round)));
-    synchronized (lock) {
-      if (timeoutRound < round) { // otherwise the round has already ended on another thread
-        timeoutRound = round;
-        cancelTimeout = cancel;
-        return;
-      }
+  /** Watches the running round. It must be called under the lock. */
+  private List<Action<CompletableFuture<Confirmation>>> onTick() {
+    isTicking = false;
+    long round = rounds.runningRound().orElse(0);
+    ticks = round == watchedRound ? ticks + 1 : 0;
+    watchedRound = round;
+    if (TICK.multipliedBy(ticks + 1L).compareTo(timeout) >= 0) {
+      return rounds.onTimeout(round);
     }
-    cancel.run();
-  }
-
-  private void cancelTimeout(long round) {
-    Runnable cancel;
-    synchronized (lock) {
-      cancel = timeoutRound <= round ? cancelTimeout : null;
-      timeoutRound = Math.max(timeoutRound, round);
-      cancelTimeout = cancel == null ? cancelTimeout : null;
-    }
-    if (cancel != null) {
-      cancel.run();
-    }
+    return ticks == 1 ? rounds.onSlow(round) : List.of();
   }
 }

@@ -23,7 +23,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -490,8 +489,7 @@ public final class RatisNode implements AutoCloseable {
 
   private static Timeouts timeoutsOn(ScheduledExecutorService scheduler) {
     return (wait, action) -> {
-      Future<?> timer = scheduler.schedule(action, wait.toNanos(), TimeUnit.NANOSECONDS);
-      return () -> timer.cancel(false);
+      var unused = scheduler.schedule(action, wait.toNanos(), TimeUnit.NANOSECONDS);
     };
   }
 

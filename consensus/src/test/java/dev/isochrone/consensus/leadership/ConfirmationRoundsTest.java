@@ -8,10 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.isochrone.consensus.Confirmation;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.leadership.ConfirmationRounds.Action;
-import dev.isochrone.consensus.leadership.ConfirmationRounds.Action.CancelTimeout;
 import dev.isochrone.consensus.leadership.ConfirmationRounds.Action.CompleteWaiters;
 import dev.isochrone.consensus.leadership.ConfirmationRounds.Action.RequestTerm;
-import dev.isochrone.consensus.leadership.ConfirmationRounds.Action.StartTimeout;
 import dev.isochrone.testing.ForSeeds;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,11 +39,7 @@ class ConfirmationRoundsTest {
     rounds.onElected(7);
 
     assertThat(rounds.join("x"))
-        .containsExactly(
-            new StartTimeout<>(1),
-            new RequestTerm<>(1, A),
-            new RequestTerm<>(1, B),
-            new RequestTerm<>(1, C));
+        .containsExactly(new RequestTerm<>(1, A), new RequestTerm<>(1, B), new RequestTerm<>(1, C));
   }
 
   @Test
@@ -54,8 +48,7 @@ class ConfirmationRoundsTest {
     rounds.join("x");
 
     assertThat(rounds.onTermReceived(1, A, 7)).isEmpty();
-    assertThat(rounds.onTermReceived(1, C, 7))
-        .containsExactly(new CancelTimeout<>(1), complete(CONFIRMED, "x"));
+    assertThat(rounds.onTermReceived(1, C, 7)).containsExactly(complete(CONFIRMED, "x"));
   }
 
   @Test
@@ -82,8 +75,7 @@ class ConfirmationRoundsTest {
     rounds.join("x");
 
     rounds.onTermReceived(1, A, 7);
-    assertThat(rounds.onTermReceived(1, B, 8))
-        .containsExactly(new CancelTimeout<>(1), complete(NOT_CONFIRMED, "x"));
+    assertThat(rounds.onTermReceived(1, B, 8)).containsExactly(complete(NOT_CONFIRMED, "x"));
   }
 
   @Test
@@ -93,8 +85,7 @@ class ConfirmationRoundsTest {
 
     assertThat(rounds.onTermReceived(1, B, 6)).isEmpty();
     assertThat(rounds.onTermReceived(1, C, 6)).isEmpty();
-    assertThat(rounds.onTermReceived(1, A, 7))
-        .containsExactly(new CancelTimeout<>(1), complete(NOT_CONFIRMED, "x"));
+    assertThat(rounds.onTermReceived(1, A, 7)).containsExactly(complete(NOT_CONFIRMED, "x"));
   }
 
   @Test
@@ -109,15 +100,28 @@ class ConfirmationRoundsTest {
 
     assertThat(ended)
         .containsExactly(
-            new CancelTimeout<>(1),
-            complete(CONFIRMED, "x"),
-            new StartTimeout<>(2),
-            new RequestTerm<>(2, A),
-            new RequestTerm<>(2, B),
-            new RequestTerm<>(2, C));
+            complete(CONFIRMED, "x"), new RequestTerm<>(2, A), new RequestTerm<>(2, B));
     rounds.onTermReceived(2, A, 7);
-    assertThat(rounds.onTermReceived(2, C, 7))
-        .containsExactly(new CancelTimeout<>(2), complete(CONFIRMED, "y", "z"));
+    assertThat(rounds.onSlow(2)).containsExactly(new RequestTerm<>(2, C));
+    assertThat(rounds.onTermReceived(2, C, 7)).containsExactly(complete(CONFIRMED, "y", "z"));
+  }
+
+  @Test
+  void join_afterAMajorityHasAnswered_asksOnlyThatUntilItDisagrees() {
+    rounds.onElected(7);
+    int questions = 0;
+    for (int round = 1; round <= ConfirmationRounds.ROUNDS_PER_RACE; round++) {
+      questions += rounds.join("x").size();
+      rounds.onTermReceived(round, A, 7);
+      assertThat(rounds.onTermReceived(round, C, 7)).containsExactly(complete(CONFIRMED, "x"));
+    }
+    assertThat(questions).isEqualTo(2 * ConfirmationRounds.ROUNDS_PER_RACE + 2);
+
+    rounds.join("y");
+    long round = rounds.runningRound().orElseThrow();
+
+    assertThat(rounds.onTermReceived(round, B, 7)).as("an answer to no question").isEmpty();
+    assertThat(rounds.onTermReceived(round, C, 6)).containsExactly(new RequestTerm<>(round, B));
   }
 
   @Test
@@ -139,8 +143,7 @@ class ConfirmationRoundsTest {
     rounds.join("x");
     rounds.join("y");
 
-    assertThat(rounds.onTimeout(1))
-        .startsWith(new CancelTimeout<>(1), complete(NOT_CONFIRMED, "x"));
+    assertThat(rounds.onTimeout(1)).startsWith(complete(NOT_CONFIRMED, "x"));
     assertThat(rounds.onTimeout(1)).isEmpty();
   }
 
@@ -150,8 +153,7 @@ class ConfirmationRoundsTest {
     rounds.join("x");
     rounds.join("y");
 
-    assertThat(rounds.onLeadershipLost(7))
-        .containsExactly(new CancelTimeout<>(1), complete(NOT_CONFIRMED, "x", "y"));
+    assertThat(rounds.onLeadershipLost(7)).containsExactly(complete(NOT_CONFIRMED, "x", "y"));
     assertThat(rounds.onTermReceived(1, A, 7)).isEmpty();
     assertThat(rounds.onTermReceived(1, B, 7)).isEmpty();
     assertThat(rounds.join("z")).containsExactly(complete(NOT_CONFIRMED, "z"));
@@ -175,8 +177,7 @@ class ConfirmationRoundsTest {
     rounds.join("x");
     rounds.onTermReceived(1, A, 7);
 
-    assertThat(rounds.onElected(9))
-        .containsExactly(new CancelTimeout<>(1), complete(NOT_CONFIRMED, "x"));
+    assertThat(rounds.onElected(9)).containsExactly(complete(NOT_CONFIRMED, "x"));
     assertThatThrownBy(() -> rounds.onElected(9)).isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -246,7 +247,6 @@ class ConfirmationRoundsTest {
     private final List<PendingAnswer> answers = new ArrayList<>();
     private final List<Integer> open = new ArrayList<>();
     private final long leaderTerm = 5;
-    private long runningRound;
     private boolean laterCommitted;
     private final List<Boolean> committedAtQuestion = new ArrayList<>();
     private int requestCount;
@@ -265,13 +265,14 @@ class ConfirmationRoundsTest {
     }
 
     void next() {
-      switch (random.nextInt(12)) {
+      switch (random.nextInt(13)) {
         case 0, 1, 2 -> ask();
         case 3, 4, 5 -> readTerm();
         case 6, 7, 8 -> arrive();
-        case 9 -> perform(rounds.onTimeout(runningRound));
+        case 9 -> perform(rounds.onTimeout(rounds.runningRound().orElse(0)));
         case 10 -> increaseTerm();
         case 11 -> commitLater();
+        case 12 -> perform(rounds.onSlow(rounds.runningRound().orElse(0)));
         default -> throw new AssertionError();
       }
     }
@@ -317,8 +318,6 @@ class ConfirmationRoundsTest {
       for (Action<Integer> action : actions) {
         if (action instanceof Action.RequestTerm<Integer> question) {
           questions.add(question);
-        } else if (action instanceof Action.StartTimeout<Integer> arm) {
-          runningRound = arm.round();
         } else if (action instanceof Action.CompleteWaiters<Integer> answer) {
           answer.waiters().forEach(waiter -> check(waiter, answer.confirmation()));
         }

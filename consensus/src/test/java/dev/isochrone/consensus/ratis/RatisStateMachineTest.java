@@ -37,7 +37,7 @@ class RatisStateMachineTest {
               throw new IOException("there are no other members");
             },
             (group, cause) -> {});
-    Timeouts timeouts = (delay, task) -> () -> {};
+    Timeouts timeouts = (delay, task) -> {};
     var confirmer =
         new LeadershipConfirmer(
             new MemberId("a"),

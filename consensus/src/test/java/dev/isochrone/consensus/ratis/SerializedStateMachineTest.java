@@ -36,7 +36,7 @@ class SerializedStateMachineTest {
   private static final MemberId SELF = new MemberId("m0");
   private static final MemberId LEADER = new MemberId("m1");
   private static final GroupId GROUP = new GroupId(new UUID(7, 7));
-  private static final Timeouts NEVER = (wait, action) -> () -> {};
+  private static final Timeouts NEVER = (wait, action) -> {};
 
   private final AtomicInteger fetches = new AtomicInteger();
   private final CompletableFuture<Throwable> stopped = new CompletableFuture<>();

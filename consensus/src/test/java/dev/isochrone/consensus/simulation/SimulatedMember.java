@@ -428,20 +428,6 @@ final class SimulatedMember<P extends Proposal>
   }
 
   private Timeouts timeouts() {
-    return (wait, action) -> {
-      boolean[] isCancelled = {false};
-      shared
-          .network()
-          .scheduler()
-          .after(
-              self,
-              wait.toMillis(),
-              () -> {
-                if (!isCancelled[0]) {
-                  action.run();
-                }
-              });
-      return () -> isCancelled[0] = true;
-    };
+    return (wait, action) -> shared.network().scheduler().after(self, wait.toMillis(), action);
   }
 }

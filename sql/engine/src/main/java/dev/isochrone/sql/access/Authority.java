@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -50,12 +51,22 @@ public final class Authority {
    */
   private record UserChange(Predicate<Schema> isWanted, Runnable apply) {}
 
+  /** What planning has done to a session. A session that takes the plan over must repeat it. */
+  public record Checks(List<Permit> permits, Set<Integer> restrictedTables) {
+    private Checks() {
+      this(new ArrayList<>(), new HashSet<>());
+    }
+  }
+
+  private record Permit(String role, SqlObject relation, Privilege privilege) {}
+
   private final Store store;
   private final Supplier<Schema> schema;
   private final String claimed;
   private final UnaryOperator<String> settings;
   private final List<UserChange> userChanges = new ArrayList<>();
   private final Set<Integer> restrictedTables = new HashSet<>();
+  private Optional<Checks> recording = Optional.empty();
   private Optional<String> definer = Optional.empty();
   private boolean readsPast;
   private boolean isConfined;
@@ -299,6 +310,33 @@ public final class Authority {
   /** Notes that a plan of the session has the policies of a table. */
   public void onPolicy(Table table) {
     restrictedTables.add(table.oid());
+    recording.ifPresent(checks -> checks.restrictedTables().add(table.oid()));
+  }
+
+  /** Requires a privilege for a plan. */
+  public void require(Actor actor, SqlObject relation, Privilege privilege) {
+    actor.require(relation, privilege);
+    recording.ifPresent(
+        checks -> checks.permits().add(new Permit(actor.name(), relation, privilege)));
+  }
+
+  /** Runs planning, which gets the object that collects its checks. */
+  public <T> T record(Function<Checks, T> planning) {
+    Optional<Checks> outer = recording;
+    recording = Optional.of(new Checks());
+    try {
+      return planning.apply(recording.orElseThrow());
+    } finally {
+      recording = outer;
+    }
+  }
+
+  /** Repeats the checks of a plan for the present schema, and so vouches for its tables. */
+  public void repeat(Checks checks) {
+    for (Permit permit : checks.permits()) {
+      actor(permit.role()).require(permit.relation(), permit.privilege());
+    }
+    restrictedTables.addAll(checks.restrictedTables());
   }
 
   public boolean hasMetPolicies() {

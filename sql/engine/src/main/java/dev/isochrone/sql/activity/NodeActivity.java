@@ -52,6 +52,7 @@ public final class NodeActivity {
   private final ObservedStatements observed = new ObservedStatements();
   private final AtomicLong calls = new AtomicLong();
   private final LongAdder nanos = new LongAdder();
+  private final LongAdder plans = new LongAdder();
   final LongAdder local = new LongAdder();
   final LongAdder remote = new LongAdder();
 
@@ -79,6 +80,15 @@ public final class NodeActivity {
   /** The time that they have taken. */
   public long nanos() {
     return nanos.sum();
+  }
+
+  public void onPlan() {
+    plans.increment();
+  }
+
+  /** How often a query or write was planned. */
+  public long plans() {
+    return plans.sum();
   }
 
   /**

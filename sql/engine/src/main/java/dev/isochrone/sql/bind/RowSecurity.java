@@ -148,7 +148,7 @@ public final class RowSecurity {
 
   public void require(Table table, Privilege privilege) {
     if (context.authority().isChecking()) {
-      actor().require(table.object(), privilege);
+      context.authority().require(actor(), table.object(), privilege);
     }
   }
 

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConflict> onConflict)
     implements Modification {
+  private static final int FEW_ROWS_MAX = 100;
 
   /**
    * This insert in a statement that also reads the table, and must not see what it writes. {@code
@@ -55,6 +56,14 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
         .allNodes()
         .filter(node -> node instanceof Project || node instanceof Values)
         .flatMap(node -> node.scalars().stream());
+  }
+
+  /** Whether it lists a few rows, and has no {@code ON CONFLICT}. */
+  boolean isOneBatch() {
+    Node given = source instanceof Project project ? project.input() : source;
+    return onConflict.isEmpty()
+        && given instanceof Values values
+        && values.rows().size() <= FEW_ROWS_MAX;
   }
 
   @Override

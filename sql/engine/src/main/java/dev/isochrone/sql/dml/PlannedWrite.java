@@ -65,6 +65,9 @@ record PlannedWrite(
       change.begin(writer);
       changed = context.transaction().statement().hideWrites(() -> apply(run, writer));
     } else {
+      if (change instanceof Insert insert && insert.isOneBatch()) {
+        writer.expectOneBatch();
+      }
       changed = apply(run, writer);
     }
     writer.finish();

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.operator;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.sql.plan.Costs;
@@ -9,6 +10,7 @@ import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,6 +39,9 @@ final class ReadBudget {
   private int headStart;
   private boolean isSpent;
   private boolean isLifted;
+
+  /** Whether a lookup could not be read in order, so that it only seems to have no entries. */
+  private boolean hasGaps;
 
   /** Creates the budget for a query that wants so many rows. */
   ReadBudget(Node fallback, long wanted, Execution run) {
@@ -69,16 +74,30 @@ final class ReadBudget {
         boolean isSame = union.stream().allMatch(each -> each.index().equals(path.index()));
         Iterator<?> entries = entries(union);
         // Only the best lookup is worth a request before the ordered read has been tried.
-        isSpent =
-            i == 0
-                && (!isSame || extraRows > 0)
-                && Iterators.advance(entries, headStart) < headStart;
+        isSpent = i == 0 && (!isSame || extraRows > 0) && endsEarly(union, entries);
         if (!isSame) {
           lookups.add(entries);
         }
       }
     }
     return !isSpent;
+  }
+
+  /** Passes the head start. If that was all, the fallback need not read these entries again. */
+  private boolean endsEarly(List<IndexPath> union, Iterator<?> entries) {
+    List<?> first = Lists.newArrayList(Iterators.limit(entries, headStart));
+    Index index = union.get(0).index();
+    if (first.size() < headStart
+        && !hasGaps
+        && union.size() == 1
+        && index.hasEntries()
+        && !index.isInverted()) {
+      TableScan.takeEntries(
+          rival.inHomes(union.get(0).evaluate(run), run),
+          Lists.transform(first, StoreTransaction.Row.class::cast),
+          run);
+    }
+    return first.size() < headStart;
   }
 
   private Iterator<?> entries(List<IndexPath> union) {
@@ -95,11 +114,12 @@ final class ReadBudget {
           .<Iterator<?>>map(keys -> keys)
           .orElseGet(() -> Iterators.cycle(lookup));
     }
-    return path.index().isPerCopy()
-        ? reader.find(rival.table(), lookup, StoreTransaction.Guard.NONE)
-        : reader
-            .keysInOrder(lookup, ScanDirection.ASCENDING, headStart)
-            .orElse(Collections.emptyIterator());
+    if (path.index().isPerCopy()) {
+      return reader.find(rival.table(), lookup, StoreTransaction.Guard.NONE);
+    }
+    var entries = reader.keysInOrder(lookup, ScanDirection.ASCENDING, headStart);
+    hasGaps |= entries.isEmpty();
+    return entries.orElse(Collections.emptyIterator());
   }
 
   /** Returns whether the scan may read another row. */

@@ -22,6 +22,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import java.util.Iterator;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -95,7 +97,10 @@ public record TableScan(
   /** A single row in the near home saves the search for the homes. */
   private Iterator<@Nullable Object[]> find(Lookup lookup, Execution run) {
     TableReader reader = reader(run);
-    if (lookup.isUnique()
+    Entries known = knownEntries(run).getAndSet(null);
+    if (known != null && known.lookup().equals(inHomes(lookup, run))) {
+      return reader.fetchByEntries(table, lookup, known.rows(), Guard.NONE);
+    } else if (lookup.isUnique()
         && lookup.prefixes().size() == 1
         && TableReader.canUse(lookup.index(), run.context().transaction())
         && knownHomes().orElse(null) instanceof ScanHomes.OfRows rows
@@ -106,6 +111,17 @@ public record TableScan(
       }
     }
     return reader.find(table, inHomes(lookup, run), Guard.NONE);
+  }
+
+  private record Entries(Lookup lookup, List<StoreTransaction.Row> rows) {}
+
+  /** Saves the next lookup of a run the read of its entries, if it is this one. */
+  static void takeEntries(Lookup lookup, List<StoreTransaction.Row> entries, Execution run) {
+    knownEntries(run).set(new Entries(lookup, entries));
+  }
+
+  private static AtomicReference<@Nullable Entries> knownEntries(Execution run) {
+    return run.once(Entries.class, AtomicReference::new);
   }
 
   /** Confines a lookup by one of its paths. A unique value finds a far home sooner by itself. */

@@ -23,12 +23,14 @@ import dev.isochrone.sql.plan.Sample;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.Template;
 import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.type.Type;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -212,29 +214,57 @@ final class Estimates {
             .anyMatch(
                 part ->
                     part instanceof Subquery
-                        || part instanceof Scalar.Parameter
+                        || (part instanceof Scalar.Parameter && context.template().isEmpty())
                         || part instanceof UserCall
                         || part instanceof Scalar.Let)) {
       return Optional.empty();
     }
-    Execution run =
-        new Execution(
-            context,
-            Memory.withoutFile(),
-            new Object[0],
-            1 + scan.outputs().get(scan.outputs().size() - 1).id());
     List<@Nullable Object[]> sampled = sample(scan.table()).rows();
     BitSet found = new BitSet();
     try {
+      Execution run =
+          new Execution(
+              context,
+              Memory.withoutFile(),
+              context
+                  .template()
+                  .map(own -> own.parametersOf(condition, context))
+                  .orElse(new Object[0]),
+              1 + scan.outputs().get(scan.outputs().size() - 1).id());
       for (int i = 0; i < sampled.size(); i++) {
         run.load(scan.outputs(), sampled.get(i));
         found.set(i, Boolean.TRUE.equals(condition.evaluate(run)));
+      }
+      if (hasParameters(condition)) {
+        limitValues(context.template().orElseThrow(), condition, scan, run);
       }
     } catch (SqlException e) {
       context.checkCancelled();
       return Optional.empty();
     }
     return Optional.of(found);
+  }
+
+  /** Keeps the plan from values for which a tested condition has another share of the rows. */
+  private void limitValues(Template template, Scalar condition, TableScan scan, Execution run) {
+    Comparison equality =
+        Comparison.of(condition, scan.outputs())
+            .filter(found -> found.symbol().equals("=") && !hasParameters(found.own()))
+            .orElse(null);
+    if (equality == null) {
+      template.pin(condition);
+      return;
+    }
+    List<@Nullable Object> values = new ArrayList<>();
+    for (@Nullable Object[] row : sample(scan.table()).rows()) {
+      run.load(scan.outputs(), row);
+      values.add(equality.own().evaluate(run));
+    }
+    template.assume(Frequency.of(equality, values).likeIn(run));
+  }
+
+  private static boolean hasParameters(Scalar scalar) {
+    return Scalars.parts(scalar).anyMatch(Scalar.Parameter.class::isInstance);
   }
 
   /** The number of different rows of these values. */

@@ -4,6 +4,7 @@ import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.IndexPath;
 import dev.isochrone.sql.operator.ScanHomes;
 import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
@@ -49,10 +50,10 @@ final class IndexChoice {
           .thenComparing(path -> !path.isSpread());
 
   private final Set<Integer> distantTables;
-  private final boolean isInUtc;
+  private final Context context;
 
-  IndexChoice(Set<Integer> distantTables, boolean isInUtc) {
-    this.isInUtc = isInUtc;
+  IndexChoice(Set<Integer> distantTables, Context context) {
+    this.context = context;
     this.distantTables = distantTables;
   }
 
@@ -156,7 +157,7 @@ final class IndexChoice {
   }
 
   IndexPaths paths(TableScan scan, List<Scalar> conditions) {
-    return new IndexPaths(scan, conditions, value -> maySend(scan.table(), value), isInUtc);
+    return new IndexPaths(scan, conditions, value -> maySend(scan.table(), value), context);
   }
 
   private static boolean narrows(IndexPath path) {

@@ -10,11 +10,13 @@ import dev.isochrone.sql.operator.PathBound;
 import dev.isochrone.sql.operator.PathBound.Alternative;
 import dev.isochrone.sql.operator.PathBound.Side;
 import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Implication;
 import dev.isochrone.sql.plan.IndexScalars;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.IndexTokens;
 import dev.isochrone.sql.schema.KeyValues;
@@ -23,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,15 +38,15 @@ final class IndexPaths {
   private final TableScan scan;
   private final List<Scalar> conditions;
   private final Predicate<Scalar> isUsable;
-  private final boolean isInUtc;
+  private final Context context;
   private final List<Comparison> comparisons;
 
   /** For each condition, the comparisons of each of its alternatives. */
   private final Supplier<List<List<List<Comparison>>>> byAlternative;
 
   /** Uses only the comparisons with values that pass a test. */
-  IndexPaths(TableScan scan, List<Scalar> conditions, Predicate<Scalar> isUsable, boolean isInUtc) {
-    this.isInUtc = isInUtc;
+  IndexPaths(TableScan scan, List<Scalar> conditions, Predicate<Scalar> isUsable, Context context) {
+    this.context = context;
     this.scan = scan;
     this.conditions = conditions;
     this.isUsable = isUsable;
@@ -58,13 +61,11 @@ final class IndexPaths {
 
   /** Empty if the index may lack some of the rows, or the home of its entries is unknown. */
   Optional<IndexPath> of(Index index) {
-    if (index.isPartial()
-        && !Implication.holds(
-            conditions, Simplifier.conditions(IndexScalars.predicate(index, scan.outputs())))) {
+    if (index.isPartial() && !implies(IndexScalars.predicate(index, scan.outputs()))) {
       return Optional.empty();
     }
     List<Scalar> keys = IndexScalars.keys(index, scan.outputs());
-    if (!isInUtc && IndexScalars.mayNeedUtc(index, scan.outputs())) {
+    if (!context.isInUtc() && IndexScalars.mayNeedUtc(index, scan.outputs())) {
       return Optional.empty();
     } else if (index.isInverted()) {
       return inverted(index, keys);
@@ -97,6 +98,17 @@ final class IndexPaths {
             || index.hasLeadingNulls()
             || index.hasAllRows();
     return (index.isKey() || (hasRows && !path.isSpread())) ? Optional.of(path) : Optional.empty();
+  }
+
+  /** The proof needs the literals with which the conditions compare the predicate's columns. */
+  private boolean implies(List<Scalar> predicate) {
+    Set<ValueSlot> columns = Scalars.slots(predicate);
+    for (Scalar condition : conditions) {
+      if (Scalars.readsAny(condition, columns)) {
+        context.template().ifPresent(template -> template.pin(condition));
+      }
+    }
+    return Implication.holds(conditions, Simplifier.conditions(predicate));
   }
 
   private Optional<IndexPath> inverted(Index index, List<Scalar> keys) {

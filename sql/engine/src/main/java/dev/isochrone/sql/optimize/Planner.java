@@ -65,7 +65,7 @@ public final class Planner {
   public Planner(Set<Integer> distantTables, Context context) {
     this(
         context,
-        new IndexChoice(distantTables, context.isInUtc()),
+        new IndexChoice(distantTables, context),
         new Estimates(context),
         new HomeInference(context, new Restrictions()),
         Optional.empty());

@@ -45,6 +45,11 @@ public interface Context extends Environment {
     return Variables.NONE;
   }
 
+  /** Present while a statement is planned whose parameters stand for literals. */
+  default Optional<Template> template() {
+    return Optional.empty();
+  }
+
   /** The table whose stored texts it binds. */
   default Optional<SqlObject> owner() {
     return Optional.empty();

@@ -277,7 +277,8 @@ public final class TableReader {
         batch -> fetchByEntries(table, lookup, batch, guard));
   }
 
-  private Iterator<@Nullable Object[]> fetchByEntries(
+  /** The rows of some entries of a lookup. */
+  public Iterator<@Nullable Object[]> fetchByEntries(
       Table table, Lookup lookup, List<Row> entries, Guard guard) {
     Index index = lookup.index();
     // The history of a unique entry keeps an erased row if another row has had the value, too.

@@ -19,6 +19,7 @@ import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -197,6 +198,24 @@ public final class EntryCodec {
     return entry.document().get(COVERED_FIELD, Value.Listing.class).values();
   }
 
+  /** Whether {@link #valuesOf} has the value of a key. */
+  boolean hasValue(int key) {
+    return space != Space.CLAIMS && encoding.isExact(key);
+  }
+
+  @Nullable Object[] valuesOf(Key entry) {
+    try {
+      return encoding.decode(
+          ((KeyPart.Binary) entry.parts().get(entry.parts().size() - 2)).value());
+    } catch (FormatException e) {
+      throw damaged();
+    }
+  }
+
+  private static SqlException damaged() {
+    return SqlState.DATA_CORRUPTED.error("an index has a damaged entry; run REINDEX");
+  }
+
   /** The key of the only entry that these values can have in a unique index. */
   public Key uniqueKey(List<? extends @Nullable Object> values) {
     return key(values, bucket(values), encoding.encode(values).toBytes(), Bytes.EMPTY);
@@ -232,7 +251,7 @@ public final class EntryCodec {
       Key row = KeyTuple.decode(rowBytes(entry.key()));
       return isByHome(entry.key()) ? HomeKeys.under(HomeKeys.homeOf(entry.key()), row) : row;
     } catch (FormatException | MappingException e) {
-      throw SqlState.DATA_CORRUPTED.error("an index has a damaged entry; run REINDEX");
+      throw damaged();
     }
   }
 

@@ -363,6 +363,7 @@ public final class Index implements Relation {
             .allMatch(
                 at ->
                     covered.contains(at)
+                        || (columns.contains(at) && entries().hasValue(columns.indexOf(at)))
                         || at == table.columns().size()
                         || table.codec().keyColumns().contains(at));
   }
@@ -370,6 +371,12 @@ public final class Index implements Relation {
   /** The row of an entry, with nulls in the columns that the index does not cover. */
   public @Nullable Object[] coveredRow(StoreTransaction.Row entry) {
     @Nullable Object[] row = table.codec().decodeKey(EntryCodec.rowOf(entry));
+    @Nullable Object[] values = entries().valuesOf(entry.key());
+    for (int i = 0; i < values.length; i++) {
+      if (values[i] != null && columns.get(i) >= 0) {
+        row[columns.get(i)] = values[i];
+      }
+    }
     for (int i = 0; i < covered.size(); i++) {
       int at = covered.get(i);
       row[at] =

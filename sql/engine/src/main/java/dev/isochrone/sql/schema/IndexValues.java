@@ -2,13 +2,16 @@ package dev.isochrone.sql.schema;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Range;
+import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.sql.schema.EntryCodec.Bound;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,6 +24,18 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
   private static final int VALUE = 1;
   private static final int NULL_LAST = 2;
   private static final int ABOVE_ALL = 3;
+
+  /** Other types have equal values that differ, such as the numbers 1.0 and 1.00. */
+  private static final List<Type> EXACT =
+      List.of(
+          Types.INT2,
+          Types.INT4,
+          Types.INT8,
+          Types.BOOL,
+          Types.UUID,
+          Types.DATE,
+          Types.TIMESTAMP,
+          Types.TIMESTAMPTZ);
 
   /** The half-open range with at least the values that have a prefix and are within the bounds. */
   Range<Bytes> range(
@@ -78,13 +93,42 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
     if (value == null) {
       out.u8(key.areNullsFirst() ? NULL_FIRST : NULL_LAST);
     } else if (key.isDescending()) {
-      out.u8(VALUE);
-      for (byte each : bytes(position, value).shared()) {
-        out.u8(~each);
-      }
+      out.u8(VALUE).raw(invert(bytes(position, value)));
     } else {
       out.u8(VALUE).raw(bytes(position, value));
     }
+  }
+
+  /** Whether {@link #decode} returns the very values of a key, and not only equal ones. */
+  boolean isExact(int position) {
+    Type type = keys.get().get(position).type();
+    return EXACT.stream().anyMatch(type::is)
+        || ((type.is(Types.TEXT) || type.is(Types.VARCHAR)) && type.rules().isBytewise());
+  }
+
+  /** The values of all keys. Those that are not {@linkplain #isExact exact} are null. */
+  @Nullable Object[] decode(Bytes encoded) throws FormatException {
+    @Nullable Object[] values = new Object[keys.get().size()];
+    Bytes rest = encoded;
+    for (int i = 0; i < values.length; i++) {
+      Index.KeyPart key = keys.get().get(i);
+      ByteReader in = new ByteReader(key.isDescending() ? invert(rest) : rest);
+      int unusedMark = in.u8();
+      if (rest.at(0) == VALUE) {
+        KeyPart part = KeyTuple.decodePart(in, 0);
+        values[i] = isExact(i) ? KeyValues.decode(key.type(), part) : null;
+      }
+      rest = rest.slice(rest.length() - in.remaining(), rest.length());
+    }
+    return values;
+  }
+
+  private static Bytes invert(Bytes bytes) {
+    ByteWriter out = new ByteWriter(bytes.length());
+    for (byte each : bytes.shared()) {
+      out.u8(~each);
+    }
+    return out.toBytes();
   }
 
   Bytes bytes(int position, Object value) {

@@ -48,6 +48,7 @@ public final class Engine {
   private final LongSupplier random;
   private final SpillSpace spillSpace;
   private final Samples samples;
+  private final PlanCache plans;
   private final Library library =
       Catalog.library(
           Routines.BUILT_IN
@@ -76,6 +77,7 @@ public final class Engine {
   public Engine(PhysicalClock clock, Ticker ticker, LongSupplier random, SpillSpace spillSpace) {
     this.spillSpace = spillSpace;
     this.samples = new Samples(ticker);
+    this.plans = new PlanCache(ticker);
     this.clock = clock;
     this.ticker = ticker;
     this.random = random;
@@ -209,6 +211,7 @@ public final class Engine {
   /** Call it every few seconds. */
   public void tick() {
     samples.forgetExpired();
+    plans.forgetExpired();
   }
 
   public NodeActivity activity() {
@@ -217,6 +220,10 @@ public final class Engine {
 
   Samples samples() {
     return samples;
+  }
+
+  PlanCache plans() {
+    return plans;
   }
 
   Instant now() {

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.error.SqlException;
@@ -10,7 +11,7 @@ import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreLocks;
-import dev.isochrone.sql.syntax.Parser;
+import dev.isochrone.sql.syntax.Literals;
 import dev.isochrone.sql.transaction.SqlTransaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,8 +23,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs and commits the statement of a session in another region, or hands it back without effect
- * (ADR 0160).
+ * Runs and commits the statement of a session on another node, or hands it back without effect (ADR
+ * 0160).
  */
 public final class ForwardedRun {
   private static final Duration RUN_MAX = Duration.ofSeconds(1);
@@ -91,6 +92,7 @@ public final class ForwardedRun {
 
           @Override
           public Instant transactionStart() {
+            var unused = super.transactionStart(); // That keeps a plan with 'now' from the cache.
             return statement.transactionStart();
           }
 
@@ -139,13 +141,17 @@ public final class ForwardedRun {
     statement.ids().forEach(context.drawnIds()::putAll);
     transactions.ensureBegun();
     transactions.onStatement(/* isLast= */ true);
+    List<Integer> oids = statement.parameterOids().stream().map(Long::intValue).toList();
     Prepared prepared =
-        statements.plan(
-            statement.text(),
-            Optional.of(Parser.split(statement.text(), statement.database()).get(0)),
-            statement.parameterOids().stream()
-                .map(oid -> statements.type(oid.intValue()))
-                .toList());
+        new SharedPlans(context, statements, 0)
+            .get(
+                Literals.none(statement.text()),
+                oids,
+                () ->
+                    statements.plan(
+                        statement.text(),
+                        Optional.of(statements.parse(statement.text())),
+                        Lists.transform(oids, statements::type)));
     statements.lockTables(prepared);
     transactions.onQuery(prepared.command().isWrite(), /* isOneRead= */ false);
     Bytes answer = transactions.attempt(() -> run(prepared.command()), context.memory()::release);

@@ -14,6 +14,7 @@ import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Statement;
 import java.util.Arrays;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a statement that is its own transaction to its only home, where a {@link ForwardedRun} runs
- * it (ADR 0160).
+ * it (ADR 0160). A short query of this region goes to the node that leads its partitions.
  */
 record Forwarding(SessionContext context, Settings settings, TransactionBlocks transactions) {
   /** Only saves a round trip: the home hands back whatever uses the session. */
@@ -49,6 +50,32 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
     if (prepared.isOneRead() || !isAllowed() || prepared.parsed().statement() instanceof Control) {
       return here.get();
     }
+    Supplier<Output> inRegion = () -> runInRegion(prepared, parameters, rowsMax, here);
+    try {
+      return context.store().canForward()
+          ? runAtHome(prepared, parameters, rowsMax, inRegion)
+          : inRegion.get();
+    } catch (Answered done) {
+      return accept(done.answer, prepared.columns().map(List::size).orElse(0));
+    }
+  }
+
+  private Output runInRegion(
+      Prepared prepared, @Nullable Object[] parameters, long rowsMax, Supplier<Output> here) {
+    Store store = context.store();
+    if (prepared.travel().isWorthTrying()
+        && store.leaders() == Store.Leaders.ON_ONE_NODE
+        && transactions.readsPresent(/* isWrite= */ false)
+        && prepared.command().tableLevel(store).isEmpty()
+        && isPortable(prepared)) {
+      send(store.region(), prepared, parameters, rowsMax);
+      prepared.travel().onHandedBack(context.engine().ticker());
+    }
+    return here.get();
+  }
+
+  private Output runAtHome(
+      Prepared prepared, @Nullable Object[] parameters, long rowsMax, Supplier<Output> here) {
     Execution run = new Execution(context, parameters, 0);
     OnlyHome only = new OnlyHome(prepared.command(), run);
     if (prepared.parsed().statement() instanceof Statement.Explain explain) {
@@ -70,8 +97,6 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
         send(planned.get(), prepared, parameters, rowsMax);
       }
       return here.get();
-    } catch (Answered done) {
-      return accept(done.answer, prepared.columns().map(List::size).orElse(0));
     } finally {
       context.setHomeListener(home -> {});
       context.drawnIds().clear();
@@ -81,7 +106,6 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
   /** The commit of a session with locks must check that it still has them. */
   private boolean isAllowed() {
     return transactions.isAlone()
-        && context.store().canForward()
         && settings.reach().pushesDown()
         && !settings.reach().isLocal()
         && !context.locks().hasSessionLocks()
@@ -114,7 +138,7 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
     Bytes statement =
         new ForwardedStatement(
                 text,
-                Lists.transform(prepared.parameterTypes(), type -> (long) type.oid()),
+                Lists.transform(prepared.command().parameterTypes(), type -> (long) type.oid()),
                 Arrays.asList(parameters),
                 ForwardedStatement.resultOids(prepared),
                 rowsMax,
@@ -134,7 +158,9 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
             .store()
             .forward(home, statement, prepared.command().isWrite(), context::checkCancelled);
     if (answer.isPresent()) {
-      transactions.onRoundTrip();
+      if (!home.equals(context.store().region())) {
+        transactions.onRoundTrip();
+      }
       if (answer.get().length() > 0) {
         throw new Answered(ForwardedStatement.Answer.decode(answer.get()));
       }

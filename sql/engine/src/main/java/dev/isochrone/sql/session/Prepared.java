@@ -14,6 +14,7 @@ import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A parsed statement with its plan. Its types never change; its plan follows the schema. */
 public final class Prepared {
@@ -22,6 +23,7 @@ public final class Prepared {
    *
    * @param command that of a query or write, also within {@code DECLARE} or {@code COPY}
    * @param expiry that of the samples on which it rests
+   * @param travel all sessions with this plan share it
    */
   record Plan(
       List<Type> parameterTypes,
@@ -29,7 +31,8 @@ public final class Prepared {
       Optional<Command> command,
       List<NamedLock> locks,
       boolean isOneRead,
-      Optional<TimeLimit> expiry) {}
+      Optional<TimeLimit> expiry,
+      Travel travel) {}
 
   /** What a plan depends on. Schemas are equal only if they are the same object. */
   record Basis(
@@ -40,7 +43,11 @@ public final class Prepared {
       Authority.State roles) {}
 
   private final String text;
-  private final Optional<Parsed> parsed;
+  private Optional<Parsed> parsed;
+
+  /** The values of the literals that its plan has as parameters; the client sees none of those. */
+  private Object[] literals = {};
+
   private Plan plan;
   private Basis basis;
 
@@ -56,7 +63,16 @@ public final class Prepared {
   }
 
   public List<Type> parameterTypes() {
-    return plan.parameterTypes();
+    return hasLiterals() ? List.of() : plan.parameterTypes();
+  }
+
+  boolean hasLiterals() {
+    return literals.length > 0;
+  }
+
+  /** The parameters of its plan, given those of the client. */
+  @Nullable Object[] parameters(@Nullable Object[] given) {
+    return hasLiterals() ? literals : given;
   }
 
   /** Empty if it returns no rows. */
@@ -67,6 +83,10 @@ public final class Prepared {
   /** Empty if the text has no statement. */
   Optional<Statement> statement() {
     return parsed.map(Parsed::statement);
+  }
+
+  Optional<Parsed> findParsed() {
+    return parsed;
   }
 
   /** Its text must have a statement. */
@@ -94,9 +114,15 @@ public final class Prepared {
     return plan.isOneRead();
   }
 
-  /** A statement with the same plan, which is planned again by itself. */
-  Prepared copy() {
-    return new Prepared(text, parsed, plan, basis);
+  Travel travel() {
+    return plan.travel();
+  }
+
+  /** A statement with the same shape and plan, which is planned again by itself. */
+  Prepared copy(String ownText, Object[] ownLiterals) {
+    Prepared copy = new Prepared(ownText, parsed, plan, basis);
+    copy.literals = ownLiterals;
+    return copy;
   }
 
   Optional<Command> findCommand() {
@@ -122,13 +148,16 @@ public final class Prepared {
     return basis.schema().equals(schema);
   }
 
-  void replace(Plan next, Basis now) {
+  /** The next plan is that of a statement with its literals, and not with parameters for them. */
+  void replace(Optional<Parsed> statement, Plan next, Basis now) {
     if (!shape(next).equals(shape(plan))) {
       // Drivers prepare the statement again if they see this state and routine.
       throw SqlState.FEATURE_NOT_SUPPORTED
           .error("cached plan must not change result type")
           .with(SqlException.Field.ROUTINE, "RevalidateCachedQuery");
     }
+    parsed = statement;
+    literals = new Object[0];
     plan = next;
     basis = now;
   }

@@ -62,6 +62,11 @@ final class PreparedStatements {
     return prepared.isCurrent(basis());
   }
 
+  /** Parses a text whose single statement has been accepted before. */
+  Parsed parse(String text) {
+    return Parser.split(text, context.schema().database().name()).get(0);
+  }
+
   /** Plans a statement again if its basis has changed, or its samples have expired. */
   void refresh(Prepared prepared) {
     Prepared.Basis basis = basis();
@@ -70,7 +75,10 @@ final class PreparedStatements {
           prepared.parameterTypes().stream()
               .map(type -> basis.schema().type(type.catalogOid()).orElse(type))
               .toList();
-      prepared.replace(plan(prepared.statement().orElse(null), types), basis);
+      // A literal takes the type that its column has now.
+      Optional<Parsed> parsed =
+          prepared.hasLiterals() ? Optional.of(parse(prepared.text())) : prepared.findParsed();
+      prepared.replace(parsed, plan(parsed.map(Parsed::statement).orElse(null), types), basis);
     }
   }
 
@@ -103,7 +111,7 @@ final class PreparedStatements {
                         "the type with the OID " + Integer.toUnsignedString(oid)));
   }
 
-  private Prepared.Basis basis() {
+  Prepared.Basis basis() {
     return new Prepared.Basis(
         context.schema(),
         context.searchPath(),
@@ -135,12 +143,14 @@ final class PreparedStatements {
           Optional.empty(),
           List.of(),
           /* isOneRead= */ false,
-          Optional.empty());
+          Optional.empty(),
+          Travel.NEVER);
     }
     return planCommand(statement, types, /* returnsRows= */ true);
   }
 
   private Prepared.Plan planCommand(Statement statement, List<Type> types, boolean returnsRows) {
+    context.engine().activity().onPlan();
     long sampleUses = context.sampleUses();
     var unused = context.takeNeededLocks();
     Command command = Commands.plan(context.library(), context, statement, types);
@@ -152,7 +162,8 @@ final class PreparedStatements {
         command.isOneRead(),
         context.sampleUses() == sampleUses
             ? Optional.empty()
-            : Optional.of(TimeLimit.in(Samples.AGE_MAX, context.engine().ticker())));
+            : Optional.of(TimeLimit.in(Samples.AGE_MAX, context.engine().ticker())),
+        Travel.of(command));
   }
 
   private Optional<List<ResultColumn>> columns(@Nullable Statement statement) {

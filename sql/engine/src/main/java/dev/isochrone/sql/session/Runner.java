@@ -309,6 +309,7 @@ record Runner(
     }
     maintain.tables().forEach(resolver::relation);
     context.engine().samples().forgetAll();
+    context.engine().plans().forgetAll();
     return maintain.tag();
   }
 

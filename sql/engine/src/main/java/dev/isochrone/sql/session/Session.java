@@ -2,6 +2,7 @@ package dev.isochrone.sql.session;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import dev.isochrone.sql.activity.LocalStatements;
@@ -14,6 +15,7 @@ import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
+import dev.isochrone.sql.syntax.Literals;
 import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Statement;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +46,7 @@ public final class Session implements AutoCloseable {
   private final Portals portals;
   private final TransactionBlocks transactions;
   private final PreparedStatements statements;
-  private final RecentPlans recentPlans;
+  private final SharedPlans plans;
   private final Runner runner;
   private final LocalStatements localStatements;
 
@@ -89,7 +92,7 @@ public final class Session implements AutoCloseable {
     this.portals = new Portals(Parser.CHARACTERS_MAX);
     this.transactions = new TransactionBlocks(context, settings, portals);
     this.statements = new PreparedStatements(context, portals);
-    this.recentPlans = new RecentPlans(context, statements);
+    this.plans = new SharedPlans(context, statements, pid);
     this.repeats = new Repeats(context);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
     try {
@@ -113,7 +116,7 @@ public final class Session implements AutoCloseable {
     database.notice(context.schema()).ifPresent(context::notice);
   }
 
-  public List<Parsed> parse(String text) {
+  private List<Parsed> parse(String text) {
     return Parser.split(text, database.database().name());
   }
 
@@ -178,9 +181,18 @@ public final class Session implements AutoCloseable {
     if (name.isEmpty()) {
       statements.remove(name);
     }
-    Prepared prepared = recentPlans.get(text, parameterOids, () -> plan(text, parameterOids));
+    // A named statement is planned once anyway, so it keeps its literals.
+    Optional<Literals> literals =
+        name.isEmpty() && parameterOids.isEmpty() ? plans.literalsOf(text) : Optional.empty();
+    statements.add(name, prepare(literals.orElseGet(() -> Literals.none(text)), parameterOids));
+  }
+
+  private Prepared prepare(Literals literals, List<Integer> parameterOids) {
+    transactions.ensureBegun(); // A literal such as 'now' needs its time.
+    Prepared prepared =
+        plans.get(literals, parameterOids, () -> plan(literals.text(), parameterOids));
     enter(prepared.statement());
-    statements.add(name, prepared);
+    return prepared;
   }
 
   private Prepared plan(String text, List<Integer> parameterOids) {
@@ -214,7 +226,8 @@ public final class Session implements AutoCloseable {
    */
   public void bind(
       String name, Prepared statement, @Nullable Object[] parameters, Formats formats, int bytes) {
-    Portal portal = new Portal(statement, parameters, formats, statement.columns());
+    Portal portal =
+        new Portal(statement, statement.parameters(parameters), formats, statement.columns());
     portals.add(
         name,
         new Portals.Open(
@@ -224,21 +237,33 @@ public final class Session implements AutoCloseable {
             (long) bytes + statement.text().length()));
   }
 
-  /** Plans a statement of a simple query, which has no parameters. */
-  public Portal open(Parsed parsed, String text) {
-    Statement statement = parsed.statement();
+  /** Parses a simple query. Each element plans one statement; call it when its turn has come. */
+  public List<Supplier<Portal>> split(String text) {
+    Optional<Literals> literals = plans.literalsOf(text);
+    if (literals.isPresent()) {
+      return List.of(() -> open(() -> prepare(literals.get(), List.of())));
+    }
+    return Lists.transform(parse(text), parsed -> () -> open(() -> plan(text, parsed)));
+  }
+
+  private Prepared plan(String text, Parsed parsed) {
+    enter(Optional.of(parsed.statement()));
+    return statements.plan(text, Optional.of(parsed), List.of());
+  }
+
+  private Portal open(Supplier<Prepared> planner) {
     portals.close("");
-    enter(Optional.of(statement));
-    Prepared prepared = statements.plan(text, Optional.of(parsed), List.of());
+    Prepared prepared = planner.get();
     if (!prepared.parameterTypes().isEmpty()) {
       throw SqlState.UNDEFINED_PARAMETER.error(
           "there is no parameter $%s", prepared.parameterTypes().size());
     }
     Formats formats =
-        statement instanceof Control.Fetch fetch
+        prepared.parsed().statement() instanceof Control.Fetch fetch
             ? portals.get(fetch.cursor()).formats()
             : Formats.TEXT;
-    Portal portal = new Portal(prepared, new Object[0], formats, prepared.columns());
+    Portal portal =
+        new Portal(prepared, prepared.parameters(new Object[0]), formats, prepared.columns());
     portals.add("", new Portals.Open(portal, transactions.mark(), /* isHeld= */ false, 0));
     return portal;
   }

@@ -17,6 +17,7 @@ import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Functions;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Sample;
+import dev.isochrone.sql.plan.Template;
 import dev.isochrone.sql.plan.Variables;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
@@ -77,6 +78,7 @@ class SessionContext implements Context {
   private boolean isAlone;
   private Memory memory;
   private Variables variables = Variables.NONE;
+  private Optional<Template> template = Optional.empty();
   private Optional<Runner> runner = Optional.empty();
   private @Nullable NestedStatements nested;
 
@@ -170,6 +172,22 @@ class SessionContext implements Context {
     return variables;
   }
 
+  @Override
+  public Optional<Template> template() {
+    return template;
+  }
+
+  /** Runs work whose plans have this template, or none. */
+  <T> T planning(Optional<Template> own, Supplier<T> work) {
+    Optional<Template> outer = template;
+    template = own;
+    try {
+      return work.get();
+    } finally {
+      template = outer;
+    }
+  }
+
   /** Plans or runs a statement of a function. */
   <T> T nest(Variables ownVariables, Memory ownMemory, Supplier<T> work) {
     Variables outerVariables = variables;
@@ -177,7 +195,7 @@ class SessionContext implements Context {
     variables = ownVariables;
     memory = ownMemory;
     try {
-      return work.get();
+      return planning(Optional.empty(), work);
     } finally {
       variables = outerVariables;
       memory = outerMemory;

@@ -134,6 +134,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               fixed("max_identifier_length", Integer.toString(Names.BYTES_MAX)),
               fixed("max_index_keys", "32"),
               fixed("max_prepared_transactions", "0"),
+              choice(SharedPlans.MODE, "auto", SharedPlans.CUSTOM, "force_generic_plan"),
               new Setting(Authority.ROLE, Authority.NO_ROLE, name -> name),
               flag("row_security", "on"),
               new Setting("search_path", "\"$user\", public", SettingValues::searchPath),

@@ -36,6 +36,10 @@ final class Settings {
       Pattern.compile("(?!isochrone\\.)[a-z_][\\w$]*+\\.[\\w$.]++");
 
   private static final String SUPERUSER = "is_superuser";
+
+  /** These don't travel with a statement. Nodes of 0.4.0 would refuse the second. */
+  private static final Set<String> STAYING = Set.of(SUPERUSER, SharedPlans.MODE);
+
   private static final int CUSTOM_MAX = 1_000;
   private static final int CHARACTERS_MAX = 16 << 10;
 
@@ -283,7 +287,7 @@ final class Settings {
     return with(
         Maps.filterKeys(
             now.current(),
-            key -> Setting.ALL.containsKey(key) ? !key.equals(SUPERUSER) : text.contains(key)),
+            key -> Setting.ALL.containsKey(key) ? !STAYING.contains(key) : text.contains(key)),
         Setting.READ_ONLY,
         get(Setting.READ_ONLY));
   }

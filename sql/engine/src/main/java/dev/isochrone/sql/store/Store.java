@@ -78,12 +78,23 @@ public interface Store {
   /** Counts a statement that writes rows of a tenant which follows its users. */
   void onTenantWrite(TableSpec tenants, Key tenant);
 
+  /** Where the partitions of this region have their leaders. */
+  enum Leaders {
+    HERE,
+    /** All are on one other node, which takes the queries that are forwarded to this region. */
+    ON_ONE_NODE,
+    ELSEWHERE
+  }
+
+  /** As far as this node knows. */
+  Leaders leaders();
+
   /** Whether the cluster has other regions that take forwarded statements. */
   boolean canForward();
 
   /**
-   * Has a node of another region run a statement, at most once. Fails with 40003 if a write gets no
-   * answer.
+   * Has a node of another region, or the leader of this one, run a statement, at most once. Fails
+   * with 40003 if a write gets no answer.
    *
    * @return empty if nothing was sent; no bytes if the statement has had no effect
    */

@@ -139,10 +139,10 @@ public interface StoreTransaction {
   <T> T nest(Supplier<T> work);
 
   /**
-   * Locks keys of several tables at once, if all are free and have no rows. It only saves the
-   * requests of later locks.
+   * Locks new keys and the keys of their parents at once, if that needs no wait and shows no error.
+   * It only saves the requests of the statement's later locks, which are checked and audited.
    */
-  void lockAhead(Map<TableSpec, List<Key>> keys);
+  void lockAhead(Map<TableSpec, List<Key>> fresh, Map<TableSpec, List<Key>> parents);
 
   /** Limits each later wait for a lock. Zero means no limit. */
   void setLockTimeout(Duration timeout);

@@ -4,6 +4,7 @@ import static dev.isochrone.model.request.TransactionLimits.TRUNCATED_ROWS_MAX;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
@@ -218,14 +219,14 @@ public final class SqlTransaction implements AutoCloseable {
   }
 
   /** See {@link StoreTransaction#lockAhead}. */
-  public void lockAhead(Map<TableSpec, List<Key>> keys) {
-    long count = keys.values().stream().mapToLong(List::size).sum();
+  public void lockAhead(Map<TableSpec, List<Key>> fresh, Map<TableSpec, List<Key>> parents) {
+    long count =
+        Iterables.size(Iterables.concat(Iterables.concat(fresh.values(), parents.values())));
     if (isBounded
-        || keys.keySet().stream()
+        || Sets.union(fresh.keySet(), parents.keySet()).stream()
             .map(this::table)
             .allMatch(table -> table.isOrdinary() && table.rowsLeft().orElse(0) > 2 * count)) {
-      keys.forEach((table, some) -> checkLocal(table, Lists.transform(some, ScanRange::of)));
-      stored.lockAhead(keys);
+      stored.lockAhead(fresh, parents);
     }
   }
 

@@ -92,6 +92,12 @@ final class ForeignKeys {
     }
   }
 
+  /** Whether the end of this statement checks the parents of new rows. */
+  boolean checksNow(Table child, Reference reference) {
+    return !isIgnored(child, reference)
+        && !writer.isDeferred(PendingChecks.Check.ofChildren(reference));
+  }
+
   /** Readers would not find an orphan whose parent returns in another home. */
   private boolean isIgnored(Table written, Reference reference) {
     return writer.triggers().ignores(written, reference) && !reference.givesHome();

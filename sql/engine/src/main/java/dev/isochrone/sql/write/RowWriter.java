@@ -2,8 +2,6 @@ package dev.isochrone.sql.write;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.key.Key;
@@ -25,7 +23,6 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.transaction.ChunkWriter;
@@ -70,6 +67,7 @@ public final class RowWriter {
   private final boolean hasOuterChecks;
 
   private final boolean isRefresh;
+  private boolean isOneBatch;
   private @Nullable UUID lastHiddenKey;
   private Listener listener = (table, isDeleted) -> {};
   private final Map<Integer, RowProgress> written = new HashMap<>();
@@ -122,8 +120,17 @@ public final class RowWriter {
     Table table = writable(planned);
     homes.place(table, rows);
     List<@Nullable Object[]> keyed = rows.stream().map(row -> prepare(table, row)).toList();
+    if (isOneBatch) {
+      new LocksAhead(context, table)
+          .lockAll(keyed, reference -> foreignKeys.checksNow(table, reference));
+    }
     insertWithKeys(table, keyed);
     return keyed;
+  }
+
+  /** Announces that the statement inserts one batch, and waits for nothing else. */
+  public void expectOneBatch() {
+    isOneBatch = true;
   }
 
   /** Inserts rows that end with a former key, whose hidden part they keep. */
@@ -484,33 +491,10 @@ public final class RowWriter {
         throw Violations.duplicate(table.primary(), row, context);
       }
     }
-    lockWithClaims(table, rows);
+    new LocksAhead(context, table).lockWithClaims(rows);
     int taken = new RowLocker(context.transaction(), table).claim(List.copyOf(keys));
     if (taken >= 0) {
       throw Violations.duplicate(table.primary(), rows.get(taken), context);
-    }
-  }
-
-  /**
-   * If all rows and their claims are in this region, locks both with one request for each
-   * partition.
-   */
-  private void lockWithClaims(Table table, List<@Nullable Object[]> rows) {
-    Index claims = table.primary().claims().orElse(null);
-    if (claims == null || !context.transaction().table(table.spec()).canUnlock()) {
-      return;
-    }
-    List<Key> keys = Lists.transform(rows, RowCodec::keyOf);
-    List<Key> entries =
-        rows.stream()
-            .flatMap(row -> IndexWriter.newEntry(claims, row, context::checkCancelled).stream())
-            .map(StoreTransaction.Row::key)
-            .toList();
-    String here = context.store().region().name();
-    if (Iterables.all(Iterables.concat(keys, entries), key -> HomeKeys.homeOf(key).equals(here))) {
-      context
-          .transaction()
-          .lockAhead(ImmutableMap.of(table.spec(), keys, claims.entries().spec(), entries));
     }
   }
 

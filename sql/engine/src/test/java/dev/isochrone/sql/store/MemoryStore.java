@@ -387,6 +387,11 @@ public final class MemoryStore implements Store {
   public void onTenantWrite(TableSpec tenants, Key tenant) {}
 
   @Override
+  public Leaders leaders() {
+    return Leaders.HERE;
+  }
+
+  @Override
   public boolean canForward() {
     return false;
   }

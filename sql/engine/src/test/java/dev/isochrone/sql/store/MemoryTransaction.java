@@ -180,7 +180,7 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   @Override
-  public void lockAhead(Map<TableSpec, List<Key>> keys) {}
+  public void lockAhead(Map<TableSpec, List<Key>> fresh, Map<TableSpec, List<Key>> parents) {}
 
   @Override
   public void setLockTimeout(Duration timeout) {}

@@ -50,6 +50,16 @@ class ForwardingTest {
     return rows;
   }
 
+  @Test
+  void literalNow_inARepeatedStatement_isNotCachedAtItsHome() {
+    String stamp =
+        "UPDATE tenants SET n = extract(epoch FROM timestamptz 'now') WHERE id = 1 RETURNING n";
+    for (int second = 1; second <= 4; second++) {
+      gateway.millis = 1_000L * second;
+      assertThat(run(stamp, true)).containsExactly(Integer.toString(second));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void statements_withOneRemoteHome_runThere(boolean isConverted) {

@@ -20,6 +20,7 @@ final class TestGateway {
   final List<Boolean> forwarded = new CopyOnWriteArrayList<>();
 
   final TestSession session;
+  long millis;
   BooleanSupplier isCurrent = () -> true;
   Runnable beforeAnswer = () -> {};
 
@@ -28,7 +29,7 @@ final class TestGateway {
 
   TestGateway(MemoryStore store) {
     this.store = store;
-    this.session = new TestSession(nodeIn("us-east"), TestSession.node(8));
+    this.session = new TestSession(nodeIn("us-east"), TestSession.node(8, () -> millis));
   }
 
   private Store nodeIn(String region) {

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.write;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -8,10 +9,10 @@ import dev.isochrone.sql.plan.ResultColumn;
 import dev.isochrone.sql.session.Client;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.session.Formats;
+import dev.isochrone.sql.session.Portal;
 import dev.isochrone.sql.session.Session;
 import dev.isochrone.sql.spill.SpillSpace;
 import dev.isochrone.sql.store.Store;
-import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.type.Environment;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A session without a connection. It returns each row as its values, joined by bars. */
@@ -38,8 +40,12 @@ public final class TestSession implements Client {
 
   /** What the sessions of one node share. */
   public static Engine node(long seed) {
+    return node(seed, () -> 0);
+  }
+
+  static Engine node(long seed, PhysicalClock clock) {
     return new Engine(
-        () -> 0,
+        clock,
         Ticker.system(),
         new Random(seed)::nextLong,
         new SpillSpace(Path.of(System.getProperty("java.io.tmpdir"))));
@@ -48,11 +54,11 @@ public final class TestSession implements Client {
   /** Runs each statement by itself, and returns the rows of the last one. */
   @CanIgnoreReturnValue
   public List<String> run(String text) {
-    for (Parsed statement : session.parse(text)) {
+    for (Supplier<Portal> statement : session.split(text)) {
       rows.clear();
       session.beginRequest();
       try {
-        session.execute(session.open(statement, text), Long.MAX_VALUE, /* isLast= */ true);
+        session.execute(statement.get(), Long.MAX_VALUE, /* isLast= */ true);
       } catch (SqlException e) {
         session.fail();
         session.sync();
@@ -74,6 +80,10 @@ public final class TestSession implements Client {
 
   public List<String> notices() {
     return notices;
+  }
+
+  void close() {
+    session.close();
   }
 
   public void cancel() {

@@ -57,7 +57,7 @@ final class FromParser {
       right = aliased(in);
     } else {
       right = item(in);
-      on = in.after("on", ExprParser::expression);
+      on = in.after("on", Tokens::condition);
       if (on.isEmpty()) {
         in.expect("using");
         using = in.listInParentheses(Tokens::name);

@@ -120,7 +120,7 @@ final class QueryParser {
       return of(select(in));
     }
     if (in.accept("values")) {
-      return of(new Query.Values(in.list(row -> row.listInParentheses(ExprParser::expression))));
+      return of(new Query.Values(in.list(row -> row.listInParentheses(Tokens::columnValue))));
     }
     if (in.accept("table")) {
       return columnsOf(FromParser.table(in), List.of());
@@ -171,7 +171,7 @@ final class QueryParser {
         distinctOn,
         items,
         in.accept("from") ? in.list(FromParser::item) : List.of(),
-        in.after("where", ExprParser::expression),
+        in.after("where", Tokens::condition),
         in.accept("group") ? groupBy(in) : List.of(),
         in.after("having", ExprParser::expression),
         WindowParser.clause(in));

@@ -46,6 +46,8 @@ final class Tokens {
   /** Learns of each item of a select list that has no alias, and of the index after it. */
   private ObjIntConsumer<Expr> bareItems = (item, end) -> {};
 
+  private Optional<PlainValues> values = Optional.empty();
+
   /** For a text that may name any database, because it may have been copied from a template. */
   Tokens(String text) {
     this(text, any -> true);
@@ -265,6 +267,24 @@ final class Tokens {
 
   void onBareItem(Expr item) {
     bareItems.accept(item, tokens.get(next - 1).end());
+  }
+
+  void reportValues(PlainValues listener) {
+    values = Optional.of(listener);
+  }
+
+  /** Reads a condition that selects rows. */
+  Expr condition() {
+    Expr condition = ExprParser.expression(this);
+    values.ifPresent(listener -> listener.onCondition(condition));
+    return condition;
+  }
+
+  /** Reads the value of a column in {@code VALUES} or {@code SET}. */
+  Expr columnValue() {
+    Expr value = ExprParser.expression(this);
+    values.ifPresent(listener -> listener.onValue(value));
+    return value;
   }
 
   /** The number of the next token. */

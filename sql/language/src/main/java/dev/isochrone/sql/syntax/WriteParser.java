@@ -44,7 +44,8 @@ final class WriteParser {
         in.accept("on", "constraint") ? Optional.of(in.name()) : Optional.empty();
     List<Definition.IndexKey> keys =
         constraint.isPresent() ? List.of() : in.optionalList(DefinitionParser::indexKey);
-    Optional<Expr> predicate = keys.isEmpty() ? Optional.empty() : where(in);
+    Optional<Expr> predicate =
+        keys.isEmpty() ? Optional.empty() : in.after("where", ExprParser::expression);
     in.expect("do");
     if (in.accept("nothing")) {
       return new Write.OnConflict(at, keys, predicate, constraint, List.of(), Optional.empty());
@@ -113,7 +114,7 @@ final class WriteParser {
     List<Write.Target> columns =
         isList ? in.listInParentheses(WriteParser::elementOrTarget) : List.of(elementOrTarget(in));
     in.expect("=");
-    return new Write.Assignment(columns, isList, ExprParser.expression(in));
+    return new Write.Assignment(columns, isList, in.columnValue());
   }
 
   private static List<From> others(Tokens in, String key) {
@@ -122,7 +123,7 @@ final class WriteParser {
 
   private static Optional<Expr> where(Tokens in) {
     in.refuse("WHERE CURRENT OF", "where", "current", "of");
-    return in.after("where", ExprParser::expression);
+    return in.after("where", Tokens::condition);
   }
 
   private static List<Query.Item> returning(Tokens in) {

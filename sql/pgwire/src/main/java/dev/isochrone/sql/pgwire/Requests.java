@@ -8,7 +8,6 @@ import dev.isochrone.sql.session.Formats;
 import dev.isochrone.sql.session.Portal;
 import dev.isochrone.sql.session.Prepared;
 import dev.isochrone.sql.session.Session;
-import dev.isochrone.sql.syntax.Parsed;
 import dev.isochrone.sql.type.Type;
 import java.io.EOFException;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -187,12 +187,12 @@ final class Requests {
     text = message.string(session.encoding());
     message.checkEnd();
     session.closeStatement("");
-    List<Parsed> statements = session.parse(text);
+    List<Supplier<Portal>> statements = session.split(text);
     if (statements.isEmpty()) {
       out.begin('I').end();
     }
     for (int i = 0; i < statements.size(); i++) {
-      Portal portal = session.open(statements.get(i), text);
+      Portal portal = statements.get(i).get();
       portal.columns().ifPresent(columns -> answers.describeRows(columns, portal.formats()));
       run(portal, 0, /* isLast= */ i == statements.size() - 1);
     }

@@ -33,6 +33,10 @@ public final class GeneratedStatements {
       boolean isWrite = i < 40 || choose.oneIn(5);
       String sql = !isWrite ? queries.query() : i < 40 ? writes.insert() : writes.write();
       Answer theirs = comparable(sql, pair.postgres(sql));
+      // A text gets a cached plan with its third run, as a query does in the last other way.
+      for (int run = 0; isWrite && i % 2 == 0 && run < 2; run++) {
+        List.of("BEGIN", sql, "ROLLBACK").forEach(pair::ours);
+      }
       tally.add(sql, theirs, comparable(sql, pair.ours(sql)));
       for (String setting : isWrite || theirs.isError() ? List.<String>of() : OTHER_WAYS) {
         pair.ours("SET " + setting);

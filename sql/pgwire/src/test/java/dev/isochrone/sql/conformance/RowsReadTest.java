@@ -145,7 +145,7 @@ class RowsReadTest {
     try {
       long before = store.rowsRead();
       assertThat(session.run("SELECT n FROM line WHERE doc = 1 AND at > 18")).containsExactly("19");
-      assertThat(store.rowsRead() - before).isEqualTo(2);
+      assertThat(store.rowsRead() - before).isEqualTo(1);
     } finally {
       session.run("RESET isochrone.consistency");
     }

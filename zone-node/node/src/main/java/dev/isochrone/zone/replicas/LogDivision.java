@@ -79,8 +79,26 @@ final class LogDivision {
     if (!haveLeft
         && (last == null || last.isDone())
         && group.settledMembers().equals(Optional.of(founders))) {
-      proposals.put(log, logs.leave(log, partitions));
+      SharedLog shared = logs.shared(log);
+      proposals.put(
+          log,
+          takeTimes(partitions)
+              .thenCompose(
+                  areTaken ->
+                      areTaken
+                          ? shared.leave(partitions)
+                          : CompletableFuture.completedFuture(null)));
     }
+  }
+
+  private CompletableFuture<Boolean> takeTimes(Set<Integer> partitions) {
+    return partitions.stream()
+        .flatMap(id -> replicas.apply(id).stream())
+        .filter(replica -> !SharedLog.isUnborn(replica.group()))
+        .map(PartitionReplica::takeTimeOfLog)
+        .reduce(
+            CompletableFuture.completedFuture(true),
+            (all, next) -> all.thenCombine(next, Boolean::logicalAnd));
   }
 
   /**

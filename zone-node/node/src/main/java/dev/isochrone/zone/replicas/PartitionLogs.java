@@ -40,7 +40,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -266,9 +265,9 @@ final class PartitionLogs {
     }
   }
 
-  /** Lets partitions leave a log that this node leads. */
-  CompletableFuture<?> leave(int log, NavigableSet<Integer> partitions) {
-    return Optional.ofNullable(commonLogs.get(log)).orElseThrow().log().leave(partitions);
+  /** A shared log that is open. */
+  SharedLog shared(int log) {
+    return Optional.ofNullable(commonLogs.get(log)).orElseThrow().log();
   }
 
   /**

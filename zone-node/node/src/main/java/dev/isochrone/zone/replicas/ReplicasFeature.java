@@ -10,6 +10,8 @@ import dev.isochrone.zone.grpc.ControllerLink;
 import dev.isochrone.zone.replicas.grpc.GroupMembers;
 import dev.isochrone.zone.replicas.grpc.StatesService;
 import dev.isochrone.zone.replicas.grpc.TermsService;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -39,6 +41,13 @@ public final class ReplicasFeature implements NodeFeature {
     this.replicas = replicas;
     this.members = new GroupMembers(node.cluster(), node.self().id(), replicas);
     this.terms = new TermsService(members);
+  }
+
+  @Override
+  public void bind(MeterRegistry registry) {
+    FunctionCounter.builder("isochrone_confirmations", terms, TermsService::answers)
+        .description("Questions for its term that this node has answered, to confirm a leader")
+        .register(registry);
   }
 
   @Override

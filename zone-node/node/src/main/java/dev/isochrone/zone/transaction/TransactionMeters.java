@@ -24,6 +24,12 @@ public final class TransactionMeters {
             "isochrone_transactions_recovered", transactions, Transactions::recovered)
         .description("Prepares that this node has ended in place of their coordinators")
         .register(registry);
+    FunctionCounter.builder("isochrone_transactions_row_gets", transactions, Transactions::rowGets)
+        .description("Rows that transactions have read at this node by their keys")
+        .register(registry);
+    FunctionCounter.builder("isochrone_transactions_scans", transactions, Transactions::scans)
+        .description("Pages of ranges that transactions have read at this node")
+        .register(registry);
     gauge("isochrone_transactions_open", transactions, open -> open.partition().isEmpty())
         .description("Transactions that this node coordinates now")
         .register(registry);

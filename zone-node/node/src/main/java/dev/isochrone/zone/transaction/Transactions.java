@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.Cut;
@@ -34,7 +35,9 @@ import dev.isochrone.zone.transaction.recovery.Verdicts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +56,10 @@ public final class Transactions {
   private final Recovery recovery;
   private final Cuts cuts;
   private final LockRecovery lockRecovery;
+  private final LongAdder rowGets = new LongAdder();
+  private final LongAdder scans = new LongAdder();
   private volatile @Nullable FragmentServer fragments;
+  private volatile @Nullable Function<Call.Query, Step<Reply>> queries;
   private volatile NamedLocks namedLocks = NamedLocks.NONE;
 
   /**
@@ -92,6 +98,16 @@ public final class Transactions {
     namedLocks = locks;
   }
 
+  /** Sets the server of whole queries. Call it before the node's ports open. */
+  public void serveQueries(Function<Call.Query, Step<Reply>> server) {
+    queries = server;
+  }
+
+  /** Sends a whole query to another node of this region. */
+  public Step<Reply> send(NodeId to, Call.Query query, TimeLimit deadline) {
+    return calls.toNode(calls.origin(), to, query, deadline);
+  }
+
   /** Creates the server of fragments. Call it before the node's ports open. */
   public <T extends FragmentServer> T serveFragments(BiFunction<Calls, SnapshotReads, T> create) {
     T server = create.apply(calls, reads);
@@ -125,6 +141,12 @@ public final class Transactions {
       return requireNonNull(fragments).compute(partition, compute, deadline);
     } else if (call instanceof Call.Cancel cancel) {
       return requireNonNull(fragments).cancel(partition, cancel.id());
+    } else if (call instanceof Call.Query query) {
+      return requireNonNull(queries).apply(query);
+    } else if (call instanceof Call.Get get) {
+      rowGets.add(get.keys().size());
+    } else if (call instanceof Call.Scan) {
+      scans.increment();
     }
     return participant.serve(partition, call, deadline);
   }
@@ -160,6 +182,16 @@ public final class Transactions {
   /** The transactions whose locks on this node hold writers up. */
   public List<Stall> findBlockers() {
     return recovery.findBlockers(homes.gateway().directory());
+  }
+
+  /** The rows that transactions have asked this node for by their keys, without locks. */
+  long rowGets() {
+    return rowGets.sum();
+  }
+
+  /** The pages of ranges that they have asked it for. */
+  long scans() {
+    return scans.sum();
   }
 
   /** The number of prepares that this node has ended in place of their coordinators. */

@@ -20,7 +20,6 @@ import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.transaction.coordinator.LockedRows;
-import dev.isochrone.zone.transaction.coordinator.Locking;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.coordinator.WriteMark;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
@@ -89,6 +88,7 @@ final class NodeStatement implements StoreStatement {
 
   void takeSnapshot() {
     view = transaction().newView();
+    transaction().locking().forgetParentsAhead();
     lockMark = locks().statementMark();
     children = Optional.empty();
     skippedAt = HlcTimestamp.MAX;
@@ -227,20 +227,6 @@ final class NodeStatement implements StoreStatement {
       }
     }
     return rows;
-  }
-
-  /** Locks all keys without a wait, or none if one has a holder or a row. */
-  void lockIfUnused(List<PlacedKey> keys) {
-    Locking locking = transaction().locking();
-    List<PlacedKey> further =
-        keys.stream().filter(key -> locking.modeOf(key) == RowLockMode.NONE).toList();
-    if (locks().lockParts(further, RowLockMode.WRITE, LockWait.SKIP_LOCKED).stream()
-        .anyMatch(
-            part ->
-                !part.skipped().isEmpty()
-                    || part.rows().stream().anyMatch(row -> row.document().isPresent()))) {
-      unlock(further);
-    }
   }
 
   void unlock(List<PlacedKey> keys) {

@@ -3,6 +3,7 @@ package dev.isochrone.zone.sql;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.model.access.Target;
@@ -207,6 +208,17 @@ final class NodeStore implements Store {
   }
 
   @Override
+  public Leaders leaders() {
+    Optional<NodeId> only = context.onlyLeader();
+    if (only.equals(Optional.of(context.node().self().id()))) {
+      return Leaders.HERE;
+    }
+    return only.isPresent() && isOn(FormatFeature.QUERIES_AT_LEADERS)
+        ? Leaders.ON_ONE_NODE
+        : Leaders.ELSEWHERE;
+  }
+
+  @Override
   public boolean canForward() {
     return context.directory().regions().size() > 1 && isOn(FormatFeature.FORWARDED_STATEMENTS);
   }
@@ -214,9 +226,12 @@ final class NodeStore implements Store {
   @Override
   public Optional<Bytes> forward(
       Region home, Bytes statement, boolean isWrite, Runnable checkCancelled) {
-    return context
-        .statements()
-        .send(home, grants.caller(), statement, isWrite)
+    StatementCalls calls = context.statements();
+    return (home.equals(region())
+            ? context
+                .onlyLeader()
+                .flatMap(leader -> calls.sendQuery(leader, grants.caller(), statement))
+            : calls.send(home, grants.caller(), statement, isWrite))
         .map(
             call ->
                 isWrite

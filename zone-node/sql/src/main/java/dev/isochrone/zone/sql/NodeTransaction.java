@@ -2,6 +2,8 @@ package dev.isochrone.zone.sql;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Region;
@@ -17,6 +19,7 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.MultiMasterStore;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
+import dev.isochrone.zone.transaction.coordinator.Locking;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Step;
@@ -226,18 +229,34 @@ final class NodeTransaction implements StoreTransaction {
   }
 
   @Override
-  public void lockAhead(Map<TableSpec, List<Key>> keys) {
-    if (keys.keySet().stream().allMatch(table -> table(table).canUnlock())) {
-      List<PlacedKey> all = new ArrayList<>();
-      keys.forEach(
-          (table, some) -> {
-            grants.get(table, some, Guard.LOCK, options.level());
-            closed.awaitOpen(table, waiter);
-            context.requireCurrent(table);
-            all.addAll(table(table).place(some));
-          });
-      statement.lockIfUnused(all);
+  public void lockAhead(Map<TableSpec, List<Key>> fresh, Map<TableSpec, List<Key>> parents) {
+    if (Iterables.all(Sets.union(fresh.keySet(), parents.keySet()), this::canLockAhead)) {
+      List<PlacedKey> written = placeHere(fresh);
+      List<PlacedKey> shared = placeHere(parents);
+      Locking locking = held().locking();
+      Step.Ok unused =
+          SqlErrors.valueOf(
+              begun().locks().run(limit -> locking.lockAhead(written, shared, limit)));
     }
+  }
+
+  private boolean canLockAhead(TableSpec table) {
+    return table(table).canUnlock() && closed.closedAmong(List.of(table)).isEmpty();
+  }
+
+  /** Leaves out the keys in other regions, and those that the caller may not read. */
+  private List<PlacedKey> placeHere(Map<TableSpec, List<Key>> keys) {
+    List<PlacedKey> placed = new ArrayList<>();
+    keys.forEach(
+        (table, some) -> {
+          context.requireCurrent(table);
+          placed.addAll(table(table).place(some));
+        });
+    placed.removeIf(
+        key ->
+            !key.place().home().region().equals(context.gateway().localRegion())
+                || !grants.canGet(key.table(), key.key()));
+    return placed;
   }
 
   @Override

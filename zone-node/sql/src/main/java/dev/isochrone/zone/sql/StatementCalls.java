@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql;
 
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.Outcome;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends statements to the nodes of other regions. Thread-safe; never blocks. */
+/** Sends statements to other nodes. Thread-safe; never blocks. */
 public interface StatementCalls {
   /** A statement begins its commit within this time after it was sent, or never. */
   Duration AGE_MAX = Duration.ofSeconds(2);
@@ -23,6 +24,12 @@ public interface StatementCalls {
   /** Empty if no node of the region is connected. */
   Optional<CompletableFuture<Outcome<Answer>>> send(
       Region home, Caller caller, Bytes statement, boolean isWrite);
+
+  /**
+   * Sends a query to a node of this region. Empty if that is not connected, or if the audit log
+   * records reads, which belong in the log of the caller's node.
+   */
+  Optional<CompletableFuture<Outcome<Answer>>> sendQuery(NodeId to, Caller caller, Bytes query);
 
   /**
    * Has a node in one of these regions do work on the rows of its domain, at most once. A cancel of

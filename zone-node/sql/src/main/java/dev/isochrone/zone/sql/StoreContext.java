@@ -2,7 +2,9 @@ package dev.isochrone.zone.sql;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import dev.isochrone.consensus.MemberId;
 import dev.isochrone.model.LastResult;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.feed.FeedPage;
@@ -21,6 +23,7 @@ import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
+import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
@@ -33,6 +36,7 @@ import dev.isochrone.sql.store.ConflictLog;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.RowRouter;
@@ -86,6 +90,20 @@ public record StoreContext(
         Optional.of(gateway.localRegion()),
         /* noForward= */ false,
         Optional.empty());
+  }
+
+  /** The node that leads all partitions of this region, if this one knows of such a node. */
+  public Optional<NodeId> onlyLeader() {
+    MemberId only = null;
+    for (PartitionEntry partition : node.region().layout().partitions()) {
+      MemberId leader =
+          replicas.find(partition.id()).flatMap(PartitionReplica::leader).orElse(null);
+      if (leader == null || (only != null && !only.equals(leader))) {
+        return Optional.empty();
+      }
+      only = leader;
+    }
+    return Optional.ofNullable(only).map(leader -> new NodeId(leader.name()));
   }
 
   /** Places a row by the present rule of its table. Refused if no row can have this key. */

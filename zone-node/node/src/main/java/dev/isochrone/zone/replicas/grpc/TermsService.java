@@ -18,6 +18,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ public final class TermsService extends TermsGrpc.TermsImplBase implements AutoC
 
   private final GroupMembers members;
   private final Set<TermQueries> open = ConcurrentHashMap.newKeySet();
+  private final LongAdder answers = new LongAdder();
   private volatile boolean isClosed;
 
   public TermsService(GroupMembers members) {
@@ -46,6 +48,11 @@ public final class TermsService extends TermsGrpc.TermsImplBase implements AutoC
       queries.onCompleted();
     }
     return queries;
+  }
+
+  /** How often it has told its term. */
+  public long answers() {
+    return answers.sum();
   }
 
   /** Ends all streams. A server that closes would wait for them. */
@@ -118,6 +125,7 @@ public final class TermsService extends TermsGrpc.TermsImplBase implements AutoC
         refuse(CLOSED);
         return;
       }
+      answers.increment();
       asker.onNext(answer.setTerm(replica.term()).build());
     }
 

@@ -1,7 +1,9 @@
 package dev.isochrone.zone.transaction.coordinator;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
@@ -151,6 +153,26 @@ final class HeldLocks {
                         && !note(batch, request.mode(), locked, collections)
                     ? acquire(batch, request, patience, deadline)
                     : Step.done(reply));
+  }
+
+  /**
+   * Sends all requests at once, and each of them once. Returns the replies in which no row was
+   * skipped, in this order.
+   */
+  Step<List<Reply.Locked>> tryAll(
+      Map<LockRequest, List<Routes.Batch>> requests, TimeLimit deadline) {
+    List<Supplier<Step<Reply>>> all = new ArrayList<>();
+    requests.forEach(
+        (request, batches) ->
+            batches.forEach(
+                batch -> all.add(() -> acquire(batch, request, Duration.ZERO, deadline))));
+    return trips
+        .together(all.stream().map(Supplier::get))
+        .map(
+            replies ->
+                Streams.stream(Iterables.filter(replies, Reply.Locked.class))
+                    .filter(reply -> reply.skipped().isEmpty())
+                    .toList());
   }
 
   /** Returns false if a new leader has collected since the call, and so may lack these locks. */

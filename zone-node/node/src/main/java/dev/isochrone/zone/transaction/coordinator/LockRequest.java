@@ -20,4 +20,9 @@ public record LockRequest(
   static LockRequest toWrite(TimeLimit deadline) {
     return new LockRequest(RowLockMode.WRITE, LockWait.WAIT, Duration.ZERO, () -> deadline);
   }
+
+  /** A request that skips the rows which others have locked. */
+  static LockRequest ifFree(RowLockMode mode, TimeLimit deadline) {
+    return new LockRequest(mode, LockWait.SKIP_LOCKED, Duration.ZERO, () -> deadline);
+  }
 }

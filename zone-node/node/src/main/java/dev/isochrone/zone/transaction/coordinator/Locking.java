@@ -1,8 +1,10 @@
 package dev.isochrone.zone.transaction.coordinator;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -10,9 +12,11 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +48,9 @@ public final class Locking {
   private final HeldLocks locks;
   private final Waits waits;
   private volatile @Nullable Acquisition running;
+
+  /** The answers of the statement's last {@link #lockAhead} for its parents. */
+  private List<Reply.Locked> parentsAhead = List.of();
 
   /** All former holders of the rows that it may remove have committed up to this time. */
   private HlcTimestamp lockedAt = HlcTimestamp.MIN;
@@ -94,8 +102,9 @@ public final class Locking {
 
   Step<LockedRows> read(List<PlacedKey> keys, LockRequest request) throws RefusedException {
     SortedMap<StoredKey, PlacedKey> distinct = PlacedKey.sort(keys);
-    if (request.mode() == RowLockMode.WRITE) {
-      distinct.keySet().removeIf(key -> locks.modeOf(key).isWrite() && reads.wasNeverWritten(key));
+    distinct.keySet().removeIf(key -> isOwn(key, request.mode()));
+    if (request.mode() == RowLockMode.KEY_SHARE && hasLockedAhead(distinct.keySet())) {
+      return remember(keys, distinct.keySet(), request, parentsAhead, locks.mark());
     }
     int more = 0;
     for (StoredKey key : distinct.keySet()) {
@@ -105,6 +114,92 @@ public final class Locking {
     int mark = locks.mark();
     return acquire(distinct, request)
         .then(replies -> remember(keys, distinct.keySet(), request, replies, mark));
+  }
+
+  /** Whether the leader could tell nothing new about a row, because the transaction writes it. */
+  private boolean isOwn(StoredKey key, RowLockMode wanted) {
+    RowLockMode held = locks.modeOf(key);
+    if (!held.isWrite() || !RowLockMode.WRITE.covers(wanted) || wanted == RowLockMode.NONE) {
+      return false;
+    }
+    return statements.writes().contains(key)
+        ? reads.rows().containsKey(key)
+        : wanted == RowLockMode.WRITE && reads.wasNeverWritten(key);
+  }
+
+  private boolean hasLockedAhead(Set<StoredKey> keys) {
+    return !parentsAhead.isEmpty()
+        && keys.stream().allMatch(key -> locks.modeOf(key) != RowLockMode.NONE)
+        && parentsAhead.stream()
+            .flatMap(reply -> reply.rows().rows().stream())
+            .map(KeyedRow::key)
+            .collect(Collectors.toSet())
+            .containsAll(keys);
+  }
+
+  /**
+   * Locks the keys of new rows and their parents in one round trip, so that the statement's later
+   * requests for them need none. It waits for nothing, and keeps no lock unless all keys are unused
+   * and all parents exist. The statement then meets each wait and error in its usual place.
+   */
+  public CompletableFuture<Outcome<Step.Ok>> lockAhead(
+      List<PlacedKey> fresh, List<PlacedKey> parents, TimeLimit deadline) {
+    return transaction.statement(
+        () -> {
+          SortedMap<StoredKey, PlacedKey> written = PlacedKey.sort(fresh);
+          SortedMap<StoredKey, PlacedKey> shared = PlacedKey.sort(parents);
+          written.keySet().removeIf(key -> locks.modeOf(key) != RowLockMode.NONE);
+          shared
+              .keySet()
+              .removeIf(key -> written.containsKey(key) || isOwn(key, RowLockMode.KEY_SHARE));
+          statements.admit(fresh);
+          statements.admit(parents);
+          transaction.requireRoom(written.size() + shared.size(), 0, /* willWrite= */ true);
+          return tryAll(written, shared, deadline);
+        });
+  }
+
+  private Step<Step.Ok> tryAll(
+      SortedMap<StoredKey, PlacedKey> written,
+      SortedMap<StoredKey, PlacedKey> shared,
+      TimeLimit deadline)
+      throws RefusedException {
+    int mark = locks.mark();
+    List<Routes.Batch> ofWritten = node.calls().routes().batches(written);
+    List<Routes.Batch> ofShared = node.calls().routes().batches(shared);
+    LockRequest write = LockRequest.ifFree(RowLockMode.WRITE, deadline);
+    LockRequest share = LockRequest.ifFree(RowLockMode.KEY_SHARE, deadline);
+    return locks
+        .tryAll(ImmutableMap.of(write, ofWritten, share, ofShared), deadline)
+        .orElse(refusal -> Step.done(List.of()))
+        .then(
+            replies -> {
+              int count = ofWritten.size();
+              if (replies.size() < count + ofShared.size()
+                  || countRows(replies.subList(0, count)) > 0
+                  || countRows(replies.subList(count, replies.size())) < shared.size()) {
+                SortedSet<StoredKey> asked = locks.dropSince(mark);
+                asked.addAll(Sets.union(written.keySet(), shared.keySet()));
+                return locks.weaken(asked);
+              }
+              replies.forEach(
+                  reply -> reads.sources().add(node.calls().origin(), reply.rows().since()));
+              parentsAhead = replies.subList(count, replies.size());
+              return remember(List.of(), written.keySet(), write, replies.subList(0, count), mark)
+                  .then(any -> Step.OK);
+            });
+  }
+
+  private static long countRows(List<Reply.Locked> replies) {
+    return replies.stream()
+        .flatMap(reply -> reply.rows().rows().stream())
+        .filter(each -> !RecordCodec.isTombstone(each.row().record()))
+        .count();
+  }
+
+  /** Call it when a statement begins, which must see the parents as they are then. */
+  public void forgetParentsAhead() {
+    parentsAhead = List.of();
   }
 
   Step<List<Reply.Locked>> acquire(SortedMap<StoredKey, PlacedKey> keys, LockRequest request) {

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Serves the streams on which other nodes send the calls of their transactions. The commits of one
@@ -46,6 +47,7 @@ final class CallStreams {
   private final ResponseBatch batch;
   private final Ticker ticker;
   private final Set<Inbound> streams = ConcurrentHashMap.newKeySet();
+  private final LongAdder messages = new LongAdder();
   private volatile boolean isClosed;
 
   CallStreams(Handler handler, ResponseBatch batch, Ticker ticker) {
@@ -63,6 +65,11 @@ final class CallStreams {
     caller.disableAutoRequest();
     caller.request(1);
     return stream;
+  }
+
+  /** The messages that it has received. */
+  long messages() {
+    return messages.sum();
   }
 
   /** Refuses further calls. Each stream ends after its last answer. */
@@ -115,6 +122,7 @@ final class CallStreams {
 
     @Override
     public void onNext(Operations calls) {
+      messages.increment();
       synchronized (this) {
         unanswered += calls.getOperationCount();
         isPaused = true;

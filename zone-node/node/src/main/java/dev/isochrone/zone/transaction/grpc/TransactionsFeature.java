@@ -31,8 +31,10 @@ import dev.isochrone.zone.transaction.protocol.CallCodec;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.stub.ServerCalls;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Runs the transactions of a node, and serves {@code isochrone.internal.v1.Participants} and cuts.
@@ -42,6 +44,7 @@ public final class TransactionsFeature implements NodeFeature {
   private final GrpcEnvironment environment;
   private final Transactions transactions;
   private final CallStreams streams;
+  private final LongAdder singleCalls = new LongAdder();
 
   public TransactionsFeature(
       NodeParts node, LocalNode localNode, Gateway gateway, LocalReplicas replicas) {
@@ -68,13 +71,22 @@ public final class TransactionsFeature implements NodeFeature {
   @Override
   public void bind(MeterRegistry registry) {
     TransactionMeters.bind(registry, transactions);
+    FunctionCounter.builder(
+            "isochrone_transactions_messages",
+            this,
+            own -> own.streams.messages() + own.singleCalls.sum())
+        .description("Messages in which the transactions of other nodes have called this one")
+        .register(registry);
   }
 
   @Override
   public void serve(Services clients, Services servers) {
     servers.add(
         ParticipantsGrpc.getCallMethod(),
-        request -> serve(request, CallDeadlines.of(node.ticker())),
+        request -> {
+          singleCalls.increment();
+          return serve(request, CallDeadlines.of(node.ticker()));
+        },
         reply ->
             ParticipantReply.newBuilder()
                 .setReply(ProtoBytes.toProto(CallCodec.encode(reply)))

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.transaction.participant;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.key.StoredKey;
@@ -180,8 +181,21 @@ public record SnapshotReads(
   }
 
   /** A promise in the leader's memory would not bind the next leader. */
-  private static Step<Step.Ok> close(PartitionReplica leader, HlcTimestamp at) {
-    return at.isAfter(leader.metadata().time().closed()) ? mark(leader, at) : Step.OK;
+  private Step<Step.Ok> close(PartitionReplica leader, HlcTimestamp at) {
+    return at.isAfter(leader.metadata().time().closed()) && !isClosedInLog(leader, at)
+        ? mark(leader, at)
+        : Step.OK;
+  }
+
+  private boolean isClosedInLog(PartitionReplica leader, HlcTimestamp at) {
+    return FormatFeature.LOG_TIMES.isOn(environment.formatLevel())
+        && Iterables.any(
+            homes.self().region().layout().partitions(),
+            partition ->
+                replicas
+                    .find(partition.id())
+                    .filter(each -> leader.isClosedBy(each, at))
+                    .isPresent());
   }
 
   /** Logs a command without effect, after this time and all queued commands. */

@@ -197,6 +197,9 @@ public sealed interface Call {
   record Collect(Origin region, List<SlotRange> slots, Optional<Reply.Holding> after)
       implements Call {}
 
+  /** Has a node run a whole query. Only SQL knows the request, and the {@link Reply.Output}. */
+  record Query(Bytes request) implements Call {}
+
   /** Tells a node that this transaction of another region has locks in its region. */
   record Visit(TransactionId id) implements Call {}
 

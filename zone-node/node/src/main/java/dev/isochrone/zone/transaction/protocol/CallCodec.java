@@ -32,7 +32,7 @@ import java.util.Optional;
  * Encodes calls and replies between nodes.
  *
  * <p>Calls from 16 on need format level 4, as do the optional last fields of gets, scans, prepares
- * and conclusions. That of a write needs level 5.
+ * and conclusions. That of a write needs level 5, as do the calls from 32 on.
  */
 public final class CallCodec {
   private static final List<Covers> COVERS =
@@ -91,6 +91,8 @@ public final class CallCodec {
       out.u8(31).hlc(await.upTo());
     } else if (call instanceof Call.AwaitSurvival await) {
       out.u8(32).hlc(await.upTo()).u32(await.homeVersion());
+    } else if (call instanceof Call.Query query) {
+      out.u8(33).bytes(query.request());
     } else if (call instanceof Call.Visit visit) {
       visit.id().write(out.u8(19));
     } else if (call instanceof Call.LastWrite last) {
@@ -142,6 +144,7 @@ public final class CallCodec {
           case 30 -> DrawCodec.readCall(in);
           case 31 -> new Call.AwaitHeirs(in.hlc());
           case 32 -> new Call.AwaitSurvival(in.hlc(), in.nonNegativeInt("home version"));
+          case 33 -> new Call.Query(in.bytes());
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "call of kind " + kind);
@@ -162,6 +165,8 @@ public final class CallCodec {
       ComputeCodec.write(out.u8(6), computed);
     } else if (reply instanceof Reply.Drawn drawn) {
       DrawCodec.write(out.u8(30), drawn.drawn());
+    } else if (reply instanceof Reply.Output output) {
+      out.u8(33).bytes(output.bytes());
     } else if (reply instanceof Reply.Done done) {
       out.u8(2).hlc(done.at());
     } else if (reply instanceof Reply.Decided decided) {
@@ -190,6 +195,7 @@ public final class CallCodec {
           case 8 -> new Reply.Holdings(LockCodec.readHoldings(in));
           case 9 -> new Reply.Decided(in.hlc());
           case 30 -> DrawCodec.readReply(in);
+          case 33 -> new Reply.Output(in.bytes());
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "reply of kind " + kind);

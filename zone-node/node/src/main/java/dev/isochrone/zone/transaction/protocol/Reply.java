@@ -82,6 +82,8 @@ public sealed interface Reply {
   /** The transaction goes on, and may be waiting for the locks of others. */
   record Waiting(List<TransactionId> holders) implements Reply {}
 
+  record Output(Bytes bytes) implements Reply {}
+
   record Drawn(ValuePool.Drawn drawn) implements Reply {}
 
   /** The transaction has no effect. */

@@ -145,6 +145,9 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   private final DiskRoom disk;
   private volatile TimeLimit preparePause;
 
+  /** The shared log that the partition is about to leave, or has left. */
+  private volatile Optional<GroupId> formerLog = Optional.empty();
+
   /** The peers whose frontiers were verified since this replica was opened. */
   private final Set<Origin> verified = ConcurrentHashMap.newKeySet();
 
@@ -706,7 +709,35 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     }
   }
 
-  /** The same for some replicas of one node, with one entry for each log. */
+  /**
+   * Whether another partition's entry has closed a time for this leader, too.
+   *
+   * <p>Times grow along a shared log: the clock of its leader has passed those of all entries since
+   * this partition's last one, because no replica's state is further than that last entry, and so
+   * each replica has replayed them. That ends when the partition leaves the log; see {@link
+   * #takeTimeOfLog}.
+   */
+  public boolean isClosedBy(PartitionReplica other, HlcTimestamp time) {
+    GroupId log = groupId();
+    return other.groupId().equals(log)
+        && !time.isAfter(other.metadata().time().closed())
+        && other.isLeader()
+        && isLeader() // A follower may have installed a later state of the other partition.
+        && !formerLog.equals(Optional.of(log));
+  }
+
+  /**
+   * Ends the reads by {@link #isClosedBy}, and logs a time after all of those, which the partition
+   * can take to its next log. Completes with whether it did so in the term that it still leads.
+   */
+  public CompletableFuture<Boolean> takeTimeOfLog() {
+    long term = term();
+    formerLog = Optional.of(groupId());
+    return propose(new TransactionCommand.Mark())
+        .thenApply(outcome -> outcome instanceof Outcome.Done && term() == term);
+  }
+
+  /** Like {@link #closeTimestamp} for some replicas of one node, with one entry for each log. */
   public static void closeTimestamps(List<PartitionReplica> replicas) {
     if (!replicas.isEmpty()) {
       replicas

@@ -178,6 +178,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   @Override
   public void onSkipped(ByteBuffer entry) {
     LogEntryCodec.noteKey(entry, context.keys());
+    clock.ratchet(LogEntryCodec.closedOf(entry)); // It binds all partitions of the log.
   }
 
   /** Checkpoints must follow the growth of the whole log, so that it can be purged. */

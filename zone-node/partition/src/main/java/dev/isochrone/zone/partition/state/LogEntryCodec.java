@@ -92,6 +92,13 @@ public final class LogEntryCodec {
         : entry.getInt(entry.position() + KEY_OFFSET);
   }
 
+  /** The closed timestamp of an entry, which needs no key. */
+  public static HlcTimestamp closedOf(ByteBuffer entry) {
+    return entry.remaining() < FIXED_BYTES || entry.get(entry.position()) != FORMAT
+        ? HlcTimestamp.MIN
+        : new HlcTimestamp(entry.getLong(entry.position() + CLOSED_OFFSET));
+  }
+
   /** Notes that the disk has this entry, which is not applied. Never waits for its key. */
   public static void noteKey(ByteBuffer entry, Keyring keys) {
     int id = keyOf(entry);

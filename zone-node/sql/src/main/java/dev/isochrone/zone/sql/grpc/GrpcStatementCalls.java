@@ -2,6 +2,8 @@ package dev.isochrone.zone.sql.grpc;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import dev.isochrone.api.internal.v1.RunDomainWorkAnswer;
 import dev.isochrone.api.internal.v1.RunDomainWorkRequest;
 import dev.isochrone.api.internal.v1.RunStatementAnswer;
@@ -9,6 +11,8 @@ import dev.isochrone.api.internal.v1.RunStatementRequest;
 import dev.isochrone.api.internal.v1.SqlSessionsGrpc;
 import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Identity;
 import dev.isochrone.model.access.Principal;
@@ -18,6 +22,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.SessionToken;
+import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.access.AccessControl;
@@ -37,8 +42,13 @@ import dev.isochrone.zone.security.grpc.Delegations;
 import dev.isochrone.zone.sql.NodeStores;
 import dev.isochrone.zone.sql.SqlErrors;
 import dev.isochrone.zone.sql.StatementCalls;
+import dev.isochrone.zone.transaction.Transactions;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,8 +65,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Both ends of the calls by which a statement travels to its only home (ADR 0160), and work on rows
- * to other residency domains (ADR 0169).
+ * Both ends of the calls by which a statement travels to its only home (ADR 0160), a query to its
+ * leader (ADR 0207), and work on rows to other residency domains (ADR 0169).
  */
 final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
   private static final int THREADS_MAX = 64;
@@ -79,12 +89,15 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
   private final NodeParts node;
   private final AccessControl access;
   private final Engine engine;
+  private final Transactions transactions;
   private final ExecutorService threads;
 
   /** Chooses the node of a home. It begins at random, and moves on when a call fails or is slow. */
   private final AtomicLong turn;
 
-  GrpcStatementCalls(NodeParts node, AccessControl access, Engine engine) {
+  GrpcStatementCalls(
+      NodeParts node, AccessControl access, Engine engine, Transactions transactions) {
+    this.transactions = transactions;
     this.node = node;
     this.access = access;
     this.engine = engine;
@@ -113,6 +126,38 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
             .completeOnTimeout(false, AGE_MAX.toMillis(), TimeUnit.MILLISECONDS)
             .thenAccept(isAnswered -> turn.compareAndSet(taken, isAnswered ? taken : taken + 1));
     return Optional.of(call.thenApply(outcome -> outcome.map(this::read)));
+  }
+
+  @Override
+  public Optional<CompletableFuture<Outcome<Answer>>> sendQuery(
+      NodeId to, Caller caller, Bytes query) {
+    NodeEntry other = node.region().nodes().get(to);
+    if (other == null
+        || !isConnected(Address.of(other.internal()))
+        || access.audit().records(AuditLevel.ALL)
+        || !caller.meets(Demand.KNOWN_CALLER)) {
+      return Optional.empty();
+    }
+    var call = new Call.Query(Bytes.wrap(requestOf(caller, query).toByteArray()));
+    return Optional.of(
+        transactions
+            .send(to, call, TimeLimit.in(QUERY_MAX, node.ticker()))
+            .map(reply -> read(parse(RunStatementAnswer.parser(), ((Reply.Output) reply).bytes())))
+            .future());
+  }
+
+  private Step<Reply> serve(Call.Query query, NodeStores stores) throws RefusedException {
+    RunStatementRequest request = parse(RunStatementRequest.parser(), query.request());
+    return new Step<>(start(request, () -> run(request, stores)))
+        .map(answer -> new Reply.Output(Bytes.wrap(toProto(answer).toByteArray())));
+  }
+
+  private static <T> T parse(Parser<T> parser, Bytes message) {
+    try {
+      return parser.parseFrom(message.shared());
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private Stream<Address> nodesOf(Region name) {
@@ -194,12 +239,16 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
     servers.add(
         SqlSessionsGrpc.getRunStatementMethod(),
         request -> start(request, () -> run(request, stores)),
-        (Answer answer) ->
-            RunStatementAnswer.newBuilder()
-                .setAnswer(ByteString.copyFrom(answer.bytes().shared()))
-                .setSessionToken(answer.written().text())
-                .setClock(node.clock().now().packed())
-                .build());
+        this::toProto);
+    transactions.serveQueries(query -> Step.run(() -> serve(query, stores)));
+  }
+
+  private RunStatementAnswer toProto(Answer answer) {
+    return RunStatementAnswer.newBuilder()
+        .setAnswer(ByteString.copyFrom(answer.bytes().shared()))
+        .setSessionToken(answer.written().text())
+        .setClock(node.clock().now().packed())
+        .build();
   }
 
   private <T> CompletableFuture<Outcome<T>> start(RunStatementRequest request, Supplier<T> work)

@@ -15,6 +15,7 @@ import dev.isochrone.zone.data.grpc.DefinedWrites;
 import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.sql.DomainExits;
 import dev.isochrone.zone.transaction.grpc.DefinedStatements;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
@@ -88,6 +89,9 @@ public final class NodeSql implements SqlLayer {
   @Override
   public void listen(MeterRegistry registry) throws CannotListenException {
     connections.listen(registry);
+    FunctionCounter.builder("isochrone_sql_plans", stores.engine().activity(), NodeActivity::plans)
+        .description("Queries and writes that were planned, because no cached plan fitted")
+        .register(registry);
     Gauge.builder("isochrone_sql_unfilled_indexes", this, NodeSql::unfilledIndexes)
         .description("Indexes of multi-master tables that a replica has yet to fill")
         .register(registry);

@@ -85,7 +85,7 @@ final class StoreFeature implements NodeFeature {
             node.channels(),
             new NodeBackends(
                 node.self().id(), engine.activity(), parts.transactions().coordinator()));
-    this.statements = new GrpcStatementCalls(node, parts.access(), engine);
+    this.statements = new GrpcStatementCalls(node, parts.access(), engine, parts.transactions());
     this.lockCalls = new GrpcLocks(node);
     this.locks = new GatewayLocks(lockCalls);
     parts.transactions().respect(locks);

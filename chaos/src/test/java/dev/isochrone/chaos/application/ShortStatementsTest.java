@@ -1,0 +1,195 @@
+package dev.isochrone.chaos.application;
+
+import static dev.isochrone.chaos.application.Cluster.EU;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.model.NodeId;
+import dev.isochrone.model.Zone;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.LongBinaryOperator;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Counts the work of an ORM's page and of its order, on three nodes. Each request has other values,
+ * and is sent as text. Timers add entries and messages, so a count is the least of several runs.
+ */
+@Tag("ci")
+class ShortStatementsTest {
+  private static final int RUNS = 12;
+
+  /** Each customer has six orders, and each order two lines. */
+  private static final String SHOP =
+      """
+      CREATE TABLE products (id bigserial PRIMARY KEY, name text NOT NULL, price numeric(10, 2));
+      CREATE TABLE customers (id bigserial PRIMARY KEY, email varchar(254) NOT NULL UNIQUE);
+      CREATE TABLE orders (id bigserial PRIMARY KEY, customer_id bigint NOT NULL REFERENCES customers,
+        status varchar(20) NOT NULL, created_at timestamptz NOT NULL DEFAULT now());
+      CREATE TABLE lines (id bigserial PRIMARY KEY, order_id bigint NOT NULL REFERENCES orders,
+        product_id bigint NOT NULL REFERENCES products);
+      CREATE INDEX ON orders (customer_id); CREATE INDEX ON orders (created_at);
+      CREATE INDEX ON lines (order_id); CREATE INDEX ON lines (product_id);
+      INSERT INTO products SELECT g, 'product ' || g, 0.99 FROM generate_series(1, 100) g;
+      INSERT INTO customers SELECT g, 'user' || g || '@example.org' FROM generate_series(1, 60) g;
+      INSERT INTO orders (customer_id, status) SELECT g % 60 + 1, 'paid' FROM generate_series(1, 360) g;
+      INSERT INTO lines (order_id, product_id) SELECT (g + 1) / 2, g % 100 + 1 FROM generate_series(1, 720) g""";
+
+  /**
+   * The work of all nodes together.
+   *
+   * @param messages those between nodes, besides Raft's
+   */
+  private record Counts(
+      long plans, long scans, long rowGets, long confirmations, long messages, long logEntries) {
+    Counts combine(Counts other, LongBinaryOperator each) {
+      return new Counts(
+          each.applyAsLong(plans, other.plans),
+          each.applyAsLong(scans, other.scans),
+          each.applyAsLong(rowGets, other.rowGets),
+          each.applyAsLong(confirmations, other.confirmations),
+          each.applyAsLong(messages, other.messages),
+          each.applyAsLong(logEntries, other.logEntries));
+    }
+  }
+
+  private interface Request {
+    void send(int number) throws SQLException;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void pageAndOrder_atLeaderAndFollower_keepTheirBudgets(int partitions, @TempDir Path dir)
+      throws Exception {
+    var zones = new TreeMap<>(Map.of(EU, List.of(new Zone("a"), new Zone("b"), new Zone("c"))));
+    try (Cluster cluster = new Cluster(dir, zones, partitions, UnaryOperator.identity());
+        Sql atLeader = connect(cluster, /* isLeader= */ true);
+        Sql atFollower = connect(cluster, /* isLeader= */ false)) {
+      atLeader.run("BEGIN", SHOP, "COMMIT");
+      Request write = n -> atLeader.run("UPDATE products SET price = price + 1 WHERE id = " + n);
+      for (Sql sql : List.of(atLeader, atFollower)) {
+        boolean isRemote = sql.equals(atFollower);
+        awaitBudget(
+            () -> count(cluster, write, n -> showPage(sql, n)),
+            new Counts(0, 3, 12, 4, isRemote ? 4 : 0, 0));
+        awaitBudget(
+            () -> count(cluster, n -> {}, n -> placeOrder(sql, 30 + n)),
+            partitions == 1
+                ? new Counts(0, 0, 2, 1, isRemote ? 5 : 0, 1)
+                : new Counts(0, 0, 2, 1, isRemote ? 9 : 0, 4));
+      }
+      checkErrors(atFollower, atLeader);
+    }
+  }
+
+  /** Locks that are taken ahead must not move an error, nor outlast it. */
+  private static void checkErrors(Sql sql, Sql other) throws SQLException {
+    sql.run("BEGIN", "SAVEPOINT s");
+    assertThat(sql.state("INSERT INTO lines VALUES (1, 1, 101)")).isEqualTo("23505");
+    sql.run("ROLLBACK TO s");
+    assertThat(sql.state("INSERT INTO lines VALUES (-1, 1, 101)")).isEqualTo("23503");
+    sql.run("ROLLBACK TO s", "INSERT INTO lines VALUES (-1, 2, 1)");
+
+    assertThat(other.state("SELECT FROM orders WHERE id = 1 FOR UPDATE NOWAIT")).isEqualTo("00000");
+    assertThat(other.state("SELECT FROM orders WHERE id = 2 FOR UPDATE NOWAIT")).isEqualTo("55P03");
+    sql.run("COMMIT");
+  }
+
+  private static void showPage(Sql sql, int n) throws SQLException {
+    assertThat(
+            sql.rows("SELECT * FROM customers WHERE email = 'user" + n + "@example.org' LIMIT 21"))
+        .containsExactly(n + " user" + n + "@example.org");
+    assertThat(sql.rows("SELECT count(*) FROM orders WHERE customer_id = " + n))
+        .containsExactly("6");
+    assertThat(
+            sql.rows(
+                "SELECT * FROM orders WHERE customer_id = "
+                    + n
+                    + " ORDER BY created_at DESC LIMIT 10"))
+        .hasSize(6);
+    assertThat(
+            sql.rows(
+                "SELECT l.*, p.name FROM lines l JOIN products p ON p.id = l.product_id WHERE l.order_id = "
+                    + n))
+        .hasSize(2);
+  }
+
+  private static void placeOrder(Sql sql, int n) throws SQLException {
+    sql.run("BEGIN", "SELECT id, price FROM products WHERE id IN (%s, %<s + 1)".formatted(n));
+    String id =
+        sql.rows(
+                "INSERT INTO orders (customer_id, status) VALUES (%s, 'new') RETURNING id"
+                    .formatted(n))
+            .get(0);
+    sql.run(
+        "INSERT INTO lines (order_id, product_id) VALUES (%1$s, %2$s), (%1$s, %2$s + 1)"
+            .formatted(id, n),
+        "UPDATE orders SET status = 'placed' WHERE id = " + id,
+        "COMMIT");
+  }
+
+  private static Sql connect(Cluster cluster, boolean isLeader) throws SQLException {
+    NodeId node =
+        cluster.servers().nodes().stream()
+            .filter(id -> replicaOf(cluster, id).isLeader() == isLeader)
+            .findFirst()
+            .orElseThrow();
+    return Sql.connect(cluster.servers().sqlAddress(node), "user=postgres&preferQueryMode=simple");
+  }
+
+  private static PartitionReplica replicaOf(Cluster cluster, NodeId node) {
+    return cluster.servers().node(node).orElseThrow().replica(0).orElseThrow();
+  }
+
+  /** For some seconds after an election, each lock confirms its leader. */
+  private static void awaitBudget(Callable<Counts> count, Counts budget) {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .pollInSameThread()
+        .untilAsserted(() -> assertThat(count.call().combine(budget, Math::max)).isEqualTo(budget));
+  }
+
+  private static Counts count(Cluster cluster, Request before, Request counted)
+      throws SQLException {
+    List<Counts> runs = new ArrayList<>();
+    for (int n = 1; n <= RUNS; n++) {
+      before.send(n);
+      Counts start = totals(cluster);
+      counted.send(n);
+      runs.add(totals(cluster).combine(start, Math::subtractExact));
+    }
+    return runs.stream().reduce((least, next) -> least.combine(next, Math::min)).orElseThrow();
+  }
+
+  private static Counts totals(Cluster cluster) {
+    return new Counts(
+        sum(cluster, "isochrone_sql_plans"),
+        sum(cluster, "isochrone_transactions_scans"),
+        sum(cluster, "isochrone_transactions_row_gets"),
+        sum(cluster, "isochrone_confirmations"),
+        sum(cluster, "isochrone_transactions_messages"),
+        cluster.servers().nodes().stream()
+            .mapToLong(id -> replicaOf(cluster, id).group().commitIndex())
+            .max()
+            .orElseThrow());
+  }
+
+  private static long sum(Cluster cluster, String counter) {
+    return cluster.servers().nodes().stream()
+        .map(id -> cluster.servers().node(id).orElseThrow().metrics().registry())
+        .mapToLong(meters -> (long) meters.get(counter).functionCounter().count())
+        .sum();
+  }
+}

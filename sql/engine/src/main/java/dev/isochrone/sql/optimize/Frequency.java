@@ -1,0 +1,64 @@
+package dev.isochrone.sql.optimize;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.Type;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells how common the value of an equality is in a sample, by powers of eight. Values with the
+ * same level share a plan. Thread-safe.
+ *
+ * @param common the hash keys of the values above the lowest level
+ */
+record Frequency(Scalar value, boolean isAny, Multiset<Object> common) {
+  private static final int STEP = 8;
+
+  /** Takes the values that the comparison's own side has in the sample. */
+  static Frequency of(Comparison equality, List<@Nullable Object> sampled) {
+    Multiset<Object> all = HashMultiset.create();
+    for (Object each : sampled) {
+      if (each != null) {
+        all.add(equality.own().type().hashKey(each));
+      }
+    }
+    return new Frequency(
+        equality.other(),
+        equality.isAny(),
+        ImmutableMultiset.copyOf(Multisets.filter(all, key -> all.count(key) >= STEP)));
+  }
+
+  /** Tests whether the parameters of another run give the same level as those of this one. */
+  Predicate<Execution> likeIn(Execution run) {
+    int level = levelIn(run);
+    return other -> levelIn(other) == level;
+  }
+
+  private int levelIn(Execution run) {
+    if (common.isEmpty()) {
+      return 0;
+    }
+    Object result = value.evaluate(run);
+    int matches = 0;
+    if (isAny && result instanceof SqlArray array) {
+      Type type = value.type().element().orElseThrow();
+      for (Object element : array.elements()) {
+        matches += element == null ? 0 : common.count(type.hashKey(element));
+      }
+    } else if (result != null) {
+      matches = common.count(value.type().hashKey(result));
+    }
+    int level = 0;
+    for (; matches >= STEP; matches /= STEP) {
+      level++;
+    }
+    return level;
+  }
+}

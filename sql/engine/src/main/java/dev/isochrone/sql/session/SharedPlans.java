@@ -1,0 +1,170 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Costs;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Template;
+import dev.isochrone.sql.syntax.Literals;
+import dev.isochrone.sql.syntax.Parsed;
+import dev.isochrone.sql.syntax.Query;
+import dev.isochrone.sql.syntax.Statement;
+import dev.isochrone.sql.syntax.Write;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Gives a session the plans of its node's {@link PlanCache}. A text must mean what it would mean if
+ * it were new.
+ *
+ * <pre>
+ *   use of a shape  the statement runs with  the cache gets
+ *   first           its own plan             the shape
+ *   second          its own plan             a plan whose parameters replace the plain values
+ *   later           the cached plan
+ * </pre>
+ *
+ * <p>For example, {@code WHERE state = 'new' AND id = 7 LIMIT 21} is cached as {@code WHERE state =
+ * $1 AND id = $2 LIMIT 21}. If a partial index names the state, the planner pins {@code 'new'}, and
+ * each state gets a plan. If the order of a join depends on it, rare and common states get
+ * different plans.
+ */
+record SharedPlans(SessionContext context, PreparedStatements statements, int pid) {
+  static final String MODE = "plan_cache_mode";
+  static final String CUSTOM = "force_custom_plan";
+
+  /** Longer texts are rarely repeated, and their plans are large. */
+  static final int CHARACTERS_MAX = 64 << 10;
+
+  /** Empty unless the text is one query or write, whose literals may become parameters. */
+  Optional<Literals> literalsOf(String text) {
+    return isCacheable(text) ? Literals.of(text) : Optional.empty();
+  }
+
+  private boolean isCacheable(String text) {
+    return text.length() <= CHARACTERS_MAX && !context.setting(MODE).equals(Optional.of(CUSTOM));
+  }
+
+  /** Returns a statement with a cached plan, or else the planner's. */
+  Prepared get(Literals literals, List<Integer> parameterOids, Supplier<Prepared> planner) {
+    if (!isCacheable(literals.text())) {
+      return planner.get();
+    }
+    PlanCache cache = context.engine().plans();
+    Prepared.Basis basis = statements.basis();
+    PlanCache.Key key = keyOf(literals.shape(), parameterOids, basis);
+    Optional<List<CachedPlan>> known = cache.find(key);
+    List<CachedPlan> kept = new ArrayList<>();
+    for (CachedPlan plan : known.orElse(List.of())) {
+      if (!plan.expiry().isExpired()) {
+        Optional<Prepared> found =
+            plan.prepared().isCurrent(basis) ? plan.use(literals, context) : Optional.empty();
+        if (found.isPresent()) {
+          context.authority().repeat(plan.checks());
+          return found.get();
+        }
+        kept.add(plan);
+      }
+    }
+    if (known.isEmpty() || kept.size() == PlanCache.PLANS_PER_SHAPE_MAX) {
+      return planner.get();
+    }
+    long clockUses = context.clockUses();
+    CachedPlan exact = plan(literals, new TreeSet<>(), List::of, planner);
+    Statement statement = exact.prepared().statement().orElse(null);
+    // A literal such as 'now' has become a constant if planning has read the clock.
+    if ((statement instanceof Query || statement instanceof Write)
+        && context.clockUses() == clockUses) {
+      cache.add(key, kept, generalize(exact, literals.findReplaceable()));
+    }
+    return exact.prepared().copy(literals.text(), new Object[0]);
+  }
+
+  private PlanCache.Key keyOf(String shape, List<Integer> parameterOids, Prepared.Basis basis) {
+    return new PlanCache.Key(
+        shape,
+        parameterOids,
+        context.store().access().caller(),
+        context.user(),
+        basis.roles(),
+        basis.schema().database().oid(),
+        basis.schema().stored().version() < 0 ? pid : 0,
+        basis.searchPath(),
+        context.timeZone(),
+        context.styles(),
+        Costs.avoidsScans(context));
+  }
+
+  private CachedPlan plan(
+      Literals literals,
+      SortedSet<Integer> replaced,
+      Supplier<List<Predicate<Execution>>> assumptions,
+      Supplier<Prepared> planner) {
+    TimeLimit expiry = TimeLimit.in(Samples.AGE_MAX, context.engine().ticker());
+    return context
+        .authority()
+        .record(
+            checks ->
+                new CachedPlan(
+                    planner.get(), literals, replaced, assumptions.get(), checks, expiry));
+  }
+
+  /** Plans a statement again, with parameters for as many of these literals as allow that. */
+  private CachedPlan generalize(CachedPlan exact, SortedSet<Integer> numbers) {
+    if (numbers.isEmpty()) {
+      return exact;
+    }
+    Literals literals = exact.literals();
+    Template template = new Template(numbers.stream().map(literals::value).toList());
+    CachedPlan general;
+    try {
+      general =
+          context.planning(
+              Optional.of(template),
+              () -> plan(literals, numbers, template::assumptions, () -> replace(exact, numbers)));
+    } catch (SqlException e) {
+      context.checkCancelled();
+      return exact; // For example, GROUP BY has a subquery that must equal another one.
+    }
+    SortedSet<Integer> free = new TreeSet<>();
+    int parameter = 0;
+    for (int number : numbers) {
+      // The fields of an interval's type, which a parameter lacks, say how to read its literal.
+      Type type = general.prepared().parameterTypes().get(parameter);
+      if (!template.isPinned(parameter++) && !type.contains(part -> part.is(Types.INTERVAL))) {
+        free.add(number);
+      }
+    }
+    return free.size() == numbers.size() ? general : generalize(exact, free);
+  }
+
+  private Prepared replace(CachedPlan exact, SortedSet<Integer> numbers) {
+    String text = exact.literals().replace(numbers);
+    Parsed parsed = statements.parse(text);
+    return statements.plan(
+        text,
+        Optional.of(
+            new Parsed(
+                parsed.statement(),
+                parsed.text(),
+                exact.prepared().parsed().shape(),
+                parsed.asOf())),
+        numbers.stream().map(number -> typeOf(exact.literals().form(number))).toList());
+  }
+
+  private static Type typeOf(Literals.Form form) {
+    return switch (form) {
+      case STRING -> Types.UNKNOWN;
+      case INTEGER -> Types.INT4;
+      case BIGINT -> Types.INT8;
+      case NUMERIC, OTHER -> Types.NUMERIC;
+    };
+  }
+}

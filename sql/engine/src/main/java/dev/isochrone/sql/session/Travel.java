@@ -1,0 +1,53 @@
+package dev.isochrone.sql.session;
+
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.sql.bind.PlannedQuery;
+import dev.isochrone.sql.operator.TableScan;
+import dev.isochrone.sql.plan.CallSite;
+import dev.isochrone.sql.plan.Command;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Whether a plan should run at the leader of its region's partitions. Thread-safe. */
+final class Travel {
+  static final Travel NEVER = new Travel(/* isSuitable= */ false);
+
+  private static final Duration PAUSE = Duration.ofSeconds(10);
+
+  private final boolean isSuitable;
+  private volatile Optional<TimeLimit> pause = Optional.empty();
+
+  private Travel(boolean isSuitable) {
+    this.isSuitable = isSuitable;
+  }
+
+  /**
+   * A query travels if it looks up rows with several requests. Scans have fragments instead. Writes
+   * stay, because only their own node can learn the outcome of a commit whose leader has died.
+   */
+  static Travel of(Command command) {
+    return new Travel(
+        command instanceof PlannedQuery query
+            && !query.isWrite()
+            && !query.isOneRead()
+            && query.callEffect() == CallSite.Effect.NONE
+            && !query.scans().all().isEmpty()
+            && query.scans().all().stream().allMatch(Travel::isLookup)
+            && !query.node().isVolatile());
+  }
+
+  private static boolean isLookup(TableScan scan) {
+    return scan.table().spec().attributes().isTransactional()
+        && (!scan.isWhole() || !scan.trials().isEmpty());
+  }
+
+  boolean isWorthTrying() {
+    return isSuitable && pause.stream().allMatch(TimeLimit::isExpired);
+  }
+
+  /** Keeps the plan here for a while, because it has needed its session, other regions or time. */
+  void onHandedBack(Ticker ticker) {
+    pause = Optional.of(TimeLimit.in(PAUSE, ticker));
+  }
+}
