@@ -8,7 +8,7 @@
 #   ISOCHRONE      the command to measure; by default that of this checkout
 #   PARTITIONS     by default 1
 #   LOCALITIES     if set, a customer's rows have the customer's home, and products are global
-#   WARM_SECONDS   by default 60
+#   WARM_SECONDS   by default 300, which three JVMs need to compile on two cores
 set -euo pipefail
 shopt -s inherit_errexit
 # shellcheck disable=SC2034 # the sourced file reads dir and layout
@@ -96,7 +96,7 @@ compare() {
 warm_up() {
   local server
   for server in isochrone follower isochrone; do
-    bench $server -n -c 4 -f page.sql -f order.sql -T $((${WARM_SECONDS:-60} / 3)) >/dev/null
+    bench $server -n -c 8 -f page.sql -f order.sql -T $((${WARM_SECONDS:-300} / 3)) >/dev/null
   done
 }
 

@@ -10,8 +10,16 @@ import dev.isochrone.model.request.AnswerHeader;
  *     message
  */
 public record SharedHeader(Outcome<AnswerHeader> header) {
+  /** Answers between nodes have no header, and finding that out costs two exceptions. */
+  private static final SharedHeader ABSENT =
+      decode(dev.isochrone.api.v1.AnswerHeader.getDefaultInstance());
+
   /** Decodes a message's header; never throws. */
   public static SharedHeader of(dev.isochrone.api.v1.AnswerHeader header) {
+    return header.getSerializedSize() == 0 ? ABSENT : decode(header);
+  }
+
+  private static SharedHeader decode(dev.isochrone.api.v1.AnswerHeader header) {
     return new SharedHeader(FieldPath.toOutcome(() -> AnswerHeaderWire.read(header)));
   }
 }
