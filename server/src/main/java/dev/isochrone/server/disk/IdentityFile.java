@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -73,7 +74,7 @@ public final class IdentityFile {
     if (Files.exists(file)) {
       IdentityFile identityFile = new IdentityFile(file, server, DurableFile.readProperties(file));
       identityFile.checkReadable();
-      for (Map.Entry<String, String> entry : owner.entrySet()) {
+      for (Map.Entry<String, String> entry : new TreeMap<>(owner).entrySet()) {
         boolean isConfigured =
             entry.getValue().equals(identityFile.identity.getProperty(CONFIGURED + entry.getKey()));
         if (!isConfigured) {
@@ -228,7 +229,13 @@ public final class IdentityFile {
     if (!expected.equals(actual)) {
       throw new IOException(
           "%s has %s = %s, but this %s is configured with %s. Give the %s its own data directory."
-              .formatted(file, key, actual, server, expected, server));
+              .formatted(
+                  file,
+                  key,
+                  key.equals(REGION) ? configured(key) : actual,
+                  server,
+                  expected,
+                  server));
     }
   }
 
