@@ -141,7 +141,7 @@ public enum MutatedClass {
       "Mutation.check(key, reads.condition(key),",
       "Mutation.check(key, dev.isochrone.model.request.Condition.None.NONE,"),
   /** A leader serves a snapshot without closing its time in the log. */
-  SNAPSHOTS_UNMARKED("SnapshotReads", "? mark(leader, at) : Step.OK", "? Step.OK : Step.OK"),
+  SNAPSHOTS_UNMARKED("SnapshotReads", "? mark(leader, at)", "? Step.OK"),
   /** Snapshots don't wait for the prepares that write their rows. */
   SNAPSHOTS_PASS_PREPARES("SnapshotReads", "writer.at().isAfter(view.at())", "true"),
   /** Strong reads don't wait for the prepares that write their rows. */

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.e2e;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
@@ -101,7 +102,7 @@ final class UnevenCluster implements AutoCloseable {
 
   /** Returns the node with the only replica of a partition. It has no other partition. */
   NodeId node(Region region, int partition) {
-    return Iterables.getOnlyElement(cluster.holders(region, partition));
+    return requireNonNull(Iterables.getOnlyElement(cluster.holders(region, partition)));
   }
 
   PartitionReplica replica(Region region, int partition) {

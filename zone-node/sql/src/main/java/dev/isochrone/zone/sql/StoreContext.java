@@ -1,6 +1,7 @@
 package dev.isochrone.zone.sql;
 
-import com.google.common.collect.ImmutableMap;
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Maps;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.model.LastResult;
@@ -237,7 +238,7 @@ public record StoreContext(
   }
 
   Map<TableSpec, List<ScanRange>> possible(Map<TableSpec, List<ScanRange>> reads) {
-    return ImmutableMap.copyOf(Maps.transformEntries(reads, this::possible));
+    return Maps.toMap(reads.keySet(), table -> possible(table, requireNonNull(reads.get(table))));
   }
 
   /** The table under its present name. Fails with 40001 if it is gone. */
