@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.LongBinaryOperator;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,11 +26,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Counts the work of an ORM's page and of its order, on three nodes. Each request has other values,
- * and is sent as text. Timers add entries and messages, so a count is the least of several runs.
+ * and is sent as text. Timers add entries and messages, so each request runs several times.
  */
 @Tag("ci")
 class ShortStatementsTest {
   private static final int RUNS = 12;
+
+  /** For pages, because a timer sometimes closes the time that a page would otherwise log. */
+  private static final int MEDIAN = RUNS / 2;
+
+  /** For orders, whose last entry is logged after the answer, and may count for the next run. */
+  private static final int LEAST = 0;
 
   /** Each customer has six orders, and each order two lines. */
   private static final String SHOP =
@@ -82,10 +89,10 @@ class ShortStatementsTest {
       for (Sql sql : List.of(atLeader, atFollower)) {
         boolean isRemote = sql.equals(atFollower);
         awaitBudget(
-            () -> count(cluster, write, n -> showPage(sql, n)),
+            () -> count(cluster, write, n -> showPage(sql, n), MEDIAN),
             new Counts(0, 3, 12, 4, isRemote ? 4 : 0, 0));
         awaitBudget(
-            () -> count(cluster, n -> {}, n -> placeOrder(sql, 30 + n)),
+            () -> count(cluster, n -> {}, n -> placeOrder(sql, 30 + n), LEAST),
             partitions == 1
                 ? new Counts(0, 0, 2, 1, isRemote ? 5 : 0, 1)
                 : new Counts(0, 0, 2, 1, isRemote ? 9 : 0, 4));
@@ -161,7 +168,7 @@ class ShortStatementsTest {
         .untilAsserted(() -> assertThat(count.call().combine(budget, Math::max)).isEqualTo(budget));
   }
 
-  private static Counts count(Cluster cluster, Request before, Request counted)
+  private static Counts count(Cluster cluster, Request before, Request counted, int rank)
       throws SQLException {
     List<Counts> runs = new ArrayList<>();
     for (int n = 1; n <= RUNS; n++) {
@@ -170,7 +177,17 @@ class ShortStatementsTest {
       counted.send(n);
       runs.add(totals(cluster).combine(start, Math::subtractExact));
     }
-    return runs.stream().reduce((least, next) -> least.combine(next, Math::min)).orElseThrow();
+    return new Counts(
+        ranked(runs, Counts::plans, rank),
+        ranked(runs, Counts::scans, rank),
+        ranked(runs, Counts::rowGets, rank),
+        ranked(runs, Counts::confirmations, rank),
+        ranked(runs, Counts::messages, rank),
+        ranked(runs, Counts::logEntries, rank));
+  }
+
+  private static long ranked(List<Counts> runs, ToLongFunction<Counts> count, int rank) {
+    return runs.stream().mapToLong(count).sorted().toArray()[rank];
   }
 
   private static Counts totals(Cluster cluster) {
