@@ -271,7 +271,7 @@ public final class RowUndrop {
         .filter(EntryCodec::isUnique)
         .map(
             key ->
-                StraySiblings.concern(index)
+                StraySiblings.appliesTo(index)
                     ? HomeKeys.underEach(table.homes(), HomeKeys.withoutHome(key))
                     : List.of(key))
         .orElse(List.of());

@@ -71,7 +71,8 @@ public final class Frame implements Variables {
 
   void set(Variable variable, Datum content) {
     long before = variable.bytes;
-    variable.content = new Datum(content.type(), null); // A handler may go on after a refusal.
+    // If the memory is refused, an exception handler may go on. The variable is then null.
+    variable.content = new Datum(content.type(), null);
     variable.bytes = Memory.sizeOf(content.value());
     memory.add(variable.bytes - before);
     variable.content = content;
@@ -102,7 +103,7 @@ public final class Frame implements Variables {
     return other;
   }
 
-  /** Keeps the first names. */
+  /** Removes the entries from this position on, and releases the memory of their variables. */
   void truncate(int size) {
     while (entries.size() > size) {
       Entry entry = entries.remove(entries.size() - 1);

@@ -68,8 +68,8 @@ public final class IndexWriter {
   }
 
   /**
-   * Writes the entries of locked rows again, without claims and other replicas. Returns the keys of
-   * the rows whose unique values another row has.
+   * Writes the entries of locked rows again, but not their claims, or the copies in a global
+   * table's other homes. Returns the keys of the rows whose unique values another row has.
    */
   public List<Key> restore(List<@Nullable Object[]> rows) {
     List<Key> duplicates = new ArrayList<>();
@@ -286,9 +286,7 @@ public final class IndexWriter {
     }
   }
 
-  /**
-   * Whether a deletion keeps a claim, to stay in its region. Other values than ids may be personal.
-   */
+  /** Whether deleting a row leaves its claim in place, which saves a write to another region. */
   private boolean isLeftBehind(Row entry) {
     if (!mayLeaveBehind(index)) {
       return false;
@@ -298,7 +296,10 @@ public final class IndexWriter {
         && !arbiter.equals(context.store().region().name());
   }
 
-  /** Whether the entries of an index are claims that a deletion need not remove. */
+  /**
+   * Whether the entries of an index are claims that a deletion need not remove. Only integers and
+   * UUIDs qualify, because other values may be personal data.
+   */
   public static boolean mayLeaveBehind(Index index) {
     return index.isClaims()
         && !index.isDeferrable()

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record StraySiblings(Index index, SqlTransaction transaction, Context context) {
   /** Whether only the common home of siblings keeps the values of an index unique. */
-  public static boolean concern(Index index) {
+  public static boolean appliesTo(Index index) {
     Locality locality = index.table().locality().orElse(null);
     if (locality == null || !locality.isInherited() || !index.isUnique()) {
       return false;
@@ -40,7 +40,10 @@ public record StraySiblings(Index index, SqlTransaction transaction, Context con
         && !locality.needsClaims(index.table().definition(), index.definition());
   }
 
-  /** Refuses rows that are older than the index, and have just got their entries. */
+  /**
+   * Fails if a sibling in another home has the unique values of one of these rows. Call it after
+   * adding existing rows to a new index.
+   */
   public void checkExisting(List<@Nullable Object[]> rows) {
     List<@Nullable Object[]> duplicates = duplicates(rows);
     if (!duplicates.isEmpty()) {
@@ -52,7 +55,7 @@ public record StraySiblings(Index index, SqlTransaction transaction, Context con
    * The {@link #duplicates} among edited rows. A deferred check must follow a row to its new key.
    */
   List<@Nullable Object[]> duplicatesAfter(List<RowEdit> edits) {
-    if (!concern(index)) {
+    if (!appliesTo(index)) {
       return List.of();
     }
     List<@Nullable Object[]> rows = new ArrayList<>();
@@ -67,7 +70,7 @@ public record StraySiblings(Index index, SqlTransaction transaction, Context con
 
   /** The written rows whose values a row in another home has. It locks the values there. */
   List<@Nullable Object[]> duplicates(List<@Nullable Object[]> rows) {
-    if (!concern(index)) {
+    if (!appliesTo(index)) {
       return List.of();
     }
     Map<String, List<String>> others = new HashMap<>();
@@ -88,7 +91,7 @@ public record StraySiblings(Index index, SqlTransaction transaction, Context con
    * For {@code ON CONFLICT}, finds and locks the row in another home that has a new row's values.
    */
   Optional<@Nullable Object[]> lockDuplicate(@Nullable Object[] row, RowLockMode mode) {
-    for (String home : concern(index) ? otherHomes(HomeKeys.homeOf(row)) : List.<String>of()) {
+    for (String home : appliesTo(index) ? otherHomes(HomeKeys.homeOf(row)) : List.<String>of()) {
       @Nullable Object[] there = HomeKeys.withHome(index.table(), row, home);
       var found =
           new Duplicates(transaction, index.table())
