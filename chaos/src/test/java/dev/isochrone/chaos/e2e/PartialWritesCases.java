@@ -21,9 +21,7 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.wire.grpc.GrpcRefusals;
-import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -191,12 +189,12 @@ abstract class PartialWritesCases {
   }
 
   private void withStub(Consumer<DataGrpc.DataBlockingStub> calls) {
-    ManagedChannel channel = NettyChannelBuilder.forTarget(endpoint).usePlaintext().build();
-    try {
-      calls.accept(DataGrpc.newBlockingStub(channel));
-    } finally {
-      channel.shutdownNow();
-    }
+    RawGrpcClient.call(
+        endpoint,
+        stub -> {
+          calls.accept(stub);
+          return stub;
+        });
   }
 
   private static Refusal details(StatusRuntimeException refused)

@@ -22,12 +22,30 @@ import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Sends hand-built protobuf requests, like any gRPC tool, and reads the refusals. */
 final class RawGrpcClient {
+  /** gRPC's own retries, which a caller needs to get through a change of leader. */
+  private static final Map<String, ?> RETRIES =
+      Map.of(
+          "name", List.of(Map.of()),
+          "retryPolicy",
+              Map.of(
+                  "maxAttempts",
+                  5.0,
+                  "initialBackoff",
+                  "0.5s",
+                  "maxBackoff",
+                  "4s",
+                  "backoffMultiplier",
+                  2.0,
+                  "retryableStatusCodes",
+                  List.of("UNAVAILABLE")));
+
   private RawGrpcClient() {}
 
   /** Returns the code and the message of the refusal that a gRPC tool receives. */
@@ -52,7 +70,11 @@ final class RawGrpcClient {
 
   /** Makes calls to the node at this address. */
   static <T> T call(String address, Function<DataGrpc.DataBlockingStub, T> calls) {
-    ManagedChannel channel = ManagedChannelBuilder.forTarget(address).usePlaintext().build();
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget(address)
+            .usePlaintext()
+            .defaultServiceConfig(Map.of("methodConfig", List.of(RETRIES)))
+            .build();
     try {
       return calls.apply(DataGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS));
     } finally {

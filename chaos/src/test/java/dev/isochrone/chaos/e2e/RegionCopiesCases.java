@@ -78,7 +78,7 @@ abstract class RegionCopiesCases {
           .untilAsserted(
               () -> {
                 for (Region home : List.of(EU_WEST, US_EAST, AP_SOUTH)) {
-                  assertThat(last.get(home + "/" + (ROWS - 1), Consistency.EVENTUAL).isFound())
+                  assertThat(last.get(home + "/" + (ROWS - 1), Consistency.REGION_STRONG).isFound())
                       .isTrue();
                 }
               });
@@ -102,12 +102,15 @@ abstract class RegionCopiesCases {
     Table indian = cluster.client(AP_SOUTH).table("nearest");
     Table american = cluster.client(US_EAST).table("nearest");
 
-    ReadAnswer copied = american.get("eu-west/3", Consistency.EVENTUAL);
+    ReadAnswer copied = // If the node is slow, the client also asks another region.
+        RunningCluster.await()
+            .until(
+                () -> american.get("eu-west/3", Consistency.EVENTUAL),
+                answer -> answer.header().served().region().equals(US_EAST));
     ReadAnswer fetched = indian.get("us-east/3", Consistency.EVENTUAL);
     ReadAnswer regional = indian.get("us-east/3", Consistency.REGION_STRONG);
 
     assertThat(copied.document()).contains(row(EU_WEST, 3));
-    assertThat(copied.header().served().region()).isEqualTo(US_EAST);
     assertThat(fetched.document()).contains(row(US_EAST, 3));
     assertThat(fetched.header().served().region()).isNotEqualTo(AP_SOUTH);
     assertThat(regional.document()).contains(row(US_EAST, 3));

@@ -78,8 +78,7 @@ abstract class RequestPathCases {
           RunningCluster.await()
               .until(
                   () -> nearby.get("FR/1", Consistency.EVENTUAL),
-                  answer -> answer.document().isPresent());
-      assertThat(arrived.header().served().region()).isEqualTo(region);
+                  answer -> answer.isFound() && answer.header().served().region().equals(region));
       assertThat(arrived.header().version()).isEqualTo(written.header().version());
     }
   }

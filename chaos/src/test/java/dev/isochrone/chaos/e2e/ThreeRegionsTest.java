@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Runs groups of cases on one cluster, because its start costs more than most cases. Europe has
@@ -25,8 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The groups run one after another. Each begins by replacing the tables, and restarts the nodes
  * that it has killed. Groups that kill nodes come last.
+ *
+ * <p>No other test runs meanwhile: its garbage would pause all nodes, and cause elections.
  */
 @Tag("ci")
+@Isolated
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
 class ThreeRegionsTest {

@@ -58,8 +58,9 @@ abstract class WriteConcernCases {
 
   @AfterEach
   void restartNodes() throws Exception {
-    client.close();
     cluster.restartNodes();
+    setLinkToAsiaPaused(false);
+    client.close();
   }
 
   @Test
@@ -125,8 +126,6 @@ abstract class WriteConcernCases {
       assertThat(tooFew.refusal().code()).isEqualTo(RefusalCode.REGIONS_UNREACHABLE);
       assertThat(tooFew.refusal().message()).contains(US_EAST.name());
     }
-    cluster.restartNodes();
-    setLinkToAsiaPaused(false);
   }
 
   private void setLinkToAsiaPaused(boolean isPaused) {
