@@ -1,5 +1,7 @@
 package dev.isochrone.consensus;
 
+import java.util.Set;
+
 /**
  * An entry that a leader proposes to its group, with anything the proposer needs to process the
  * result.
@@ -14,4 +16,12 @@ public interface Proposal {
    * never its length. No one may change it afterwards.
    */
   byte[] entry();
+
+  /**
+   * The numbers of the state machines of a shared log that must all get this proposal in one entry.
+   * Empty if it is only for its proposer.
+   */
+  default Set<Integer> sharers() {
+    return Set.of();
+  }
 }

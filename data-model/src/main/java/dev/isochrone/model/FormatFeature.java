@@ -193,6 +193,9 @@ public enum FormatFeature {
   /** An entry of a shared log closes its time for all partitions of that log. */
   LOG_TIMES(5),
 
+  /** One log entry commits a transaction in several partitions of that log. */
+  JOINT_WRITES(5),
+
   /** A short query travels to the node that leads its partitions, among the calls to that node. */
   QUERIES_AT_LEADERS(5);
 

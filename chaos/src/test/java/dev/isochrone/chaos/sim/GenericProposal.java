@@ -20,23 +20,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A proposal with its state machine. It allows one group to run state machines whose proposal type
- * is private to the replica.
- */
-public record GenericProposal<P extends Proposal>(P proposal, ReplicatedStateMachine<P> state)
-    implements Proposal {
+/** Lets one group run state machines whose proposal type is private to the replica. */
+public record GenericProposal<P extends Proposal>(P proposal) implements Proposal {
   @Override
   public byte[] entry() {
     return proposal.entry();
   }
 
-  private void append() {
-    state.onAppend(proposal);
-  }
-
-  private void apply(LogPosition position, ByteBuffer entry) {
-    state.apply(position, entry, proposal);
+  @Override
+  public Set<Integer> sharers() {
+    return proposal.sharers();
   }
 
   /**
@@ -50,18 +43,19 @@ public record GenericProposal<P extends Proposal>(P proposal, ReplicatedStateMac
       implements ReplicatedStateMachine<GenericProposal<?>> {
     @Override
     public void onAppend(GenericProposal<?> proposal) {
-      proposal.append();
+      state.onAppend(unwrap(proposal));
+    }
+
+    @SuppressWarnings("unchecked") // All replicas have the same type of proposal.
+    private P unwrap(GenericProposal<?> proposal) {
+      return (P) proposal.proposal();
     }
 
     @Override
     public void apply(
         LogPosition position, ByteBuffer entry, @Nullable GenericProposal<?> proposal) {
       ByteBuffer unread = entry.duplicate();
-      if (proposal == null) {
-        state.apply(position, entry, null);
-      } else {
-        proposal.apply(position, entry);
-      }
+      state.apply(position, entry, proposal == null ? null : unwrap(proposal));
       onApplied.accept(unread);
     }
 
@@ -98,8 +92,8 @@ public record GenericProposal<P extends Proposal>(P proposal, ReplicatedStateMac
   }
 
   /** The group as the replica sees it. */
-  public record GenericGroup<P extends Proposal>(
-      Group<GenericProposal<?>> group, ReplicatedStateMachine<P> state) implements Group<P> {
+  public record GenericGroup<P extends Proposal>(Group<GenericProposal<?>> group)
+      implements Group<P> {
     @Override
     public GroupId id() {
       return group.id();
@@ -112,7 +106,7 @@ public record GenericProposal<P extends Proposal>(P proposal, ReplicatedStateMac
 
     @Override
     public CompletableFuture<ProposeOutcome> propose(P proposal) {
-      return group.propose(new GenericProposal<>(proposal, state));
+      return group.propose(new GenericProposal<>(proposal));
     }
 
     @Override

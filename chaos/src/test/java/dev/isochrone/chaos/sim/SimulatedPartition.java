@@ -74,7 +74,7 @@ final class SimulatedPartition implements SimulatedGroup.MemberFactory<GenericPr
     }
     nextState = state;
     ownGroup.restart(member);
-    return new GenericProposal.GenericGroup<>(ownGroup.member(member), state.state());
+    return new GenericProposal.GenericGroup<>(ownGroup.member(member));
   }
 
   @Override

@@ -61,7 +61,7 @@ final class SimulatedSharedLog implements SimulatedGroup.MemberFactory<SharedEnt
             from -> {
               throw new IOException("the simulated group exports all states");
             });
-    return new GenericProposal.GenericGroup<>(joined, state.state());
+    return new GenericProposal.GenericGroup<>(joined);
   }
 
   /** Starts the member after all its replicas have joined. */

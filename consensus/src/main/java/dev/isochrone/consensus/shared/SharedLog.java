@@ -1,5 +1,7 @@
 package dev.isochrone.consensus.shared;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
@@ -66,9 +68,24 @@ public final class SharedLog {
   private final AtomicInteger pumpRequests = new AtomicInteger();
   private final Runnable pump = this::pump;
 
-  private final Deque<SharedEntry.Part<?>> waiting = new ArrayDeque<>(); // guarded by this
+  private final Deque<Waiting> waiting = new ArrayDeque<>(); // guarded by this
   private int inFlight; // guarded by this
   private @Nullable SharedEntry nextLeaving; // guarded by this
+
+  /** A proposal for these state machines, which no entry has taken yet. */
+  private record Waiting(
+      List<SharedEntry.Part<?>> parts, CompletableFuture<ProposeOutcome> outcome) {
+    List<Integer> numbers() {
+      return Lists.transform(parts, part -> part.member().number());
+    }
+
+    /** What it adds to an entry with these parts. */
+    int bytesAfter(List<SharedEntry.Part<?>> earlier) {
+      SharedEntry.Part<?> first = parts.get(0);
+      return parts.size() * SharedEntryCodec.SECTION_HEADER_BYTES
+          + (first.repeats(earlier) ? 0 : first.proposal().entry().length);
+    }
+  }
 
   /** Learns which state machines leave the log. */
   @FunctionalInterface
@@ -186,19 +203,20 @@ public final class SharedLog {
     SharedEntry entry = new SharedEntry(number, numbers);
     List<SharedMember<?>> leaving =
         numbers.stream().<SharedMember<?>>map(n -> Objects.requireNonNull(members.get(n))).toList();
-    List<SharedEntry.Part<?>> tooLate;
+    List<Waiting> tooLate;
     synchronized (this) {
       if (group().isEmpty() || nextLeaving != null) {
         return refused(Reason.OVERLOADED);
       }
       leaving.forEach(member -> member.setLeaving(true));
-      tooLate = waiting.stream().filter(part -> numbers.contains(part.member().number())).toList();
+      tooLate =
+          waiting.stream().filter(each -> !Collections.disjoint(numbers, each.numbers())).toList();
       waiting.removeAll(tooLate);
       nextLeaving = entry;
     }
     tooLate.forEach(
-        part ->
-            part.outcome()
+        each ->
+            each.outcome()
                 .complete(new ProposeOutcome.Refused(Reason.NOT_LEADER, Optional.empty())));
     pump();
     return entry
@@ -265,17 +283,26 @@ public final class SharedLog {
 
   <P extends Proposal> CompletableFuture<ProposeOutcome> propose(
       SharedMember<P> member, P proposal) {
-    if (proposal.entry().length > entryBytesMax - SharedEntryCodec.OVERHEAD_BYTES) {
-      return refused(Reason.TOO_LARGE);
-    } else if (group().isEmpty()) {
-      return refused(Reason.NOT_LEADER);
-    }
     CompletableFuture<ProposeOutcome> outcome = new CompletableFuture<>();
-    synchronized (this) {
-      if (member.isLeaving() || member.isUnborn()) {
+    List<SharedEntry.Part<?>> parts = new ArrayList<>();
+    Set<Integer> sharers = proposal.sharers();
+    for (int sharer : sharers.isEmpty() ? Set.of(member.number()) : sharers) {
+      @SuppressWarnings("unchecked") // State machines that share a proposal have its type.
+      SharedMember<P> found = (SharedMember<P>) members.get(sharer);
+      if (found == null || group().isEmpty()) {
         return refused(Reason.NOT_LEADER);
       }
-      waiting.add(new SharedEntry.Part<>(member, proposal, outcome));
+      parts.add(new SharedEntry.Part<>(found, proposal, outcome));
+    }
+    Waiting next = new Waiting(parts, outcome);
+    if (next.bytesAfter(List.of()) > entryBytesMax - SharedEntryCodec.HEADER_BYTES) {
+      return refused(Reason.TOO_LARGE);
+    }
+    synchronized (this) {
+      if (Iterables.any(parts, part -> part.member().isLeaving() || part.member().isUnborn())) {
+        return refused(Reason.NOT_LEADER);
+      }
+      waiting.add(next);
     }
     batching.defer(pump);
     return outcome;
@@ -320,21 +347,19 @@ public final class SharedLog {
       return Optional.of(leaving);
     }
     List<SharedEntry.Part<?>> parts = new ArrayList<>();
-    Deque<SharedEntry.Part<?>> later = new ArrayDeque<>();
+    Deque<Waiting> later = new ArrayDeque<>();
     Set<Integer> seen = new HashSet<>();
     int bytesLeft = entryBytesMax - SharedEntryCodec.HEADER_BYTES;
     while (!waiting.isEmpty()) {
-      SharedEntry.Part<?> part = waiting.remove();
-      int bytes =
-          part.repeats(parts)
-              ? SharedEntryCodec.SECTION_HEADER_BYTES
-              : SharedEntryCodec.sizeOf(part.proposal().entry());
-      if (seen.add(part.member().number()) && bytes <= bytesLeft) {
+      Waiting next = waiting.remove();
+      int bytes = next.bytesAfter(parts);
+      if (Collections.disjoint(seen, next.numbers()) && bytes <= bytesLeft) {
         bytesLeft -= bytes;
-        parts.add(part);
+        parts.addAll(next.parts());
       } else {
-        later.add(part);
+        later.add(next);
       }
+      seen.addAll(next.numbers());
     }
     waiting.addAll(later);
     inFlight++;

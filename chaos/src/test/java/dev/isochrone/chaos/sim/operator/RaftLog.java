@@ -53,7 +53,7 @@ final class RaftLog implements SimulatedGroup.MemberFactory<GenericProposal<?>> 
   <P extends Proposal> Group<P> join(Server server, ReplicatedStateMachine<P> state) {
     joining = new GenericProposal.GenericStateMachine<>(state, entry -> {}, () -> {});
     group.restart(server.member());
-    return new GenericProposal.GenericGroup<>(group.member(server.member()), state);
+    return new GenericProposal.GenericGroup<>(group.member(server.member()));
   }
 
   /** The same for a member that fetches states by itself. */

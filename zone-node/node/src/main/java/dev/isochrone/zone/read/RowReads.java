@@ -254,11 +254,11 @@ public final class RowReads {
     fromDisk.start();
   }
 
-  /** Waits for a prepare that writes the row, because other partitions may show its commit. */
+  /** Waits for a commit that writes the row, because other partitions may show it. */
   private void serveDecided(LeaderRead read, Optional<Refusal> refusal, ReadCallback callback) {
     List<OpenTransactions.Prepared> writers =
         read.replica().transactions().writing(read.row().place().key());
-    if (refusal.isPresent() || writers.isEmpty()) {
+    if (refusal.isPresent()) {
       serve(read, refusal, callback);
     } else {
       var unused =

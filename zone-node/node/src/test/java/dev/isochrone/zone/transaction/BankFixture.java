@@ -30,11 +30,23 @@ import org.junit.jupiter.api.BeforeEach;
  * in Asia.
  */
 abstract class BankFixture {
-  final TwoBanks banks = new TwoBanks();
-  final String ann = banks.account(TwoRegions.EU, 0, 0);
-  final String amy = banks.account(TwoRegions.EU, 0, 1);
-  final String bob = banks.account(TwoRegions.EU, 1, 0);
-  final String chen = banks.account(TwoRegions.ASIA, 0, 0);
+  final TwoBanks banks;
+  final String ann;
+  final String amy;
+  final String bob;
+  final String chen;
+
+  BankFixture() {
+    this(new TwoBanks());
+  }
+
+  BankFixture(TwoBanks banks) {
+    this.banks = banks;
+    this.ann = banks.account(TwoRegions.EU, 0, 0);
+    this.amy = banks.account(TwoRegions.EU, 0, 1);
+    this.bob = banks.account(TwoRegions.EU, 1, 0);
+    this.chen = banks.account(TwoRegions.ASIA, 0, 0);
+  }
 
   @BeforeEach
   void openAccounts() {

@@ -88,6 +88,10 @@ class OrderedScanTest extends BankFixture {
     assertThat(banks.await(commit(reader)).toOptional().isPresent()).isEqualTo(commits);
   }
 
+  OrderedScanTest() {
+    super(new TwoBanks(/* sharesLogs= */ true));
+  }
+
   @Test
   void next_fromAnotherRegion_takesOneRoundTrip() {
     fillEurope();

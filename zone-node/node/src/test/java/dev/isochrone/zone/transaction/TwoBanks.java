@@ -3,9 +3,11 @@ package dev.isochrone.zone.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.consensus.Group;
+import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
+import dev.isochrone.consensus.shared.SharedLog;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.Ticker;
@@ -62,8 +64,6 @@ import dev.isochrone.zone.partition.DirectInbox;
 import dev.isochrone.zone.partition.SingleMemberGroup;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.partition.loss.TimeGaps;
-import dev.isochrone.zone.partition.preamble.LogPreamble;
-import dev.isochrone.zone.partition.replica.DiskRoom;
 import dev.isochrone.zone.partition.replica.LinkedOutbox;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.replica.ResponseBatch;
@@ -94,10 +94,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -105,6 +107,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Two regions of one node with two partitions each, in one thread and without a clock of their own.
@@ -125,7 +128,8 @@ final class TwoBanks implements AutoCloseable {
     DELAY,
     REFUSE,
     LOSE_REPLY,
-    HOLD
+    HOLD,
+    HOLD_UNANSWERED
   }
 
   private record Timer(long dueMillis, CompletableFuture<Boolean> over) {}
@@ -144,16 +148,27 @@ final class TwoBanks implements AutoCloseable {
   private long drops;
 
   final List<Call> sent = new ArrayList<>();
-  Directory directory = directory();
+  Directory directory;
   int formatLevel = FormatLevel.NEWEST;
   private long millis = 1_000_000;
   private final List<Timer> timers = new ArrayList<>();
   private final List<Runnable> held = new ArrayList<>();
-  final Node eu = new Node(TwoRegions.EU);
-  final Node asia = new Node(TwoRegions.ASIA);
+  final Node eu;
+  final Node asia;
+
+  /** Gives each partition its own log. */
+  TwoBanks() {
+    this(/* sharesLogs= */ false);
+  }
+
+  TwoBanks(boolean sharesLogs) {
+    directory = directory(sharesLogs);
+    eu = new Node(TwoRegions.EU, sharesLogs);
+    asia = new Node(TwoRegions.ASIA, sharesLogs);
+  }
 
   /** A node, which leads both partitions of its region. */
-  final class Node implements TransactionEnvironment {
+  final class Node implements TransactionEnvironment, PartitionReplica.Listener {
     final RegionEntry region;
     final List<PartitionReplica> replicas = new ArrayList<>();
     final HybridClock clock;
@@ -162,13 +177,19 @@ final class TwoBanks implements AutoCloseable {
     final Gateway gateway;
     final Transactions transactions;
     final MemoryFiles files = new MemoryFiles();
+    final SingleMemberGroup.Settings logs = new SingleMemberGroup.Settings();
+
+    /** Runs when a partition has applied a write, and the next one of its log has not. */
+    Runnable onWritten = () -> {};
+
     long offsetMillis;
     boolean isDiskFull;
+    private @Nullable ReplicatedStateMachine<?> sharedState;
 
     /** A dead node coordinates nothing; its replicas stand for their next leaders. */
     boolean isDead;
 
-    Node(Region name) {
+    Node(Region name, boolean sharesLog) {
       region = directory.region(name).orElseThrow();
       clock = HybridClock.unbounded(() -> millis + offsetMillis, HybridClock.OFFSET_MAX);
       PartitionReplica.Context context =
@@ -181,12 +202,10 @@ final class TwoBanks implements AutoCloseable {
               HomeFence.NONE,
               RowSealer.NONE,
               () -> FormatLevel.FIRST);
-      for (int partition = 0; partition < 2; partition++) {
-        replicas.add(
-            open(
-                context,
-                () -> isDiskFull,
-                new Preambles(region, () -> region, Optional.empty()).of(partition, directory)));
+      try {
+        openReplicas(context, sharesLog);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
       replicas.forEach(PartitionReplica::tick);
       AtomicLong ids = new AtomicLong(region.origin().number() * 1_000_000L);
@@ -204,6 +223,55 @@ final class TwoBanks implements AutoCloseable {
           new Transactions(self, gateway, local, clock, this, () -> ids.addAndGet(2), MEMORY_BYTES);
       transactions.coordinator().spillTo(files);
     }
+
+    private void openReplicas(PartitionReplica.Context context, boolean sharesLog)
+        throws IOException {
+      MemberId member = new MemberId("only");
+      GroupId id = new GroupId(new UUID(0, 1));
+      SharedLog log =
+          new SharedLog(id, 0, member, 8 << 20, context.responseBatch(), (at, leaving) -> {});
+      Preambles preambles = new Preambles(region, () -> region, Optional.empty());
+      for (int partition : List.of(0, 1)) {
+        PartitionReplica.GroupFactory group =
+            new PartitionReplica.GroupFactory() {
+              @Override
+              public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
+                return sharesLog
+                    ? log.add(partition, state, from -> state.export())
+                    : new SingleMemberGroup<>(state, member, logs);
+              }
+            };
+        replicas.add(
+            PartitionReplica.open(
+                openStore(),
+                context,
+                preambles.of(partition, directory),
+                group,
+                () -> isDiskFull,
+                opened -> this));
+      }
+      if (sharesLog) {
+        log.start(
+            (state, transfer) -> {
+              sharedState = state;
+              return new SingleMemberGroup<>(state, member, logs);
+            });
+      }
+    }
+
+    /** Lets the shared log lose its leader, and elect the same one again. */
+    void reelect() {
+      Objects.requireNonNull(sharedState).onLeadershipChange(logs.term, /* isLeader= */ false);
+      sharedState.onLeadershipChange(++logs.term, /* isLeader= */ true);
+    }
+
+    @Override
+    public void onAnnounced() {
+      onWritten.run();
+    }
+
+    @Override
+    public void onLeadershipChange(boolean isLeader) {}
 
     Transaction begin() {
       return begin(/* waivesStandbys= */ false);
@@ -302,6 +370,10 @@ final class TwoBanks implements AutoCloseable {
         }
         case REFUSE -> reply.complete(Outcome.refused(UNREACHABLE));
         case HOLD -> held.add(deliver);
+        case HOLD_UNANSWERED -> {
+          held.add(deliver);
+          reply.complete(Outcome.refused(UNANSWERED));
+        }
         case LOSE_REPLY -> {
           reply.complete(Outcome.refused(call.isLogged() ? UNANSWERED : UNREACHABLE));
           deliver.run();
@@ -585,38 +657,20 @@ final class TwoBanks implements AutoCloseable {
     }
   }
 
-  private PartitionReplica open(
-      PartitionReplica.Context context, DiskRoom disk, LogPreamble preamble) {
-    HistoryConfig history =
-        HistoryConfig.inMemory(new MemoryHistoryFiles(), table -> Duration.ofDays(1));
-    PartitionStore store =
-        PartitionStore.open(
-            new MemoryEngine(),
-            history,
-            StoreConfig.DEFAULT,
-            () -> 0,
-            RecoveryPoints.NONE,
-            "bank",
-            failure -> {
-              throw new AssertionError(failure);
-            });
-    PartitionReplica.GroupFactory group =
-        new PartitionReplica.GroupFactory() {
-          @Override
-          public <P extends Proposal> Group<P> join(ReplicatedStateMachine<P> state) {
-            return new SingleMemberGroup<>(
-                state, new MemberId("only"), new SingleMemberGroup.Settings());
-          }
-        };
-    try {
-      return PartitionReplica.open(
-          store, context, preamble, group, disk, opened -> new TwoRegions.IgnoringListener());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static PartitionStore openStore() {
+    return PartitionStore.open(
+        new MemoryEngine(),
+        HistoryConfig.inMemory(new MemoryHistoryFiles(), table -> Duration.ofDays(1)),
+        StoreConfig.DEFAULT,
+        () -> 0,
+        RecoveryPoints.NONE,
+        "bank",
+        failure -> {
+          throw new AssertionError(failure);
+        });
   }
 
-  private static Directory directory() {
+  private static Directory directory(boolean sharesLogs) {
     TableSpec.Placement placement =
         new TableSpec.Placement(
             TableLocality.REGIONAL_BY_ROW,
@@ -641,7 +695,10 @@ final class TwoBanks implements AutoCloseable {
                   List.of(
                       new PartitionEntry(0, List.of(new SlotRange(0, 8_191)), first),
                       new PartitionEntry(
-                          1, List.of(new SlotRange(8_192, Slot.COUNT - 1)), first, 0))),
+                          1,
+                          List.of(new SlotRange(8_192, Slot.COUNT - 1)),
+                          first,
+                          sharesLogs ? 0 : 1))),
               region.nodes());
         });
     return new Directory(1, one.cluster(), regions, one.tables());

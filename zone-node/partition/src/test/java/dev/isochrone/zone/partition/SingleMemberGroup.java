@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * A group of one member that commits immediately: a proposal is committed and applied before the
@@ -30,6 +31,11 @@ public final class SingleMemberGroup<P extends Proposal> implements Group<P> {
     public long term = 1;
     public Optional<MemberId> leader = Optional.empty();
     public Confirmation confirmation = Confirmation.CONFIRMED;
+
+    /** Runs the append of each proposal, and then its apply. A test can hold either back. */
+    public Executor appends = Runnable::run;
+
+    public Executor applies = Runnable::run;
   }
 
   private static final GroupId ID = new GroupId(new UUID(0, 1));
@@ -63,10 +69,19 @@ public final class SingleMemberGroup<P extends Proposal> implements Group<P> {
       return CompletableFuture.completedFuture(
           new ProposeOutcome.Refused(ProposeOutcome.Reason.NOT_LEADER, settings.leader));
     }
-    state.onAppend(proposal);
+    CompletableFuture<ProposeOutcome> outcome = new CompletableFuture<>();
+    settings.appends.execute(
+        () -> {
+          state.onAppend(proposal);
+          settings.applies.execute(() -> outcome.complete(apply(proposal)));
+        });
+    return outcome;
+  }
+
+  private ProposeOutcome apply(P proposal) {
     LogPosition position = new LogPosition(settings.term, index++);
     state.apply(position, ByteBuffer.wrap(proposal.entry()).asReadOnlyBuffer(), proposal);
-    return CompletableFuture.completedFuture(new ProposeOutcome.Applied(position));
+    return new ProposeOutcome.Applied(position);
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.partition.rows.JointWrite;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
@@ -45,7 +46,8 @@ import java.util.stream.Stream;
  * The commit of one transaction that has written or locked. The overview of {@link
  * dev.isochrone.zone.transaction} explains the roles, and why these steps are safe. Never blocks.
  *
- * <p>What fits into one partition's WRITE takes one entry. Everything else takes two phases:
+ * <p>A small commit without ranges takes one entry: a WRITE in one partition, or a JOINT WRITE in
+ * several of one log. Everything else takes two phases, and so does a JOINT WRITE that was void:
  *
  * <pre>
  *   step                      if it fails
@@ -133,10 +135,17 @@ record Commit(
             ? Step.done(HlcTimestamp.MIN)
             : awaitStandbys(routes, plan, reads);
     return safe.then(
-        awaited ->
-            plan.isOnePhase() && !locks.needsLease()
-                ? inOnePhase(plan, reads.latest())
-                : inTwoPhases(plan, reads.latest(), awaited));
+        awaited -> {
+          Step.Start<Applied> twoPhases = () -> inTwoPhases(plan, reads.latest(), awaited);
+          if (locks.needsLease()) {
+            return twoPhases.run();
+          } else if (plan.isOnePhase()) {
+            return inOnePhase(plan, reads.latest());
+          }
+          return plan.isJoint(routes) && calls.isOn(FormatFeature.JOINT_WRITES)
+              ? jointly(plan, reads.latest(), twoPhases)
+              : twoPhases.run();
+        });
   }
 
   /** Refuses a commit that needs a region which is away, before it waits or prepares elsewhere. */
@@ -217,6 +226,38 @@ record Commit(
   private Step<Reply> repeatWrite(OriginPartition partition, Call.Write write, Refusal unknown) {
     return insist(partition, write.repeated())
         .mapRefusal(refusal -> isOutdated(refusal) ? refusal : unknown);
+  }
+
+  private Step<Applied> jointly(CommitPlan plan, HlcTimestamp read, Step.Start<Applied> otherwise) {
+    SessionSequence session = sessions.take();
+    JointWrite write = plan.jointWrite(id, session);
+    return trips
+        .send(plan.primary(), new Call.Joint(locks.owner(), write, read), calls.attempt(deadline))
+        .orElse(
+            refusal ->
+                refusal.kind() == RefusalKind.UNKNOWN
+                    ? probe(plan, write, refusal)
+                    : Step.refused(refusal))
+        .then(
+            reply -> {
+              sessions.giveBack(session);
+              if (reply instanceof Reply.Aborted) {
+                return otherwise.run();
+              }
+              Set<OriginPartition> all = plan.shares().keySet();
+              all.forEach(locks::remove);
+              return Step.done(
+                  new Applied(plan, timeOf(reply), Maps.toMap(all, any -> timeOf(reply))));
+            });
+  }
+
+  private Step<Reply> probe(CommitPlan plan, JointWrite write, Refusal unknown) {
+    var probe =
+        new Call.Write(locks.owner(), write.probe(), /* isRepeated= */ true, HlcTimestamp.MIN);
+    return repeatWrite(plan.primary(), probe, unknown)
+        .orElse(
+            refusal ->
+                isOutdated(refusal) ? Step.done(new Reply.Aborted()) : Step.refused(refusal));
   }
 
   private Step<Applied> inTwoPhases(CommitPlan plan, HlcTimestamp read, HlcTimestamp awaited) {

@@ -9,11 +9,13 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.partition.replica.WriteLimits;
+import dev.isochrone.zone.partition.rows.JointWrite;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.transaction.Deciders;
@@ -25,6 +27,7 @@ import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +60,10 @@ record CommitPlan(
   record Share(List<Mutation> mutations, List<Call.RangeRead> ranges) {
     int homeEpoch() {
       return mutations.stream().mapToInt(each -> each.routedBy().homeEpoch()).max().orElse(0);
+    }
+
+    long bytesMax() {
+      return mutations.stream().mapToLong(Mutation::bytesMax).sum();
     }
 
     List<Mutation> writes() {
@@ -191,8 +198,22 @@ record CommitPlan(
         && only.ranges().isEmpty()
         && parents.isEmpty()
         && only.mutations().size() <= RowCommand.Write.MUTATIONS_MAX
-        && only.mutations().stream().mapToLong(Mutation::bytesMax).sum()
-            < WriteLimits.DEFAULT.writeBytesMax() - 1_024;
+        && only.bytesMax() < WriteLimits.DEFAULT.writeBytesMax() - 1_024;
+  }
+
+  /** Whether one JOINT WRITE can validate and write everything. */
+  boolean isJoint(Routes routes) {
+    return shares.size() > 1
+        && parents.isEmpty()
+        && shares.values().stream().allMatch(share -> share.ranges().isEmpty())
+        && shares.keySet().stream().map(routes::log).distinct().count() == 1
+        && shares.values().stream().mapToLong(Share::bytesMax).sum() < JointWrite.BYTES_MAX;
+  }
+
+  JointWrite jointWrite(TransactionId id, SessionSequence session) {
+    Map<Integer, List<Mutation>> byPartition = new HashMap<>();
+    shares.forEach((partition, share) -> byPartition.put(partition.partition(), share.mutations()));
+    return JointWrite.of(id, session, byPartition);
   }
 
   /** The participants besides the primary. */
@@ -246,9 +267,7 @@ record CommitPlan(
     Share share = share(partition);
     List<List<Mutation>> rows = divide(share.mutations(), Mutation::bytesMax);
     List<List<Call.RangeRead>> ranges = divide(share.ranges(), CommitPlan::bytesOf);
-    long bytes =
-        share.mutations().stream().mapToLong(Mutation::bytesMax).sum()
-            + share.ranges().stream().mapToLong(CommitPlan::bytesOf).sum();
+    long bytes = share.bytesMax() + share.ranges().stream().mapToLong(CommitPlan::bytesOf).sum();
     // Each part takes a round trip, so rows and ranges share one if they fit.
     int firstWithRanges = bytes <= TransactionCommand.Part.BYTES_MAX ? 0 : rows.size();
     List<Call.Prepare> parts = new ArrayList<>();

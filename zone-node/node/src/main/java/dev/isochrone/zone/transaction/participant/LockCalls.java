@@ -143,8 +143,7 @@ record LockCalls(
     if (call.mode() == RowLockMode.NONE) {
       locks.leave(call.id(), call.keys());
     }
-    return (prepares.isEmpty() ? Step.OK : Step.unless(leader.awaitDecided(prepares)))
-        .then(any -> answer(leader, call, skipped));
+    return Step.unless(leader.awaitDecided(prepares)).then(any -> answer(leader, call, skipped));
   }
 
   private Step<Reply> answer(PartitionReplica leader, Call.Acquire call, List<StoredKey> skipped)
@@ -232,7 +231,10 @@ record LockCalls(
 
   /** Afterwards, each write of a skipped node is either applied or will be refused. */
   private Step<Step.Ok> raiseFences(PartitionReplica leader) {
-    return recovery.collectFences().then(any -> SnapshotReads.mark(leader, HlcTimestamp.MIN));
+    return recovery
+        .collectFences()
+        .always(leader::voidJointWrites)
+        .then(any -> SnapshotReads.mark(leader, HlcTimestamp.MIN));
   }
 
   /** After its deadline, the owner may have asked for these locks again. */

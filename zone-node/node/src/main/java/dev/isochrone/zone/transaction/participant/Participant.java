@@ -2,15 +2,12 @@ package dev.isochrone.zone.transaction.participant;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
-import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
-import dev.isochrone.hlc.ObserveResult;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.LastResult;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Version;
 import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -26,10 +23,10 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.wire.failover.Standbys;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.PeerQuorum;
+import dev.isochrone.zone.partition.replica.JointWrites;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
-import dev.isochrone.zone.partition.transaction.TransactionHandler;
 import dev.isochrone.zone.routing.Answers;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.routing.LocatedRow;
@@ -55,15 +52,13 @@ public final class Participant {
 
   private static final Reply DONE = new Reply.Done(HlcTimestamp.MIN);
 
-  private static final Refusal OUTDATED =
-      Refusal.of(RefusalCode.CONDITION_FAILED, "a read is outdated");
   private static final Refusal FAILED_OVER =
       Refusal.later(
           RefusalCode.HOME_MOVING,
           "a region that is failed over takes no part in a commit over several partitions",
           Duration.ofMillis(100));
   private static final Refusal CUT = Refusals.conflict("its region has been failed over meanwhile");
-  private static final Refusal FENCED =
+  static final Refusal FENCED =
       Refusal.of(
           RefusalCode.OUTCOME_UNKNOWN,
           "the commit was logged, but its region may have been failed over meanwhile");
@@ -73,10 +68,10 @@ public final class Participant {
 
   private final Homes homes;
   private final LocalReplicas replicas;
-  private final HybridClock clock;
   private final SnapshotReads reads;
   private final LockQueue locks;
   private final LockCalls lockCalls;
+  private final OnePhaseCalls onePhaseCalls;
   private final BulkCalls bulkCalls;
   private final SequenceCalls sequenceCalls;
 
@@ -92,10 +87,11 @@ public final class Participant {
       LongSupplier random) {
     this.homes = homes;
     this.replicas = replicas;
-    this.clock = clock;
     this.reads = new SnapshotReads(homes, replicas, environment);
     this.locks = homes.gateway().writes().locks();
     this.lockCalls = new LockCalls(homes, locks, recovery, reads, environment);
+    this.onePhaseCalls =
+        new OnePhaseCalls(homes, replicas, clock, lockCalls, environment.disk(), new JointWrites());
     this.bulkCalls = new BulkCalls(homes, environment);
     this.standbysBy =
         new LastResult<>(
@@ -136,7 +132,9 @@ public final class Participant {
       locks.release(unlock.id());
       return Step.done(DONE);
     } else if (call instanceof Call.Write write) {
-      return write(leader, write, deadline);
+      return onePhaseCalls.write(leader, write, deadline);
+    } else if (call instanceof Call.Joint joint) {
+      return onePhaseCalls.writeJointly(leader, joint, deadline);
     } else if (call instanceof Call.Draw draw) {
       return sequenceCalls.draw(leader, draw);
     } else if (call instanceof Call.AwaitHeirs await) {
@@ -161,32 +159,6 @@ public final class Participant {
       return replicate(leader, replicate, Answers.timeToAnswer(deadline));
     }
     return inquire(leader, (Call.Inquire) call);
-  }
-
-  private Step<Reply> write(PartitionReplica leader, Call.Write write, TimeLimit deadline)
-      throws RefusedException {
-    Routes routes = homes.routes();
-    homes.admit(write.command().mutations(), leader);
-    if (write.after().isAfter(clock.latest())
-        && clock.observe(new ClockReading(write.after())) instanceof ObserveResult.TooFarAhead) {
-      return Step.refused(TransactionHandler.CLOCK_BEHIND);
-    }
-    Step<?> locked =
-        write.isRepeated()
-            ? lockCalls.checkFences(leader, write.id(), write.command().mutations())
-            : lockCalls.lockWrites(leader, write.id(), write.command().mutations());
-    // A failed condition would carry the row to the coordinator.
-    return locked
-        .then(any -> new Step<>(leader.write(write.command(), deadline)))
-        .mapRefusal(refusal -> refusal.code() == RefusalCode.CONDITION_FAILED ? OUTDATED : refusal)
-        .then(version -> written(write.id(), version, routes));
-  }
-
-  private Step<Reply> written(TransactionId id, Version version, Routes routes) {
-    locks.release(id);
-    return homes.checkFence(routes).isPresent()
-        ? Step.refused(FENCED)
-        : Step.done(new Reply.Done(version.stamp().at()));
   }
 
   /**

@@ -14,6 +14,7 @@ import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.zone.partition.rows.JointWrite;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowBlock;
 import dev.isochrone.zone.partition.rows.RowCommand;
@@ -29,6 +30,7 @@ public sealed interface Call {
   /** Whether the call can change a log, so that a lost answer leaves its outcome unknown. */
   default boolean isLogged() {
     return this instanceof Write
+        || this instanceof Joint
         || this instanceof Bulk
         || this instanceof Prepare
         || this instanceof Intend
@@ -227,6 +229,14 @@ public sealed interface Call {
       return new Write(id, command, /* isRepeated= */ true, after);
     }
   }
+
+  /**
+   * Commits with one entry in several partitions of a log. Answers with {@link Reply.Done}, or with
+   * {@link Reply.Aborted} if it had no effect, and two phases may succeed. It is never repeated.
+   *
+   * @param after the write gets a later time
+   */
+  record Joint(TransactionId owner, JointWrite command, HlcTimestamp after) implements Call {}
 
   /**
    * Writes rows of a staged commit or load, past row locks. Answers with {@link Reply.Done}. After

@@ -13,6 +13,7 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.partition.Command;
+import dev.isochrone.zone.partition.rows.JointWrite;
 import dev.isochrone.zone.partition.rows.MutationCodec;
 import dev.isochrone.zone.partition.rows.RowBlock;
 import dev.isochrone.zone.partition.rows.RowCommand;
@@ -57,6 +58,8 @@ public final class CallCodec {
     } else if (call instanceof Call.Write write) {
       write.id().write(out.u8(6)).raw(write.command().encode()).u8(write.isRepeated() ? 1 : 0);
       writeLast(out, write.after());
+    } else if (call instanceof Call.Joint joint) {
+      joint.owner().write(out.u8(34)).raw(joint.command().encode()).hlc(joint.after());
     } else if (call instanceof Call.Bulk bulk) {
       bulk.block().write(bulk.homes().write(out.u8(21).string(bulk.commit())));
     } else if (call instanceof Call.Prepare prepare) {
@@ -145,6 +148,8 @@ public final class CallCodec {
           case 31 -> new Call.AwaitHeirs(in.hlc());
           case 32 -> new Call.AwaitSurvival(in.hlc(), in.nonNegativeInt("home version"));
           case 33 -> new Call.Query(in.bytes());
+          case 34 ->
+              new Call.Joint(TransactionId.read(in), command(in, JointWrite.class), in.hlc());
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "call of kind " + kind);

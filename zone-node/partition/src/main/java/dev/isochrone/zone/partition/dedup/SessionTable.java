@@ -188,6 +188,31 @@ public final class SessionTable {
     }
   }
 
+  /** Whether {@link #check} would find a new write. Changes nothing. */
+  public boolean isFresh(SessionSequence write, HlcTimestamp at) {
+    Session session = live.get(write.session());
+    return resultCount < bounds.resultsMax()
+        && (session == null
+            ? validateNew(write, at) == null
+            : write.sequence() >= session.floor && session.results.get(write.sequence()) == null);
+  }
+
+  /**
+   * Stores the result of a write that {@link #isFresh} has admitted, even if the table has reached
+   * a limit since. It stores nothing only if {@link #check} refuses that sequence for good.
+   */
+  public void recordAdmitted(SessionSequence write, CachedResult result, HlcTimestamp at) {
+    Session found = findLive(write.session(), at);
+    if (found != null || !isOld(write.opened(), at)) {
+      Session session = found == null ? create(write, at) : found;
+      markUsed(session, at);
+      raiseFloor(session, write.lowestUnanswered());
+      if (write.sequence() >= session.floor) {
+        recordResult(write, result);
+      }
+    }
+  }
+
   /** Drops all results. Their sequences are refused from now on, like those that were confirmed. */
   public void forgetResults() {
     for (Session session : live.values()) {

@@ -32,7 +32,9 @@ final class LockWaits {
 
   /** Completes in {@link #endDue}: empty once the condition holds, or with {@code LOCKED}. */
   CompletableFuture<Optional<Refusal>> await(BooleanSupplier isOver) {
-    return await(isOver, WAIT_MAX);
+    return isOver.getAsBoolean() // Most reads need no wait, and then no lock.
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : await(isOver, WAIT_MAX);
   }
 
   synchronized CompletableFuture<Optional<Refusal>> await(BooleanSupplier isOver, Duration max) {

@@ -7,6 +7,7 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.MemberStatus;
 import dev.isochrone.consensus.Proposal;
+import dev.isochrone.consensus.ProposeOutcome;
 import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.hlc.ClockReading;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -46,6 +47,7 @@ import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SplitPlan;
+import dev.isochrone.zone.partition.state.PartitionState;
 import dev.isochrone.zone.partition.state.RowArrivals;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
 import dev.isochrone.zone.partition.transaction.TransactionCommand;
@@ -170,9 +172,21 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     this.commit =
         new GroupCommit(
             GroupCommit.Limits.DEFAULT,
-            batch -> group.propose(batch.encrypt(context.keys())),
+            this::propose,
             this::unloggedStart,
             context.responseBatch());
+  }
+
+  CompletableFuture<ProposeOutcome> propose(ProposalBatch batch) {
+    return group.propose(batch.encrypt(context.keys()));
+  }
+
+  PartitionStateMachine stateMachine() {
+    return stateMachine;
+  }
+
+  Context context() {
+    return context;
   }
 
   /** The Raft member id of a node; the same in all its partitions. */
@@ -507,13 +521,24 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return stateMachine.arrivals();
   }
 
-  /** Waits until these prepares are decided; refuses with {@code LOCKED} after about a second. */
+  /** Keeps the joint writes that wait in their own queue from following the next command. */
+  public void voidJointWrites() {
+    stateMachine.jointChecks().outdateAll();
+  }
+
+  /**
+   * Waits until these prepares are decided, and the joint writes that other partitions show are
+   * applied. Refuses with {@code LOCKED} after about a second.
+   */
   public CompletableFuture<Optional<Refusal>> awaitDecided(
       List<OpenTransactions.Prepared> prepares) {
     OpenTransactions open = transactions();
     return stateMachine
         .lockWaits()
-        .await(() -> open.areDecided(prepares, metadata().time().last()));
+        .await(
+            () ->
+                !stateMachine.jointChecks().isBehind()
+                    && open.areDecided(prepares, metadata().time().last()));
   }
 
   /**
@@ -771,7 +796,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     return checkWritable(/* freesSpace= */ false);
   }
 
-  private Optional<Refusal> checkWritable(boolean freesSpace) {
+  Optional<Refusal> checkWritable(boolean freesSpace) {
     if (!group.isLeader()) {
       return Optional.of(
           Refusal.later(RefusalCode.NO_LEADER, "this node is not the leader", RETRY_AFTER));
@@ -864,7 +889,7 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   }
 
   /** The first entry after a start names it, so that no further stop can forget its gap. */
-  private Optional<Command> unloggedStart() {
+  Optional<Command> unloggedStart() {
     return timeGaps()
         .unclosedStart()
         .filter(any -> preamble.checksStart())

@@ -8,10 +8,13 @@ import dev.isochrone.consensus.StateSource;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.replication.OutboxWatermark;
 import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.loss.TimeGaps;
+import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.state.LogEntry;
 import dev.isochrone.zone.partition.state.LogEntryCodec;
 import dev.isochrone.zone.partition.state.PartitionState;
@@ -44,6 +47,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   private final HybridClock clock;
   private final TimestampAssigner timestampAssigner;
   private final PeerWaits peerWaits = new PeerWaits();
+  private final JointChecks jointChecks = new JointChecks();
   private final LockWaits lockWaits;
   private final Activity activity = new Activity();
   private final HlcTimestamp openedAt;
@@ -107,6 +111,16 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   }
 
   /** Thread-safe. */
+  JointChecks jointChecks() {
+    return jointChecks;
+  }
+
+  /** See {@link PartitionState#validate}. */
+  Optional<Refusal> validate(SessionSequence session, List<Mutation> share) {
+    return state.validate(session, share);
+  }
+
+  /** Thread-safe. */
   LockWaits lockWaits() {
     return lockWaits;
   }
@@ -133,7 +147,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   @Override
   public void onAppend(ProposalBatch batch) {
-    timestampAssigner.assignTimestamps(batch);
+    jointChecks.onAppend(batch, timestampAssigner.assignTimestamps(batch));
   }
 
   @Override
@@ -148,6 +162,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
       context.keys().noteUse(key);
     }
     PartitionMetadata previous = state.metadata();
+    jointChecks.beforeApply(decoded.at());
     List<ApplyResult> results = state.apply(position, decoded);
     timeGaps = timeGaps.after(previous, state.metadata());
     store.conflicts().counters().endEntry(/* proposedHere= */ batch != null);
@@ -156,6 +171,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     if (decoded.hasWrites() || time.announced().sequence() != before.sequence()) {
       lastChange = time.announced().closed(); // Before the writers get their answers.
     }
+    jointChecks.afterApply(time.last());
     context
         .responseBatch()
         .run(
@@ -224,6 +240,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
   @Override
   public synchronized void onLeadershipChange(long term, boolean isLeader) {
     this.isLeader = isLeader;
+    jointChecks.outdateAll(); // They know nothing of other leaders' entries.
     activity.wake();
     if (listener != null) {
       listener.onLeadershipChange(isLeader);

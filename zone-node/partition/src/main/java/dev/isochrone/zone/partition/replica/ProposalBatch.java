@@ -11,6 +11,8 @@ import dev.isochrone.zone.partition.state.LogEntry;
 import dev.isochrone.zone.partition.state.LogEntryCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,14 @@ final class ProposalBatch implements Proposal {
   private final List<Command> commands;
   private byte[] entry;
   private boolean isShared;
-  private @Nullable LogEntry logEntry;
+
+  /** The partitions of its joint writes. A batch has only such commands, or none. */
+  private final Set<Integer> sharers = new TreeSet<>();
+
+  private int appliedCount;
+  private boolean isVoid;
+  private volatile boolean isVisible;
+  private volatile @Nullable LogEntry logEntry;
 
   /**
    * A queued command.
@@ -50,6 +59,9 @@ final class ProposalBatch implements Proposal {
     for (Pending next : pending) {
       commands.add(next.command());
       bytes.add(next.bytes());
+      if (next.command() instanceof JointWrites.Checked joint) {
+        sharers.addAll(joint.partitions());
+      }
     }
     this.commands = List.copyOf(commands);
     this.entry = LogEntryCodec.encode(bytes);
@@ -69,7 +81,31 @@ final class ProposalBatch implements Proposal {
   }
 
   boolean isShared() {
-    return isShared;
+    return isShared || isJoint();
+  }
+
+  boolean isJoint() {
+    return !sharers.isEmpty();
+  }
+
+  @Override
+  public Set<Integer> sharers() {
+    return sharers;
+  }
+
+  /** Lets all partitions refuse the entry. Call it while the entry is appended. */
+  void setVoid() {
+    setTimestamps(HlcTimestamp.MIN, HlcTimestamp.MIN);
+    isVoid = true;
+  }
+
+  /** Notes that a partition begins to apply its joint writes. */
+  void setVisible() {
+    isVisible = !isVoid;
+  }
+
+  boolean isVisible() {
+    return isVisible;
   }
 
   @Override
@@ -93,12 +129,14 @@ final class ProposalBatch implements Proposal {
   }
 
   /**
-   * Sets the entry's timestamps, in its bytes and in {@link #logEntry}. Called once, by the thread
-   * that appends to the log; the log passes the batch on to the apply thread.
+   * Sets the entry's timestamps, in its bytes and in {@link #logEntry}. Called by the thread that
+   * appends to the log; the log passes the batch on to the apply thread.
    */
   void setTimestamps(HlcTimestamp at, HlcTimestamp closed) {
-    LogEntryCodec.setTimestamps(entry, at, closed);
-    logEntry = new LogEntry(at, closed, commands);
+    if (!isVoid) {
+      LogEntryCodec.setTimestamps(entry, at, closed);
+      logEntry = new LogEntry(at, closed, commands);
+    }
   }
 
   /** The entry with its timestamps. The leader applies it without decoding its own bytes. */
@@ -109,8 +147,14 @@ final class ProposalBatch implements Proposal {
     return logEntry;
   }
 
-  /** Completes the commands with their results, which are in the order of the commands. */
+  /**
+   * Completes the commands with their results, which are in the order of the commands. Joint writes
+   * wait for their last partition.
+   */
   void complete(List<ApplyResult> results) {
+    if (++appliedCount < sharers.size()) {
+      return;
+    }
     for (int i = 0; i < results.size(); i++) {
       pending.get(i).reply().complete(results.get(i));
     }

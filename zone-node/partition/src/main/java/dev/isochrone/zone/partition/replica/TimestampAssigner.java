@@ -33,7 +33,8 @@ final class TimestampAssigner {
     this.lastApplied = lastApplied;
   }
 
-  void assignTimestamps(ProposalBatch batch) {
+  /** Returns the last timestamp of the batch. */
+  HlcTimestamp assignTimestamps(ProposalBatch batch) {
     HlcTimestamp floor = last.max(lastApplied.get());
     for (Command command : batch.commands()) {
       if (command instanceof RowCommand.Remote remote) {
@@ -46,6 +47,7 @@ final class TimestampAssigner {
     HlcTimestamp at = clock.issueAfter(floor, timestampCount);
     last = at.plus(timestampCount - 1);
     batch.setTimestamps(at, last);
+    return last;
   }
 
   private static HlcTimestamp latestIn(ChangeBatch batch) {

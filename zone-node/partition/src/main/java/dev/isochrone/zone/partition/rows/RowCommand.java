@@ -28,11 +28,13 @@ public sealed interface RowCommand extends Command
         RowCommand.Bulk,
         RowCommand.Settle,
         RowCommand.Remote,
+        JointWrite,
         AdvanceCursors {
 
   List<CommandKind> KINDS =
       List.of(
           Write.KIND,
+          JointWrite.KIND,
           Bulk.KIND,
           Settle.KIND,
           Remote.KIND,
@@ -107,15 +109,16 @@ public sealed interface RowCommand extends Command
 
     @Override
     public Bytes encode() {
-      ByteWriter out = new ByteWriter(256);
-      if (session.isPresent()) {
-        SessionSequence sequence = session.get();
-        out.u64(sequence.session()).hlc(sequence.opened());
-        out.u64(sequence.sequence()).u64(sequence.lowestUnanswered());
-      } else {
-        out.u64(0).u64(0).u64(0).u64(0);
+      return KIND.frame(MutationCodec.write(writeSession(new ByteWriter(256), session), mutations));
+    }
+
+    static ByteWriter writeSession(ByteWriter out, Optional<SessionSequence> session) {
+      if (session.isEmpty()) {
+        return out.u64(0).u64(0).u64(0).u64(0);
       }
-      return KIND.frame(MutationCodec.write(out, mutations));
+      SessionSequence sequence = session.get();
+      out.u64(sequence.session()).hlc(sequence.opened());
+      return out.u64(sequence.sequence()).u64(sequence.lowestUnanswered());
     }
 
     private static Write read(ByteReader in) throws FormatException {
@@ -123,7 +126,7 @@ public sealed interface RowCommand extends Command
     }
 
     /** Four zeros mean that the write has no session. */
-    private static Optional<SessionSequence> readSession(ByteReader in) throws FormatException {
+    static Optional<SessionSequence> readSession(ByteReader in) throws FormatException {
       long session = in.u64();
       HlcTimestamp opened = in.hlc();
       long sequence = in.nonNegativeLong("sequence");

@@ -2,6 +2,7 @@ package dev.isochrone.zone.partition.rows;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Refusal;
@@ -22,6 +23,7 @@ import dev.isochrone.zone.store.record.Cursor;
 import dev.isochrone.zone.store.record.CursorMap;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.session.CachedResult;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,6 +33,9 @@ import java.util.TreeMap;
  * in a session is applied at most once. Only the apply thread may use it.
  */
 public final class RowHandler {
+
+  private static final Refusal SEQUENCE_USED =
+      Refusal.of(RefusalCode.SEQUENCE_REUSED, "the session can't take this sequence");
 
   private final StateView state;
   private final RowApplier rows;
@@ -59,6 +64,34 @@ public final class RowHandler {
                 write.session().isPresent()
                     ? writeInSession(write, write.session().get(), state.commandAt())
                     : execute(write, state.commandAt()));
+  }
+
+  /** Refuses this partition's share of a joint write unless it could be written now. */
+  public Optional<Refusal> validate(SessionSequence session, List<Mutation> share) {
+    HlcTimestamp next = state.before().time().last().next();
+    if (!sessions.isFresh(session, next)) {
+      return Optional.of(SEQUENCE_USED);
+    }
+    RoutingRules rules = RoutingRules.of(state);
+    return share.stream()
+        .flatMap(mutation -> rows.validate(mutation, rules, next, rows.locks()).stream())
+        .findFirst();
+  }
+
+  ApplyResult joint(JointWrite write) {
+    HlcTimestamp at = state.commandAt();
+    int partition = state.identity().orElseThrow().self().partition();
+    List<Mutation> share = write.mutations(partition);
+    if (!share.isEmpty()) {
+      RoutingRules rules = RoutingRules.of(state);
+      rows.writeValidated(share, at, write.id().committedAt(at), rules, at);
+      if (partition == write.shares().firstKey()) {
+        Version version = rules.versionAt(share.get(0), at);
+        var result = new CachedResult.Written(WriteFingerprint.of(write.probe()), version);
+        sessions.recordAdmitted(write.session(), result, state.entryAt());
+      }
+    }
+    return new ApplyResult.At(at);
   }
 
   ApplyResult bulk(RowCommand.Bulk bulk) {

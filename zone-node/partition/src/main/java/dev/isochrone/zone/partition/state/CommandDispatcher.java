@@ -282,6 +282,10 @@ final class CommandDispatcher implements StateView {
     return open.hasPrepares();
   }
 
+  RowHandler rowHandler() {
+    return rowHandler;
+  }
+
   OpenTransactions transactions() {
     return open;
   }

@@ -1,6 +1,8 @@
 package dev.isochrone.zone.partition.state;
 
 import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.zone.partition.ApplyResult;
 import dev.isochrone.zone.partition.CommandCodec;
 import dev.isochrone.zone.partition.homes.OwnershipCommand;
@@ -8,7 +10,9 @@ import dev.isochrone.zone.partition.loss.LossCommand;
 import dev.isochrone.zone.partition.outbox.OutboxCommand;
 import dev.isochrone.zone.partition.preamble.PreambleCommand;
 import dev.isochrone.zone.partition.retention.RetentionCommand;
+import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.partition.rows.RowHandler;
 import dev.isochrone.zone.partition.split.SlotCommand;
 import dev.isochrone.zone.partition.split.SlotHandler;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
@@ -16,6 +20,7 @@ import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The state of a partition. Applying an entry depends only on the previous state, the log position
@@ -63,7 +68,7 @@ public final class PartitionState {
   }
 
   /** Continues from a state that was installed into the store. */
-  public void restart(PartitionMetadata installed) {
+  public synchronized void restart(PartitionMetadata installed) {
     dispatcher = new CommandDispatcher(store, installed, children);
     arrivals.onStart(installed.time().closed());
     metadata = dispatcher.before();
@@ -84,13 +89,18 @@ public final class PartitionState {
     return dispatcher.transactions();
   }
 
+  /** See {@link RowHandler#validate}. Thread-safe; waits for the disk, and for a running entry. */
+  public synchronized Optional<Refusal> validate(SessionSequence session, List<Mutation> share) {
+    return dispatcher.rowHandler().validate(session, share);
+  }
+
   /**
    * Applies one entry and returns the result of each command.
    *
    * @throws IllegalStateException if the position is not after the last one: the log broke its
    *     contract, and the replica must stop before the error spreads
    */
-  public List<ApplyResult> apply(LogPosition position, LogEntry entry) {
+  public synchronized List<ApplyResult> apply(LogPosition position, LogEntry entry) {
     if (!position.isAfter(metadata.applied())) {
       throw new IllegalStateException(position + " applied after " + metadata.applied());
     }

@@ -1,0 +1,104 @@
+package dev.isochrone.zone.transaction.participant;
+
+import dev.isochrone.hlc.ClockReading;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.HybridClock;
+import dev.isochrone.hlc.ObserveResult;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.refusal.Checks;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.server.WaitingThread;
+import dev.isochrone.zone.partition.replica.JointWrites;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.transaction.TransactionHandler;
+import dev.isochrone.zone.routing.LocalReplicas;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * Serves the commits that take one log entry, on the leaders of this node. Thread-safe; blocks only
+ * a {@link WaitingThread}.
+ */
+record OnePhaseCalls(
+    Homes homes,
+    LocalReplicas replicas,
+    HybridClock clock,
+    LockCalls lockCalls,
+    Executor disk,
+    JointWrites jointWrites) {
+  private static final Refusal OUTDATED =
+      Refusal.of(RefusalCode.CONDITION_FAILED, "a read is outdated");
+
+  Step<Reply> write(PartitionReplica leader, Call.Write write, TimeLimit deadline)
+      throws RefusedException {
+    Routes routes = homes.routes();
+    homes.admit(write.command().mutations(), leader);
+    moveClockPast(write.after());
+    Step<?> locked =
+        write.isRepeated()
+            ? lockCalls.checkFences(leader, write.id(), write.command().mutations())
+            : lockCalls.lockWrites(leader, write.id(), write.command().mutations());
+    // A failed condition would carry the row to the coordinator.
+    return locked
+        .then(any -> new Step<>(leader.write(write.command(), deadline)))
+        .mapRefusal(refusal -> refusal.code() == RefusalCode.CONDITION_FAILED ? OUTDATED : refusal)
+        .then(version -> written(write.id(), version.stamp().at(), routes));
+  }
+
+  Step<Reply> writeJointly(PartitionReplica first, Call.Joint call, TimeLimit deadline) {
+    Routes routes = homes.routes();
+    JointWrites.Checked write = new JointWrites.Checked(call.command(), first);
+    Step.Start<Optional<HlcTimestamp>> log =
+        () -> check(call, write).then(any -> Participant.logged(jointWrites.log(write, deadline)));
+    return (WaitingThread.admitRead() ? Step.run(log) : Step.on(disk, log))
+        .always(write::close)
+        .handle(
+            at -> written(call.owner(), at.orElseThrow(), routes),
+            refusal ->
+                refusal.kind() == RefusalKind.UNKNOWN
+                        || refusal.code() == RefusalCode.CONDITION_FAILED
+                    ? Step.refused(refusal)
+                    : Step.done(new Reply.Aborted()));
+  }
+
+  /** The fences come after each check, so that a new one voids the write. */
+  private Step<?> check(Call.Joint call, JointWrites.Checked write) throws RefusedException {
+    moveClockPast(call.after());
+    Step<?> locked = Step.OK;
+    for (int partition : call.command().shares().keySet()) {
+      PartitionReplica leader =
+          replicas
+              .findLeader(partition)
+              .orElseThrow(() -> homes.gateway().notLeader(partition).asException());
+      List<Mutation> share = call.command().mutations(partition);
+      homes.admit(share, leader);
+      Checks.require(write.check(leader, share));
+      locked = locked.then(any -> lockCalls.lockWrites(leader, call.owner(), share));
+    }
+    return locked;
+  }
+
+  private void moveClockPast(HlcTimestamp time) throws RefusedException {
+    if (time.isAfter(clock.latest())
+        && clock.observe(new ClockReading(time)) instanceof ObserveResult.TooFarAhead) {
+      throw TransactionHandler.CLOCK_BEHIND.asException();
+    }
+  }
+
+  private Step<Reply> written(TransactionId owner, HlcTimestamp at, Routes routes) {
+    lockCalls.locks().release(owner);
+    return homes.checkFence(routes).isPresent()
+        ? Step.refused(Participant.FENCED)
+        : Step.done(new Reply.Done(at));
+  }
+}

@@ -1,0 +1,153 @@
+package dev.isochrone.zone.partition.replica;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.request.SessionSequence;
+import dev.isochrone.zone.partition.Command;
+import dev.isochrone.zone.partition.outbox.OutboxCommand;
+import dev.isochrone.zone.partition.rows.AdvanceCursors;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.partition.transaction.TransactionCommand;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Keeps a leader's checks of joint writes true until these are appended. A check reads the applied
+ * state. This class compares it with all commands that come between that state and the joint write,
+ * and voids the entry if one of them could change the result. Thread-safe.
+ */
+final class JointChecks {
+  /** This partition's share of a joint write. Close it when the write has ended. */
+  final class Check implements AutoCloseable {
+    private final SessionSequence session;
+    private final List<Mutation> share;
+    private final Map<StoredKey, Mutation> byKey;
+    private volatile boolean isOutdated;
+
+    private Check(SessionSequence session, List<Mutation> share) {
+      this.session = session;
+      this.share = share;
+      this.byKey = Maps.uniqueIndex(share, Mutation::key);
+    }
+
+    boolean isOutdated() {
+      return isOutdated;
+    }
+
+    private void follow(Command earlier) {
+      if (dependsOn(earlier)) {
+        isOutdated = true;
+      }
+    }
+
+    private boolean dependsOn(Command earlier) {
+      if (earlier instanceof JointWrites.Checked joint) {
+        Check other = joint.checks().get(JointChecks.this);
+        return other != null && (other.session.equals(session) || meetsWrites(other.share));
+      } else if (earlier instanceof RowCommand.Write write) {
+        return write.session().equals(Optional.of(session)) || meetsWrites(write.mutations());
+      } else if (earlier instanceof TransactionCommand.Prepare prepare) {
+        return !prepare.ranges().isEmpty() || Iterables.any(prepare.mutations(), this::meets);
+      } else if (earlier instanceof RowCommand.Remote remote) {
+        return remote.usesTimestamp()
+            || Iterables.any(remote.batch().changes(), change -> byKey.containsKey(change.key()));
+      } else if (earlier instanceof RowCommand.Bulk bulk) {
+        int table = bulk.block().firstKey().tableId();
+        return Iterables.any(share, own -> own.key().tableId() == table);
+      }
+      return !HARMLESS.contains(earlier.getClass());
+    }
+
+    private boolean meetsWrites(List<Mutation> others) {
+      return Iterables.any(others, other -> !other.isCheck() && meets(other));
+    }
+
+    /** Whether another write, or the lock of a prepared check, excludes a mutation of the share. */
+    private boolean meets(Mutation other) {
+      Mutation own = byKey.get(other.key());
+      return own != null
+          && (other.isCheck()
+              ? !own.isCheck()
+              : own.effect() != Mutation.Effect.KEY_CHECK || other.removesKey());
+    }
+
+    @Override
+    public void close() {
+      synchronized (JointChecks.this) {
+        open.remove(this);
+      }
+    }
+  }
+
+  /** They change no rules, and only rows that a prepare has locked. Any other command might. */
+  private static final Set<Class<? extends Command>> HARMLESS =
+      Set.of(
+          AdvanceCursors.class,
+          OutboxCommand.PeerAcked.class,
+          TransactionCommand.Mark.class,
+          TransactionCommand.Commit.class,
+          TransactionCommand.Decide.class,
+          TransactionCommand.Intent.class,
+          TransactionCommand.Forget.class);
+
+  private record Appended(ProposalBatch batch, HlcTimestamp end) {}
+
+  private final Queue<Appended> unapplied = new ConcurrentLinkedQueue<>();
+
+  @GuardedBy("this") private final Set<Check> open = new HashSet<>();
+
+  /** Call it before reading the state. */
+  synchronized Check begin(SessionSequence session, List<Mutation> share) {
+    Check check = new Check(session, share);
+    unapplied.forEach(entry -> entry.batch().commands().forEach(check::follow));
+    open.add(check);
+    return check;
+  }
+
+  /** Voids the joint writes that are checked, and not yet appended. */
+  synchronized void outdateAll() {
+    open.forEach(check -> check.isOutdated = true);
+  }
+
+  /** Call it in log order, with the last time that this partition has given the batch. */
+  synchronized void onAppend(ProposalBatch batch, HlcTimestamp end) {
+    for (Command command : batch.commands()) {
+      Check own = command instanceof JointWrites.Checked joint ? joint.checks().get(this) : null;
+      if (own != null && (!open.remove(own) || own.isOutdated)) {
+        batch.setVoid();
+      }
+      open.forEach(check -> check.follow(command));
+    }
+    unapplied.add(new Appended(batch, end));
+  }
+
+  /** Call it before the state shows the entry with this time. */
+  void beforeApply(HlcTimestamp at) {
+    for (Appended entry : unapplied) {
+      if (entry.batch().isJoint() && at.equals(entry.batch().logEntry().at())) {
+        entry.batch().setVisible();
+      }
+    }
+  }
+
+  /** Appended entries up to the state's last time are applied, or will never have an effect. */
+  void afterApply(HlcTimestamp last) {
+    while (!unapplied.isEmpty() && !unapplied.element().end().isAfter(last)) {
+      unapplied.remove();
+    }
+  }
+
+  /** Whether another partition may show a joint write that this one has yet to apply. */
+  boolean isBehind() {
+    return !unapplied.isEmpty() && Iterables.any(unapplied, entry -> entry.batch().isVisible());
+  }
+}

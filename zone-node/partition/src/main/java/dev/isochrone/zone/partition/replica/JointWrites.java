@@ -1,0 +1,112 @@
+package dev.isochrone.zone.partition.replica;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.consensus.GroupId;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.zone.partition.ApplyResult;
+import dev.isochrone.zone.partition.Command;
+import dev.isochrone.zone.partition.rows.JointWrite;
+import dev.isochrone.zone.partition.rows.Mutation;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Commits transactions in several partitions of one log with a single entry, on the leader of that
+ * log. Thread-safe.
+ *
+ * <ol>
+ *   <li>Each partition checks its share against its applied state.
+ *   <li>The {@link JointWrite} waits in a queue for the whole log, so that several share an entry.
+ *   <li>When the log appends that entry, {@link JointChecks} knows whether the checks still hold.
+ *       If one does not, or the leader has changed, the entry is void: it gets the lowest
+ *       timestamp, so that every partition refuses it. Row locks make that rare.
+ *   <li>The partitions apply the entry one after another. Meanwhile, strong reads of those that are
+ *       behind wait.
+ * </ol>
+ */
+public final class JointWrites {
+  private static final GroupCommit.Limits LIMITS =
+      new GroupCommit.Limits(2, 1_024, 16L << 20, 256, 2 * JointWrite.BYTES_MAX);
+
+  /** A joint write on its way through the leader's queue. */
+  public static final class Checked implements Command, AutoCloseable {
+    private final JointWrite write;
+    private final PartitionReplica first;
+    private final Map<JointChecks, JointChecks.Check> checks = new IdentityHashMap<>();
+
+    /** Begins a write whose first partition has this leader. */
+    public Checked(JointWrite write, PartitionReplica first) {
+      this.write = write;
+      this.first = first;
+    }
+
+    /** Checks the share of a partition. Waits for the disk, and for an entry that is applied. */
+    public Optional<Refusal> check(PartitionReplica leader, List<Mutation> share) {
+      PartitionStateMachine state = leader.stateMachine();
+      checks.put(state.jointChecks(), state.jointChecks().begin(write.session(), share));
+      if (!leader.groupId().equals(first.groupId()) || leader.unloggedStart().isPresent()) {
+        return Optional.of(VOID);
+      }
+      return leader
+          .checkWritable(share.stream().allMatch(mutation -> mutation.document().isEmpty()))
+          .or(() -> state.validate(write.session(), share));
+    }
+
+    Set<Integer> partitions() {
+      return write.shares().keySet();
+    }
+
+    Map<JointChecks, JointChecks.Check> checks() {
+      return checks;
+    }
+
+    @Override
+    public boolean usesTimestamp() {
+      return true;
+    }
+
+    @Override
+    public Bytes encode() {
+      return write.encode();
+    }
+
+    @Override
+    public void close() {
+      checks.values().forEach(JointChecks.Check::close);
+    }
+  }
+
+  private static final Refusal VOID =
+      Refusal.of(
+          RefusalCode.WROTE_TOO_LATE, "the commit can't take one entry; nothing was written");
+
+  private final Map<GroupId, GroupCommit> queues = new ConcurrentHashMap<>();
+
+  /**
+   * Logs a write after all its partitions have checked it. The result is its time, or a refusal.
+   */
+  public CompletableFuture<ApplyResult> log(Checked write, TimeLimit deadline) {
+    if (Iterables.any(write.checks.values(), JointChecks.Check::isOutdated)) {
+      return CompletableFuture.completedFuture(new ApplyResult.Refused(VOID));
+    }
+    return queues
+        .computeIfAbsent(write.first.groupId(), any -> newQueue(write.first.context()))
+        .submit(write, deadline);
+  }
+
+  private static GroupCommit newQueue(PartitionReplica.Context node) {
+    return new GroupCommit(
+        LIMITS,
+        batch -> ((Checked) batch.commands().get(0)).first.propose(batch),
+        Optional::empty,
+        node.responseBatch());
+  }
+}
