@@ -1,5 +1,6 @@
 package dev.isochrone.zone.transaction;
 
+import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.refusal.Outcome;
@@ -179,7 +180,8 @@ class JointWritesTest extends BankFixture {
     return banks.eu.replicas.get(0).group().commitIndex();
   }
 
-  private void release() {
+  @AfterEach
+  void release() {
     while (!held.isEmpty()) {
       held.remove().run();
     }
