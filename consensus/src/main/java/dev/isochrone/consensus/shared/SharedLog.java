@@ -79,6 +79,14 @@ public final class SharedLog {
       return Lists.transform(parts, part -> part.member().number());
     }
 
+    /** The sections of one proposal get the same time, so no other section may come between. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean mayFollow(List<SharedEntry.Part<?>> earlier) {
+      SharedEntry.Part<?> first = parts.get(0);
+      return first.repeats(earlier)
+          || !Iterables.any(earlier, part -> part.proposal() == first.proposal());
+    }
+
     /** What it adds to an entry with these parts. */
     int bytesAfter(List<SharedEntry.Part<?>> earlier) {
       SharedEntry.Part<?> first = parts.get(0);
@@ -353,7 +361,9 @@ public final class SharedLog {
     while (!waiting.isEmpty()) {
       Waiting next = waiting.remove();
       int bytes = next.bytesAfter(parts);
-      if (Collections.disjoint(seen, next.numbers()) && bytes <= bytesLeft) {
+      if (Collections.disjoint(seen, next.numbers())
+          && bytes <= bytesLeft
+          && next.mayFollow(parts)) {
         bytesLeft -= bytes;
         parts.addAll(next.parts());
       } else {

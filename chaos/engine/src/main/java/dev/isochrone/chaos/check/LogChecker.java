@@ -52,8 +52,10 @@ public final class LogChecker {
     for (PartitionLog.Entry entry : log.entries()) {
       entryCount++;
       before.ifPresent(previous -> checkOrder(log, previous, entry));
-      last.ifPresent(time -> checkTimestamp(log, time, entry));
-      closed.ifPresent(time -> checkClosedTimestamp(log, time, entry));
+      if (entry.at().millis() > 0) { // A leader voids an entry by giving it no time.
+        last.ifPresent(time -> checkTimestamp(log, time, entry));
+        closed.ifPresent(time -> checkClosedTimestamp(log, time, entry));
+      }
       checkEntry(log, entry);
       compareReplicas(log, entry);
       before = Optional.of(entry);

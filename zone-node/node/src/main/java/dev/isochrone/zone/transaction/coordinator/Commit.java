@@ -234,10 +234,13 @@ record Commit(
     return trips
         .send(plan.primary(), new Call.Joint(locks.owner(), write, read), calls.attempt(deadline))
         .orElse(
-            refusal ->
-                refusal.kind() == RefusalKind.UNKNOWN
-                    ? probe(plan, write, refusal)
-                    : Step.refused(refusal))
+            refusal -> {
+              if (refusal.kind() == RefusalKind.UNKNOWN) {
+                return probe(plan, write, refusal);
+              }
+              sessions.giveBack(session);
+              return Step.refused(refusal);
+            })
         .then(
             reply -> {
               sessions.giveBack(session);
