@@ -64,7 +64,7 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
       Prepared prepared, @Nullable Object[] parameters, long rowsMax, Supplier<Output> here) {
     Store store = context.store();
     if (prepared.travel().isWorthTrying()
-        && store.leaders() == Store.Leaders.ON_ONE_NODE
+        && isFasterAtLeader(store.leaders())
         && transactions.readsPresent(/* isWrite= */ false)
         && prepared.command().tableLevel(store).isEmpty()
         && isPortable(prepared)) {
@@ -72,6 +72,11 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
       prepared.travel().onHandedBack(context.engine().ticker());
     }
     return here.get();
+  }
+
+  private boolean isFasterAtLeader(Store.Leaders leaders) {
+    return leaders == Store.Leaders.ON_ONE_NODE
+        || (leaders == Store.Leaders.FOLLOWED && !transactions.isReadCommitted());
   }
 
   private Output runAtHome(

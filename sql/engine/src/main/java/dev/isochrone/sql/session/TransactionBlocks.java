@@ -263,7 +263,7 @@ final class TransactionBlocks {
     };
   }
 
-  private boolean isReadCommitted() {
+  boolean isReadCommitted() {
     return settings.get(Setting.ISOLATION).startsWith("read");
   }
 

@@ -83,6 +83,8 @@ public interface Store {
     HERE,
     /** All are on one other node, which takes the queries that are forwarded to this region. */
     ON_ONE_NODE,
+    /** The same, but this node's replicas keep up, and can serve reads of READ COMMITTED. */
+    FOLLOWED,
     ELSEWHERE
   }
 

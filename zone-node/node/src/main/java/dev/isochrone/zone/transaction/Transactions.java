@@ -16,6 +16,7 @@ import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import dev.isochrone.zone.transaction.coordinator.Coordinator;
 import dev.isochrone.zone.transaction.participant.Deputy;
+import dev.isochrone.zone.transaction.participant.DirectReads;
 import dev.isochrone.zone.transaction.participant.FragmentServer;
 import dev.isochrone.zone.transaction.participant.Homes;
 import dev.isochrone.zone.transaction.participant.LockRecovery;
@@ -86,7 +87,15 @@ public final class Transactions {
     this.recovery = new Recovery(verdicts, self, replicas, gateway.writes().locks());
     this.cuts = new Cuts(homes, replicas, verdicts, environment);
     this.coordinator =
-        new Coordinator(self, gateway, calls, environment.spills(), clock, random, bytesMax);
+        new Coordinator(
+            self,
+            gateway,
+            calls,
+            new DirectReads(reads, rowGets, scans),
+            environment.spills(),
+            clock,
+            random,
+            bytesMax);
   }
 
   public Coordinator coordinator() {

@@ -1,7 +1,5 @@
 package dev.isochrone.zone.sql;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.collect.Maps;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
@@ -19,6 +17,7 @@ import dev.isochrone.sql.store.StoreStatement;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.store.history.RowHistory;
+import dev.isochrone.zone.transaction.coordinator.DirectSnapshot;
 import dev.isochrone.zone.transaction.coordinator.LockedRows;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.coordinator.WriteMark;
@@ -31,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +45,10 @@ final class NodeStatement implements StoreStatement {
   private final NodeTransaction owner;
   private final Snapshot atLeaders = new LeaderSnapshot();
 
-  /** Its snapshot. Null exactly while the owner has no transaction of the node. */
-  private Transaction.@Nullable View view;
+  /**
+   * Its snapshot. With READ COMMITTED, it has no view until a read needs the node's transaction.
+   */
+  private DirectSnapshot direct;
 
   /** The snapshot of its last search for children. */
   private Optional<Transaction.View> children = Optional.empty();
@@ -67,12 +69,13 @@ final class NodeStatement implements StoreStatement {
 
   NodeStatement(NodeTransaction owner) {
     this.owner = owner;
+    this.direct = newSnapshot();
   }
 
   NodeStatement newInner() {
     NodeStatement inner = new NodeStatement(owner);
     inner.attempts = attempts;
-    inner.takeSnapshot();
+    inner.onBegun();
     return inner;
   }
 
@@ -80,14 +83,27 @@ final class NodeStatement implements StoreStatement {
   public void renew() {
     owner.copies.nextStatement();
     owner.forgetIfEnded();
-    view = null;
+    direct = newSnapshot();
     if (owner.hasBegun()) {
-      takeSnapshot();
+      onBegun();
     }
   }
 
-  void takeSnapshot() {
-    view = transaction().newView();
+  private DirectSnapshot newSnapshot() {
+    Waiter waiter = owner.waiter;
+    return new DirectSnapshot(
+        owner.context.coordinator(),
+        call -> waiter.await(waiter.start(call::apply, waiter.deadline())),
+        owner.hasLockModes && isLeased());
+  }
+
+  private boolean isLeased() {
+    return owner.options().level().consistency() == Consistency.LEASED;
+  }
+
+  /** Call it once the statement and the node's transaction have both begun. */
+  void onBegun() {
+    direct.noteIn(transaction());
     transaction().locking().forgetParentsAhead();
     lockMark = locks().statementMark();
     children = Optional.empty();
@@ -108,8 +124,40 @@ final class NodeStatement implements StoreStatement {
   }
 
   Transaction.View view() {
-    var unused = owner.begun(); // That takes the first snapshot.
-    return requireNonNull(view);
+    return direct.view(transaction());
+  }
+
+  /** Reads a table without the node's transaction, if the statement may and its replicas can. */
+  <T> Optional<T> readDirectly(
+      TableSpec table, Guard guard, Function<DirectSnapshot, Optional<T>> read) {
+    if (guard != Guard.NONE || !owner.canUndo() || owner.isMeasuring()) {
+      return Optional.empty();
+    } else if (owner.options().isSingleStatement() && !owner.hasBegun()) {
+      return read.apply(direct);
+    } else if (!transaction().isOpen() || transaction().hasWritten(table)) {
+      return Optional.empty();
+    }
+    Optional<T> result = read.apply(direct);
+    direct.noteIn(transaction());
+    return result;
+  }
+
+  boolean hasRead() {
+    return direct.hasBegun();
+  }
+
+  /** The view for a read without a guard that may come after this statement has ended. */
+  Supplier<Transaction.View> viewLater() {
+    DirectSnapshot snapshot = direct;
+    Optional<WriteMark> mark = hidden;
+    return () -> unguarded(snapshot.view(transaction()), mark);
+  }
+
+  private Transaction.View unguarded(Transaction.View all, Optional<WriteMark> mark) {
+    if (isLeased()) {
+      all.trustLeases();
+    }
+    return mark.map(all::asOf).orElse(all);
   }
 
   /** The view for a read. A guarded read also makes the commit depend on the table's definition. */
@@ -118,11 +166,7 @@ final class NodeStatement implements StoreStatement {
       owner.held().dependOn(table);
       return withAllWrites(table, guard);
     }
-    Transaction.View all = withAllWrites(table, guard);
-    if (owner.options().level().consistency() == Consistency.LEASED) {
-      all.trustLeases();
-    }
-    return hidden.map(all::asOf).orElse(all);
+    return unguarded(withAllWrites(table, guard), hidden);
   }
 
   private Transaction.View withAllWrites(TableSpec table, Guard guard) {
@@ -275,7 +319,7 @@ final class NodeStatement implements StoreStatement {
   private final class LeaderSnapshot implements Snapshot {
     @Override
     public Optional<HlcTimestamp> moment() {
-      return Optional.ofNullable(view).flatMap(Transaction.View::snapshot);
+      return hasView() ? view().snapshot() : Optional.empty();
     }
 
     @Override
@@ -321,7 +365,7 @@ final class NodeStatement implements StoreStatement {
 
     @Override
     public boolean pin(Supplier<Set<Region>> homes) {
-      if (attempts == null || view == null) {
+      if (attempts == null || !hasView()) {
         return true;
       }
       pinIn(Set.of());
@@ -332,6 +376,10 @@ final class NodeStatement implements StoreStatement {
     public void pinAll(boolean isLocal) {
       StoreContext context = owner.context;
       pinIn(isLocal ? Set.of(context.gateway().localRegion()) : context.transactionalHomes());
+    }
+
+    private boolean hasView() {
+      return owner.hasBegun() || hasRead();
     }
 
     private void pinIn(Set<Region> regions) {

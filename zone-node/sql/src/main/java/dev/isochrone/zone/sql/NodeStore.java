@@ -213,9 +213,12 @@ final class NodeStore implements Store {
     if (only.equals(Optional.of(context.node().self().id()))) {
       return Leaders.HERE;
     }
-    return only.isPresent() && isOn(FormatFeature.QUERIES_AT_LEADERS)
-        ? Leaders.ON_ONE_NODE
-        : Leaders.ELSEWHERE;
+    if (only.isEmpty() || !isOn(FormatFeature.QUERIES_AT_LEADERS)) {
+      return Leaders.ELSEWHERE;
+    }
+    return context.coordinator().directReads().areFollowersCurrent()
+        ? Leaders.FOLLOWED
+        : Leaders.ON_ONE_NODE;
   }
 
   @Override

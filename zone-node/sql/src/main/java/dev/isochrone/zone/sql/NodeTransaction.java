@@ -73,7 +73,7 @@ final class NodeTransaction implements StoreTransaction {
   private final LastResult<Directory, Boolean> hasNewTies =
       new LastResult<>(now -> HomeTies.haveChanged(begun().atBegin(), now));
 
-  private NodeStatement statement = new NodeStatement(this);
+  private NodeStatement statement;
   private Duration lockTimeout = Duration.ZERO;
   private Runnable checkCommitTimeout = () -> {};
   private Optional<Traffic> traffic = Optional.empty();
@@ -112,6 +112,7 @@ final class NodeTransaction implements StoreTransaction {
     this.plain = new PlainRows(context, waiter, seen);
     this.copies = new LocalCopies(context, plain, options);
     this.hasLockModes = FormatFeature.LOCK_MODES.isOn(context.node().formatLevel());
+    this.statement = new NodeStatement(this);
   }
 
   /** Continues a transaction that a caller of gRPC has begun. Returns the view of its reads. */
@@ -124,7 +125,7 @@ final class NodeTransaction implements StoreTransaction {
   private void use(Transaction transaction) {
     var locks = new NodeLocks(transaction, transactions, waiter, () -> lockTimeout);
     begun = new Begun(transaction, context.directory(), locks);
-    statement.takeSnapshot();
+    statement.onBegun();
   }
 
   boolean hasBegun() {
@@ -177,7 +178,8 @@ final class NodeTransaction implements StoreTransaction {
 
   /** Whether a get of one row can do without a snapshot. A search may go on after that get. */
   boolean takeOnlyGet(int keyCount) {
-    boolean isOnly = options.isOneRead() && keyCount == 1 && begun == null && !hasGot;
+    boolean isOnly =
+        options.isOneRead() && keyCount == 1 && begun == null && !hasGot && !statement.hasRead();
     hasGot = true;
     return isOnly;
   }

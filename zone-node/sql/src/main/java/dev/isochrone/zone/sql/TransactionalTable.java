@@ -1,12 +1,16 @@
 package dev.isochrone.zone.sql;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import com.google.common.collect.PeekingIterator;
 import com.google.common.collect.Streams;
+import com.google.common.primitives.Ints;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.scan.ScanRange;
@@ -18,6 +22,7 @@ import dev.isochrone.sql.store.RowScan.Order;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.store.StoreTransaction.Write;
+import dev.isochrone.zone.transaction.coordinator.DirectSnapshot;
 import dev.isochrone.zone.transaction.coordinator.OrderedScan;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
@@ -27,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +67,15 @@ final class TransactionalTable extends NodeTable {
     if (guard == Guard.PRESENCE) {
       return keepPresent(keys);
     }
-    return documents(
-        guard == Guard.LOCK ? lockAndRead(keys, RowLockMode.WRITE) : rows(keys, guard));
+    return owner
+        .statement()
+        .readDirectly(table, guard, snapshot -> snapshot.get(keys))
+        .orElseGet(
+            () ->
+                documents(
+                    guard == Guard.LOCK
+                        ? lockAndRead(keys, RowLockMode.WRITE)
+                        : rows(keys, guard)));
   }
 
   private static List<Optional<Document>> documents(List<Transaction.Row> rows) {
@@ -104,7 +117,56 @@ final class TransactionalTable extends NodeTable {
 
   @Override
   Iterator<Row> read(ScanRange range, Guard guard) {
-    Transaction.View view = owner.statement().view(table, guard);
+    return scanDirectly(
+            range, new Order(0, ScanDirection.ASCENDING, PagedRows.FIRST_PAGE_ROWS), guard)
+        .orElseGet(() -> scan(owner.statement().view(table, guard), range));
+  }
+
+  /** Reads the first page from this node's replica, and the others in a view if they are needed. */
+  private Optional<Iterator<Row>> scanDirectly(ScanRange range, Order order, Guard guard) {
+    NodeStatement statement = owner.statement();
+    owner.context.requireCurrent(table);
+    int rowsMax = Ints.constrainToRange(order.rowsExpected(), 1, PagedRows.FIRST_PAGE_ROWS);
+    DirectSnapshot.Page first =
+        statement
+            .readDirectly(
+                table, guard, snapshot -> snapshot.scan(table, range, order.direction(), rowsMax))
+            .orElse(null);
+    if (first == null) {
+      return Optional.empty();
+    }
+    owner.context.requireCurrent(table);
+    List<Row> rows = Lists.transform(first.rows(), TransactionalTable::toRow);
+    if (first.isLast()) {
+      return Optional.of(rows.iterator());
+    }
+    Supplier<Transaction.View> view = statement.viewLater();
+    Supplier<Iterator<Row>> rest = () -> scanAfter(rows, view.get(), range, order);
+    return Optional.of(
+        Iterators.concat(
+            Iterators.transform(List.of(rows::iterator, rest).iterator(), Supplier::get)));
+  }
+
+  /** Reads the range again, because no bound can name the chunk at which a page may end. */
+  private Iterator<Row> scanAfter(
+      List<Row> first, Transaction.View view, ScanRange range, Order order) {
+    var more =
+        new Order(
+            order.skipped(), order.direction(), Math.max(order.rowsExpected(), 4 * first.size()));
+    PeekingIterator<Row> all = Iterators.peekingIterator(scanInOrder(view, List.of(range), more));
+    while (!first.isEmpty()
+        && all.hasNext()
+        && order.comparator().compare(all.peek(), Iterables.getLast(first)) <= 0) {
+      all.next();
+    }
+    return all;
+  }
+
+  private static Row toRow(Transaction.Row row) {
+    return new Row(row.key(), row.document().orElseThrow());
+  }
+
+  private Iterator<Row> scan(Transaction.View view, ScanRange range) {
     Transaction transaction = transaction();
     return new PagedRows(
         (resume, rowsMax) ->
@@ -115,7 +177,12 @@ final class TransactionalTable extends NodeTable {
 
   @Override
   Iterator<Row> readInOrder(List<ScanRange> ranges, Order order, Guard guard) {
-    Transaction.View view = owner.statement().view(table, guard);
+    Optional<Iterator<Row>> direct =
+        ranges.size() == 1 ? scanDirectly(ranges.get(0), order, guard) : Optional.empty();
+    return direct.orElseGet(() -> scanInOrder(owner.statement().view(table, guard), ranges, order));
+  }
+
+  private Iterator<Row> scanInOrder(Transaction.View view, List<ScanRange> ranges, Order order) {
     var request =
         new OrderedScan.Request(
             table, ranges, order.skipped(), order.direction(), order.rowsExpected());
@@ -127,8 +194,7 @@ final class TransactionalTable extends NodeTable {
             return scan.hasEnded() ? endOfData() : await(view, scan::next).iterator();
           }
         };
-    return Iterators.transform(
-        Iterators.concat(pages), row -> new Row(row.key(), row.document().orElseThrow()));
+    return Iterators.transform(Iterators.concat(pages), TransactionalTable::toRow);
   }
 
   /** A wrong guess must not lead to another region, or to a row that the caller may not read. */

@@ -25,6 +25,7 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.replica.ClockRefusal;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.RowSealer;
+import dev.isochrone.zone.transaction.participant.DirectReads;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
 import dev.isochrone.zone.transaction.protocol.OpenTransaction;
@@ -61,6 +62,7 @@ public final class Coordinator {
   private final LocalNode self;
   private final Gateway gateway;
   private final Calls calls;
+  private final DirectReads directReads;
   private final HybridClock clock;
   private final Executor spills;
   private final TransactionMemory memory;
@@ -86,6 +88,7 @@ public final class Coordinator {
       LocalNode self,
       Gateway gateway,
       Calls calls,
+      DirectReads directReads,
       Executor spills,
       HybridClock clock,
       LongSupplier random,
@@ -93,6 +96,7 @@ public final class Coordinator {
     this.self = self;
     this.gateway = gateway;
     this.calls = calls;
+    this.directReads = directReads;
     this.clock = clock;
     this.spills = spills;
     this.memory = new TransactionMemory(bytesMax);
@@ -283,6 +287,10 @@ public final class Coordinator {
   /** The number of this node's transactions that have ended so. */
   public long count(Ending ending) {
     return endings.get(ending);
+  }
+
+  public DirectReads directReads() {
+    return directReads;
   }
 
   NewLeaders newLeaders() {

@@ -40,7 +40,9 @@ final class ReadSources {
   private final Calls calls;
   private final RoundTrips trips;
   private final ConcurrentMap<Origin, HlcTimestamp> promised;
-  private final int homeVersion;
+
+  /** That of the directory before its first read. */
+  private int homeVersion;
 
   /** By region, the time from which on its rows were as they were read. */
   private final SortedMap<Origin, HlcTimestamp> times = new TreeMap<>();
@@ -56,6 +58,12 @@ final class ReadSources {
     this.trips = trips;
     this.promised = promised;
     this.homeVersion = calls.routes().homeVersion();
+  }
+
+  /** Adds a read that may have preceded the transaction's begin. */
+  void add(Origin region, HlcTimestamp since, int homeVersionThen) {
+    homeVersion = Math.min(homeVersion, homeVersionThen);
+    add(region, since);
   }
 
   void add(Origin region, HlcTimestamp since) {

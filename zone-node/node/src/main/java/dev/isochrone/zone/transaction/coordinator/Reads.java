@@ -449,7 +449,25 @@ final class Reads {
     return cover(reply.since(), deadline);
   }
 
-  private void addPage(Origin region, Slot first, Call.Range covered, Reply.Rows page) {
+  /**
+   * Begins where a {@link DirectSnapshot} has ended, at the earliest time for which its reads hold.
+   * Add those next.
+   */
+  void continueAfter(Origin region, Reply.Rows ofLeader, HlcTimestamp since) {
+    timesOf(region).add(ofLeader.confirmed(), ofLeader.at());
+    snapshot = ofLeader.at().max(since);
+    latest = since;
+  }
+
+  void addRows(List<StoredKey> keys, Reply.Rows reply) {
+    keys.forEach(key -> rows.putIfAbsent(key, Optional.empty()));
+    reply.rows().forEach(row -> rows.put(row.key(), Optional.of(row.row().version())));
+    unlocked.addAll(keys);
+    count += keys.size();
+    bytes += (long) keys.size() * ROW_BYTES;
+  }
+
+  void addPage(Origin region, Slot first, Call.Range covered, Reply.Rows page) {
     if (hasRoomFor(Math.max(1, page.rows().size()))) {
       addRange(region, first, covered, RowDigests.of(page.rows()));
     }

@@ -720,6 +720,10 @@ public final class Transaction {
     return new Staging(this, statements, trips);
   }
 
+  Reads reads() {
+    return reads;
+  }
+
   HeldLocks locks() {
     return locks;
   }

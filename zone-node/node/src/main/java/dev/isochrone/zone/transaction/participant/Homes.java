@@ -34,12 +34,19 @@ public record Homes(LocalNode self, Gateway gateway) {
   /** Locates a row, and refuses it unless the leader has its newest version. */
   public LocatedRow admit(StoredKey key, PartitionReplica leader) throws RefusedException {
     LocatedRow row = routes().locate(key, gateway.localRegion());
-    if (!row.home().region().equals(gateway.localRegion())) {
-      throw Refusals.OTHER_DIRECTORY.asException();
-    }
-    Checks.require(OwnSlots.checkCopied(leader, key));
-    Checks.require(checkHome(row, leader));
+    Checks.require(checkLeading(leader).or(() -> check(row, leader)));
     return row;
+  }
+
+  /** Refuses a row unless the replica has all its versions up to the time that it has closed. */
+  Optional<Refusal> check(LocatedRow row, PartitionReplica replica) {
+    return row.home().region().equals(gateway.localRegion())
+        ? OwnSlots.checkCopied(replica, row.place().key()).or(() -> checkHome(row, replica))
+        : Optional.of(Refusals.OTHER_DIRECTORY);
+  }
+
+  private static Optional<Refusal> checkLeading(PartitionReplica leader) {
+    return leader.isReadyForWrites() ? Optional.empty() : Optional.of(Refusals.OTHER_DIRECTORY);
   }
 
   /** The same for the rows of a command, which must have been routed to this very home. */
@@ -62,7 +69,7 @@ public record Homes(LocalNode self, Gateway gateway) {
     if (!routes.homes().equals(range.homes())) {
       throw Refusals.OTHER_DIRECTORY.asException();
     }
-    Checks.require(OwnSlots.checkBegun(leader));
+    Checks.require(OwnSlots.checkBegun(leader).or(() -> checkLeading(leader)));
     TableSpec table = routes.table(range.keys().tableId());
     for (Home home : TableHomes.of(routes.directory(), table)) {
       if (home.region().equals(gateway.localRegion())) {
@@ -85,8 +92,7 @@ public record Homes(LocalNode self, Gateway gateway) {
       return Optional.of(Refusals.TABLE_GONE); // Its successor may have other rows by now.
     } else if (row.directory().departure(gateway.localRegion()).isPresent()) {
       return Optional.of(DepartureRefusals.HOME_MOVING);
-    } else if (!leader.isReadyForWrites()
-        || DepartingHomes.mayLackRows(row.table(), row.directory(), leader)) {
+    } else if (DepartingHomes.mayLackRows(row.table(), row.directory(), leader)) {
       return Optional.of(Refusals.OTHER_DIRECTORY);
     }
     return leader

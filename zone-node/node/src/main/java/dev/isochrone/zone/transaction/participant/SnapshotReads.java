@@ -75,15 +75,15 @@ public record SnapshotReads(
    */
   public record View(HlcTimestamp at, HlcTimestamp floor, Confirmed confirmed) {
 
-    Reply reply(List<KeyedRow> rows) {
+    Reply.Rows reply(List<KeyedRow> rows) {
       return reply(new Page(rows, Optional.empty(), HlcTimestamp.MIN));
     }
 
-    private Reply reply(Page page) {
-      HlcTimestamp since =
-          page.rows().stream()
-              .map(each -> each.row().time())
-              .reduce(floor.max(page.lastDeletion()), HlcTimestamp::max);
+    Reply.Rows reply(Page page) {
+      HlcTimestamp since = floor.max(page.lastDeletion());
+      for (KeyedRow each : page.rows()) {
+        since = since.max(each.row().time());
+      }
       return new Reply.Rows(at, since, confirmed, page.rows(), page.cutAfter());
     }
   }
@@ -93,8 +93,7 @@ public record SnapshotReads(
    *
    * @param lastDeletion covers the tombstones that the page leaves out
    */
-  private record Page(
-      List<KeyedRow> rows, Optional<StoredKey> cutAfter, HlcTimestamp lastDeletion) {}
+  record Page(List<KeyedRow> rows, Optional<StoredKey> cutAfter, HlcTimestamp lastDeletion) {}
 
   /** Reads ranges through cursors. */
   @FunctionalInterface
@@ -182,9 +181,11 @@ public record SnapshotReads(
 
   /** A promise in the leader's memory would not bind the next leader. */
   private Step<Step.Ok> close(PartitionReplica leader, HlcTimestamp at) {
-    return at.isAfter(leader.metadata().time().closed()) && !isClosedInLog(leader, at)
-        ? mark(leader, at)
-        : Step.OK;
+    return isClosed(leader, at) ? Step.OK : mark(leader, at);
+  }
+
+  boolean isClosed(PartitionReplica replica, HlcTimestamp at) {
+    return !at.isAfter(replica.metadata().time().closed()) || isClosedInLog(replica, at);
   }
 
   private boolean isClosedInLog(PartitionReplica leader, HlcTimestamp at) {
@@ -251,6 +252,22 @@ public record SnapshotReads(
     ranges.forEach(range -> writers.addAll(open.writing(range.keys())));
     writers.removeIf(writer -> writer.at().isAfter(view.at()));
     return Step.unless(leader.awaitDecided(writers)).map(any -> view);
+  }
+
+  /**
+   * The time since which a replica's history can answer for a table, if it can for this closed
+   * time. Empty if {@link #awaitReadable} would raise that time.
+   */
+  Optional<HlcTimestamp> findFloor(PartitionReplica replica, int table, HlcTimestamp at)
+      throws RefusedException {
+    Visibility visibility = visibility(replica, table);
+    HlcTimestamp floor =
+        afterCuts(at).max(floor(replica, table, at)).max(visibility.lastPatchUpTo(at));
+    return floor.isAfter(at)
+            || afterArrival(replica.arrivals(), table, at, Covers.PARTITION).isAfter(at)
+            || afterPatch(replica, visibility, at).isAfter(at)
+        ? Optional.empty()
+        : Optional.of(floor);
   }
 
   private Visibility visibility(PartitionReplica leader, int tableId) throws RefusedException {
@@ -340,7 +357,7 @@ public record SnapshotReads(
     return onDiskThread(() -> Step.done(view.reply(rows(leader, keys, times))));
   }
 
-  private List<KeyedRow> rows(
+  List<KeyedRow> rows(
       PartitionReplica leader, List<StoredKey> keys, IntFunction<HlcTimestamp> times)
       throws RefusedException {
     Routes routes = homes.routes();
@@ -462,7 +479,7 @@ public record SnapshotReads(
         : EXAMINED_MAX;
   }
 
-  private static Page page(RowCursor cursor, Call.Scan scan) throws RefusedException {
+  static Page page(RowCursor cursor, Call.Scan scan) throws RefusedException {
     List<KeyedRow> rows = new ArrayList<>();
     long bytes = 0;
     for (int examined = 0, live = 0;

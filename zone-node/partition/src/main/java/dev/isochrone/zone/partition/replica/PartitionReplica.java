@@ -532,13 +532,13 @@ public final class PartitionReplica implements Replica, AutoCloseable {
    */
   public CompletableFuture<Optional<Refusal>> awaitDecided(
       List<OpenTransactions.Prepared> prepares) {
-    OpenTransactions open = transactions();
-    return stateMachine
-        .lockWaits()
-        .await(
-            () ->
-                !stateMachine.jointChecks().isBehind()
-                    && open.areDecided(prepares, metadata().time().last()));
+    return stateMachine.lockWaits().await(() -> areDecided(prepares));
+  }
+
+  /** Whether {@link #awaitDecided} would not wait. */
+  public boolean areDecided(List<OpenTransactions.Prepared> prepares) {
+    return !stateMachine.jointChecks().isBehind()
+        && transactions().areDecided(prepares, metadata().time().last());
   }
 
   /**

@@ -1,0 +1,158 @@
+package dev.isochrone.zone.transaction.participant;
+
+import com.google.common.collect.Iterables;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.refusal.Checks;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.partition.transaction.OpenTransactions;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.scan.RowCursor;
+import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.transaction.protocol.Call;
+import dev.isochrone.zone.transaction.protocol.Confirmed;
+import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+
+/**
+ * Reads rows of this region from this node's replicas, on the caller's thread. The time must come
+ * from their leader; a follower will do once it has closed that time.
+ *
+ * <p>These are the steps of {@link SnapshotReads} without any wait. Where those would wait, log an
+ * entry, raise the time or refuse, the answer here is empty. Thread-safe; blocks on the disk.
+ */
+public final class DirectReads {
+  /** After a follower has lacked a write, it probably lacks the next ones too. */
+  private static final Duration LAG_PAUSE = Duration.ofMillis(100);
+
+  private final SnapshotReads reads;
+  private final LongAdder rowGets;
+  private final LongAdder scans;
+  private volatile TimeLimit lagPause;
+
+  /** Adds its work to the counters. */
+  public DirectReads(SnapshotReads reads, LongAdder rowGets, LongAdder scans) {
+    this.reads = reads;
+    this.rowGets = rowGets;
+    this.scans = scans;
+    this.lagPause = TimeLimit.in(Duration.ZERO, reads.homes().gateway().ticker());
+  }
+
+  /** Whether this node's followers have kept up with their leaders lately. */
+  public boolean areFollowersCurrent() {
+    return lagPause.isExpired();
+  }
+
+  /** Whether it is worth asking the leader of a partition for a time. */
+  public boolean mayRead(int partition) {
+    return reads
+        .replicas()
+        .find(partition)
+        .filter(own -> own.isLeader() || areFollowersCurrent())
+        .isPresent();
+  }
+
+  /**
+   * The time at which to read after a leader's answer. On a quiet log, history may no longer reach
+   * back to the last write, so this is the latest time that all its partitions have closed.
+   */
+  public HlcTimestamp timeAfter(Reply.Rows ofLeader) {
+    HlcTimestamp closed = HlcTimestamp.MAX;
+    for (int partition : ofLeader.confirmed().partitions()) {
+      closed =
+          closed.min(
+              reads
+                  .replicas()
+                  .find(partition)
+                  .map(own -> own.metadata().time().closed())
+                  .orElse(HlcTimestamp.MIN));
+    }
+    return closed.equals(HlcTimestamp.MAX) ? ofLeader.at() : closed.max(ofLeader.at());
+  }
+
+  /** Reads rows that share their table, home and partition. */
+  public Optional<Reply.Rows> get(LocatedRow first, List<StoredKey> keys, HlcTimestamp at) {
+    return read(
+        first,
+        at,
+        open -> Iterables.concat(Iterables.transform(keys, open::writing)),
+        (replica, view) -> {
+          rowGets.add(keys.size());
+          return view.reply(reads.rows(replica, keys, reads.storedAt(at)));
+        });
+  }
+
+  /** Reads the first rows of a range within the partition key of a row. */
+  public Optional<Reply.Rows> scan(LocatedRow any, Call.Scan scan) {
+    StoredKeyRange keys = scan.range().keys();
+    HlcTimestamp at = scan.moment().at();
+    return read(
+        any,
+        at,
+        open -> open.writing(keys),
+        (replica, view) -> {
+          scans.increment();
+          try (StoreSnapshot snapshot = replica.store().snapshot()) {
+            Checks.require(OwnSlots.check(snapshot.metadata(), keys));
+            var source =
+                new RowCursor.Source(
+                    snapshot,
+                    replica.store().history(),
+                    reads.storedAt(at),
+                    /* showsTombstones= */ false);
+            return view.reply(
+                SnapshotReads.page(
+                    new RowCursor(source, keys, scan.direction(), key -> true), scan));
+          }
+        });
+  }
+
+  @FunctionalInterface
+  private interface Read {
+    Reply.Rows from(PartitionReplica replica, SnapshotReads.View view) throws RefusedException;
+  }
+
+  private Optional<Reply.Rows> read(
+      LocatedRow row,
+      HlcTimestamp at,
+      Function<OpenTransactions, Iterable<OpenTransactions.Prepared>> writers,
+      Read read) {
+    PartitionReplica replica = reads.replicas().find(row.partition().id()).orElse(null);
+    if (replica == null
+        || !isClosed(replica, at)
+        || reads.homes().check(row, replica).isPresent()) {
+      return Optional.empty();
+    }
+    try {
+      Optional<HlcTimestamp> floor = reads.findFloor(replica, row.table().id(), at);
+      if (floor.isEmpty()
+          || Iterables.any(writers.apply(replica.transactions()), each -> !each.at().isAfter(at))
+          || !replica.areDecided(List.of())) {
+        return Optional.empty();
+      }
+      Reply.Rows rows = read.from(replica, new SnapshotReads.View(at, floor.get(), Confirmed.NONE));
+      Checks.require(reads.homes().checkFence(new Routes(row.directory())));
+      return Optional.of(rows);
+    } catch (RefusedException | StoreException e) {
+      return Optional.empty(); // The leader meets the same, and knows what to do.
+    }
+  }
+
+  private boolean isClosed(PartitionReplica replica, HlcTimestamp at) {
+    boolean isClosed = reads.isClosed(replica, at);
+    if (!isClosed && !replica.isLeader()) {
+      lagPause = TimeLimit.in(LAG_PAUSE, lagPause.ticker());
+    }
+    return isClosed;
+  }
+}
