@@ -196,6 +196,9 @@ public enum FormatFeature {
   /** One log entry commits a transaction in several partitions of that log. */
   JOINT_WRITES(5),
 
+  /** DDL holds an unused table at its partitions, instead of closing it in the directory. */
+  HELD_TABLES(5),
+
   /** A short query travels to the node that leads its partitions, among the calls to that node. */
   QUERIES_AT_LEADERS(5);
 

@@ -96,6 +96,11 @@ public record SqlTables(Collection<TableSpec> all) {
     return DIGEST.of(all);
   }
 
+  /** The same for a change that relies on a home version, too. */
+  public long digestAt(int homeVersion) {
+    return digest() + Murmur3.of(new ByteWriter().u32(homeVersion).toBytes()).high();
+  }
+
   private static long digest(TableSpec table) {
     ByteWriter out = new ByteWriter().u32(table.id());
     return Murmur3.of(out.u32(table.versions().schema()).u32(table.versions().rule()).toBytes())

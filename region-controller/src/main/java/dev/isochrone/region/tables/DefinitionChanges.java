@@ -56,7 +56,9 @@ final class DefinitionChanges {
       return CommandResult.done(state);
     }
     try {
-      Checks.require(checkBasis(state, command.basis()));
+      if (command.basis() != state.sqlTables().digestAt(state.homes().versions().current())) {
+        Checks.require(checkBasis(state, command.basis()));
+      }
       return CommandResult.done(
           define()
               .change(

@@ -2,6 +2,7 @@ package dev.isochrone.region.tables;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.CommandResult;
 import dev.isochrone.region.directory.GlobalDirectoryCommand;
@@ -12,7 +13,8 @@ import java.util.Optional;
 /**
  * A DDL statement: creates, changes and drops tables at once. A repetition changes nothing.
  *
- * @param basis refused unless this is the {@linkplain SqlTables#digest digest} of the tables
+ * @param basis refused unless this is the {@linkplain SqlTables#digest digest} of the tables, or
+ *     their digest {@linkplain SqlTables#digestAt at} the present home version
  * @param created their ids and versions are ignored, and before format level 4 their first ids
  * @param changed by their ids; only their names, columns and attributes count. A dropped table
  *     among them is undropped

@@ -17,6 +17,7 @@ import dev.isochrone.zone.routing.RequestForwarder;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.CallCodec;
 import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
 import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -141,6 +142,11 @@ final class TransactionNetwork implements TransactionEnvironment {
   @Override
   public CompletableFuture<Outcome<Ruling.Answer>> dropRuling(TransactionId id) {
     return askControllers(new RulingCommand.Drop(id));
+  }
+
+  @Override
+  public CompletableFuture<Outcome<Step.Ok>> raiseHomeVersion(TransactionId id) {
+    throw new AssertionError("only DDL holds tables");
   }
 
   private CompletableFuture<Outcome<Ruling.Answer>> askControllers(RulingCommand command) {

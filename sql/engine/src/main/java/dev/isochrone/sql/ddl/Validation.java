@@ -124,6 +124,9 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     Context context = view.context();
     Table current = view.current(table);
     Part stored = get(view);
+    if (!(stored instanceof Part.ForeignKey) && holdIfUnused(editor, current)) {
+      return;
+    }
     closeIfPrivate(editor, current, current);
     if (stored instanceof Part.Check check) {
       RowExpression condition = RowChecks.bind(editor.library(), context, current, check);
@@ -173,6 +176,18 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   /** Whether smaller batches may succeed. */
   private static boolean canDivide(SqlException e, List<Key> batch) {
     return isConflict(e) || (e.state() == SqlState.PROGRAM_LIMIT_EXCEEDED && batch.size() > 1);
+  }
+
+  /** Only for a statement that commits at once, because a hold ends after seconds. */
+  private static boolean holdIfUnused(Editor editor, Table table) {
+    return editor
+            .transaction()
+            .filter(
+                open ->
+                    open.stored().options().isSingleStatement()
+                        && !open.table(table.spec()).isDependency())
+            .isPresent()
+        && editor.context().workspace().holdIfUnused(table);
   }
 
   private static void closeIfPrivate(Editor editor, Table owner, Table read) {

@@ -34,6 +34,12 @@ public interface StagedCommit {
   /** Returns when no other transaction can change the rows or definitions of these tables. */
   void close(List<TableSpec> tables);
 
+  /**
+   * Keeps a table empty until the commit, if it has never had rows. That is cheaper than {@link
+   * #close}, which must follow if this returns false.
+   */
+  boolean holdIfUnused(TableSpec table);
+
   /** Takes back a {@link #close}, before the upload. */
   void reopen(List<TableSpec> tables);
 

@@ -338,6 +338,16 @@ public final class Workspace {
     return !open.isEmpty();
   }
 
+  /** Keeps an edited table empty without closing it. Returns false unless it has never had rows. */
+  public boolean holdIfUnused(Table table) {
+    return store.isOn(FormatFeature.HELD_TABLES)
+        && definitions().isEdited(table.spec())
+        && overlayOf(table.spec()).isEmpty()
+        && isLockable(table.spec())
+        && !Border.divides(table.spec())
+        && staged().holdIfUnused(table.spec());
+  }
+
   /** The error for work that needs all rows of a multi-master table. */
   public static SqlException notClosable(Table table) {
     return SqlState.FEATURE_NOT_SUPPORTED

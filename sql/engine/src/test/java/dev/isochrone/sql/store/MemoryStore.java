@@ -665,6 +665,11 @@ public final class MemoryStore implements Store {
     }
 
     @Override
+    public boolean holdIfUnused(TableSpec table) {
+      return false;
+    }
+
+    @Override
     public void close(List<TableSpec> wanted) {
       onStep();
       synchronized (MemoryStore.this) {

@@ -84,6 +84,7 @@ import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.CallCodec;
 import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
 import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -414,6 +415,12 @@ final class TwoBanks implements AutoCloseable {
     @Override
     public CompletableFuture<Outcome<Ruling.Answer>> dropRuling(TransactionId id) {
       return askControllers(id, () -> drops += rulings.remove(id) == null ? 0 : 1);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<Step.Ok>> raiseHomeVersion(TransactionId id) {
+      controllers.accept(this, TwoBanks.this::raiseHomeVersion);
+      return Step.OK.future();
     }
 
     private CompletableFuture<Outcome<Ruling.Answer>> askControllers(

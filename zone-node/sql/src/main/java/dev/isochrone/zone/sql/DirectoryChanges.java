@@ -8,6 +8,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.store.TableChange;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The changes of the directory that DDL needs. Calls block, and throw {@code SqlException}. */
 public interface DirectoryChanges {
@@ -85,4 +86,10 @@ public interface DirectoryChanges {
    * a load or staged commit is in the way.
    */
   void change(TableChange change, Waiter waiter);
+
+  /**
+   * The same if some of its tables are held, and so need no fence. Fails with {@code
+   * CONDITION_FAILED} unless the directory still has the home version of these holds.
+   */
+  void changeHeld(TableChange change, Set<Integer> held, int homeVersion, Waiter waiter);
 }

@@ -38,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -73,6 +74,13 @@ final class NodeCommit implements StagedCommit {
   /** The hidden tables that get all rows of a table, by the ids that the transaction uses. */
   private final Map<Integer, TableSpec> filled = new HashMap<>();
 
+  /**
+   * The tables that are empty for as long as the directory has the home version {@link #heldAt}.
+   */
+  private final List<TableSpec> held = new ArrayList<>();
+
+  private int heldAt = Integer.MAX_VALUE;
+  private boolean hasTriedHolds;
   private final Map<DomainName, ResidencyDomain> domainsAtBegin;
   private DirectoryChanges.@Nullable Commit steps;
   private boolean hasBegunToApply;
@@ -115,6 +123,35 @@ final class NodeCommit implements StagedCommit {
     tables.forEach(table -> grants.close(stored(table)));
     tables.forEach(this::requireHomesPresent);
     closed.repeat(() -> obstaclesAmong(tables), waiter, () -> steps().close(tables));
+  }
+
+  @Override
+  public boolean holdIfUnused(TableSpec table) {
+    if (Iterables.any(held, each -> each.id() == table.id())) {
+      return true;
+    } else if (steps != null) {
+      return false;
+    }
+    grants.close(stored(table));
+    Optional<Integer> homeVersion =
+        waiter.await(context.coordinator().holdUnused(table.id(), waiter.deadline())).toOptional();
+    homeVersion.ifPresent(
+        version -> {
+          held.add(table);
+          heldAt = Math.min(heldAt, version);
+        });
+    return homeVersion.isPresent();
+  }
+
+  /** Any step of a commit raises the home version, which ends its holds. */
+  private void closeHeld() {
+    close(held);
+    for (TableSpec table : held) {
+      if (context.scanClosed(stored(table), waiter).hasNext()) {
+        throw SqlErrors.of(Refusals.conflict(table.label() + " has got rows despite its lock"));
+      }
+    }
+    held.clear();
   }
 
   /** The homes are those that the table will have after the commit. */
@@ -396,6 +433,13 @@ final class NodeCommit implements StagedCommit {
   }
 
   private boolean decide(TableChange change) {
+    if (!held.isEmpty() && steps == null && !hasTriedHolds) {
+      hasTriedHolds = true;
+      changes.changeHeld(change, Set.copyOf(Lists.transform(held, TableSpec::id)), heldAt, waiter);
+      return true;
+    } else if (!held.isEmpty()) {
+      closeHeld();
+    }
     if (steps != null) {
       return steps.commit(change, this::applyPatches);
     }

@@ -152,6 +152,33 @@ public final class Coordinator {
             });
   }
 
+  /**
+   * Holds a table in all its homes if it has never had rows, and returns the home version up to
+   * which it stays so. After a refusal, some partitions may hold it too.
+   */
+  public CompletableFuture<Outcome<Integer>> holdUnused(int tableId, TimeLimit deadline) {
+    Routes routes = calls.routes();
+    RoundTrips trips = new RoundTrips(calls);
+    return Step.of(newId())
+        .then(
+            id -> {
+              Call hold = new Call.Hold(id, tableId, routes.homes());
+              return routes.hasMoves(tableId)
+                  ? Step.refused(Refusals.RANGE_MOVED)
+                  : trips.together(
+                      routes.directory().homes(routes.table(tableId)).stream()
+                          .map(
+                              home ->
+                                  new RegionSurvey(calls, trips)
+                                      .askEach(
+                                          routes.region(home).origin(),
+                                          hold,
+                                          calls.attempt(deadline))));
+            })
+        .map(any -> routes.homeVersion())
+        .future();
+  }
+
   /** Draws values of a sequence at the leader of its counter. */
   public CompletableFuture<Outcome<ValuePool.Drawn>> draw(
       PlacedKey counter, ValuePool.Draw draw, TimeLimit deadline) {

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.transaction.grpc;
 
 import com.google.protobuf.ByteString;
+import dev.isochrone.api.internal.v1.DefinitionsGrpc;
 import dev.isochrone.api.internal.v1.DropRulingRequest;
 import dev.isochrone.api.internal.v1.ParticipantCall;
 import dev.isochrone.api.internal.v1.ParticipantReply;
@@ -8,6 +9,8 @@ import dev.isochrone.api.internal.v1.ParticipantsGrpc;
 import dev.isochrone.api.internal.v1.ProposeRulingRequest;
 import dev.isochrone.api.internal.v1.RulingAnswer;
 import dev.isochrone.api.internal.v1.RulingsGrpc;
+import dev.isochrone.api.internal.v1.StepCommitAnswer;
+import dev.isochrone.api.internal.v1.StepCommitRequest;
 import dev.isochrone.api.v1.Operation;
 import dev.isochrone.api.v1.OperationAnswer;
 import dev.isochrone.api.v1.Operations;
@@ -39,6 +42,7 @@ import dev.isochrone.zone.routing.RequestForwarder;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.CallCodec;
 import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Step;
 import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import io.grpc.Channel;
 import io.grpc.Context;
@@ -59,6 +63,7 @@ import java.util.function.Consumer;
 /** The network, timer and threads of a node's transactions. */
 final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
+  private static final String WITHOUT_CONTROLLERS = "this cluster has no controllers";
   private static final Refusal STOPPING =
       Refusal.later(RefusalCode.NOT_READY, "this server is stopping", Duration.ZERO);
 
@@ -209,10 +214,31 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
             .build());
   }
 
+  /** A staged commit begins with a fence. If its rollback gets lost, the controllers end it. */
+  @Override
+  public CompletableFuture<Outcome<Step.Ok>> raiseHomeVersion(TransactionId id) {
+    StepCommitRequest commit =
+        StepCommitRequest.newBuilder()
+            .setClusterId(node.cluster().hex())
+            .setCommit("end of hold " + id)
+            .build();
+    return step(commit.toBuilder().setStage(StepCommitRequest.Stage.newBuilder().setStep(1)))
+        .then(any -> step(commit.toBuilder().setRollBack(true)))
+        .then(any -> Step.OK)
+        .future();
+  }
+
+  private Step<StepCommitAnswer> step(StepCommitRequest.Builder request) {
+    return new Step<>(
+        node.controllers()
+            .callLeader(
+                DefinitionsGrpc.getStepCommitMethod(), request.build(), WITHOUT_CONTROLLERS));
+  }
+
   private <Q> CompletableFuture<Outcome<Ruling.Answer>> askControllers(
       MethodDescriptor<Q, RulingAnswer> method, Q request) {
     return node.controllers()
-        .callLeader(method, request, "this cluster has no controllers")
+        .callLeader(method, request, WITHOUT_CONTROLLERS)
         .thenApply(outcome -> outcome.map(GrpcEnvironment::fromProto));
   }
 

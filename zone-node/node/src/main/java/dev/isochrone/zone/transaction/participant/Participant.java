@@ -72,6 +72,7 @@ public final class Participant {
   private final LockQueue locks;
   private final LockCalls lockCalls;
   private final OnePhaseCalls onePhaseCalls;
+  private final HoldCalls holdCalls;
   private final BulkCalls bulkCalls;
   private final SequenceCalls sequenceCalls;
 
@@ -92,6 +93,7 @@ public final class Participant {
     this.lockCalls = new LockCalls(homes, locks, recovery, reads, environment);
     this.onePhaseCalls =
         new OnePhaseCalls(homes, replicas, clock, lockCalls, environment.disk(), new JointWrites());
+    this.holdCalls = new HoldCalls(homes, environment.disk());
     this.bulkCalls = new BulkCalls(homes, environment);
     this.standbysBy =
         new LastResult<>(
@@ -147,6 +149,8 @@ public final class Participant {
     } else if (call instanceof Call.Prepare prepare) {
       return awaitReads(leader, prepare.awaited(), deadline)
           .then(any -> prepare(leader, prepare, deadline));
+    } else if (call instanceof Call.Hold hold) {
+      return holdCalls.serve(leader, hold, deadline);
     } else if (call instanceof Call.Intend intend) {
       return logged(leader.prepare(intend.command(), deadline)).map(any -> DONE);
     } else if (call instanceof Call.AwaitStandbys await) {

@@ -33,6 +33,7 @@ public sealed interface Call {
         || this instanceof Joint
         || this instanceof Bulk
         || this instanceof Prepare
+        || this instanceof Hold
         || this instanceof Intend
         || this instanceof Conclude
         || this instanceof Delegate;
@@ -262,6 +263,12 @@ public sealed interface Call {
       Map<StoredKey, HlcTimestamp> unchecked,
       HlcTimestamp awaited)
       implements Call {}
+
+  /**
+   * Logs a {@linkplain TransactionCommand.Prepare#hold hold} on a table of which the partition
+   * stores nothing, not even a deletion. Answers with a {@link Reply.Rows} that names its slots.
+   */
+  record Hold(TransactionId id, int tableId, HomesVersion homes) implements Call {}
 
   /** Logs an intent at a standby. Answers with {@link Reply.Done}. */
   record Intend(TransactionCommand.Intent command) implements Call {}

@@ -60,6 +60,8 @@ public final class CallCodec {
       writeLast(out, write.after());
     } else if (call instanceof Call.Joint joint) {
       joint.owner().write(out.u8(34)).raw(joint.command().encode()).hlc(joint.after());
+    } else if (call instanceof Call.Hold hold) {
+      hold.homes().write(hold.id().write(out.u8(35)).u32(hold.tableId()));
     } else if (call instanceof Call.Bulk bulk) {
       bulk.block().write(bulk.homes().write(out.u8(21).string(bulk.commit())));
     } else if (call instanceof Call.Prepare prepare) {
@@ -150,6 +152,9 @@ public final class CallCodec {
           case 33 -> new Call.Query(in.bytes());
           case 34 ->
               new Call.Joint(TransactionId.read(in), command(in, JointWrite.class), in.hlc());
+          case 35 ->
+              new Call.Hold(
+                  TransactionId.read(in), in.nonNegativeInt("table"), HomesVersion.read(in));
           default ->
               throw new FormatException(
                   FormatException.Problem.NEWER_FORMAT, "call of kind " + kind);

@@ -128,6 +128,11 @@ public final class Calls {
         .orElseGet(() -> Step.refused(Refusals.OTHER_DIRECTORY));
   }
 
+  /** See {@link TransactionEnvironment#raiseHomeVersion}. */
+  public Step<Step.Ok> raiseHomeVersion(TransactionId id) {
+    return new Step<>(environment.raiseHomeVersion(id));
+  }
+
   /** Ends when a refused call is worth another attempt. */
   public Step<Step.Ok> pauseAfter(Refusal refusal) {
     return new Step<>(

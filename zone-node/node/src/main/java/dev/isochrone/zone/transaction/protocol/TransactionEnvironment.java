@@ -29,6 +29,11 @@ public interface TransactionEnvironment {
 
   CompletableFuture<Outcome<Ruling.Answer>> dropRuling(TransactionId id);
 
+  /**
+   * Has the global directory take a later home version, for the sake of this transaction's holds.
+   */
+  CompletableFuture<Outcome<Step.Ok>> raiseHomeVersion(TransactionId id);
+
   /** Whether a region has been silent for so long that calls to its leaders are refused. */
   default boolean isAway(Region region) {
     return false;

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  *   a prepare at the primary   the coordinator  aborts it in the same cases, and after a minute
  *   the same with a verdict    the deputy       follows its answer
  *   any other prepare          the primary      follows the verdict
+ *   a hold                     the directory    raises the home version after two seconds
  *   a verdict                  the others       forgets it once none can need it
  *   an intent                  the primary      forgets it once that knows no verdict
  *   a promise                  the primary      releases it in the same case
@@ -241,7 +242,12 @@ public final class Recovery {
   private Step<?> settle(
       OriginPartition own, TransactionCommand.Prepare prepare, boolean hasPromised, Watch watch) {
     TransactionId id = prepare.id();
-    if (!prepare.deciders().primary().equals(own)) {
+    if (prepare.isHold()) {
+      boolean isStuck =
+          watch.silenceLimit.isExpired()
+              && calls.routes().homeVersion() <= prepare.deciders().homeVersion();
+      return isStuck ? calls.raiseHomeVersion(id) : Step.OK;
+    } else if (!prepare.deciders().primary().equals(own)) {
       return verdicts
           .ask(own, prepare, hasPromised || watch.doubtLimit.isExpired())
           .then(verdict -> follow(own, id, verdict));

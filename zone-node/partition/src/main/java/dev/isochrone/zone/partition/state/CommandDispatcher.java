@@ -142,6 +142,9 @@ final class CommandDispatcher implements StateView {
       results.add(dispatch(command));
       commandAt = command.usesTimestamp() ? commandAt.next() : commandAt; // Also if refused.
     }
+    if (freeze().homeVersion() != before.parts().freeze().homeVersion()) {
+      transactions.endHolds();
+    }
     HlcTimestamp resolved = open.resolved(closed);
     appender.resolveAtMost(resolved);
     boolean hasOutboxChanges = appender.endEntry();

@@ -245,8 +245,12 @@ public final class OpenTransactions {
 
   /** The latest time up to this one below which no prepared transaction can commit. */
   public HlcTimestamp resolved(HlcTimestamp closed) {
-    Map.Entry<HlcTimestamp, Prepared> oldest = byTime.firstEntry();
-    return oldest == null ? closed : closed.min(new HlcTimestamp(oldest.getKey().packed() - 1));
+    for (Prepared oldest : byTime.values()) {
+      if (!oldest.command().isHold()) {
+        return closed.min(new HlcTimestamp(oldest.at().packed() - 1));
+      }
+    }
+    return closed;
   }
 
   void add(Prepared prepared) {

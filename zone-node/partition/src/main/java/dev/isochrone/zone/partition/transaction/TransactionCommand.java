@@ -1,5 +1,7 @@
 package dev.isochrone.zone.partition.transaction;
 
+import static dev.isochrone.zone.store.record.LockKeyspace.FIRST_INTENT;
+
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -28,6 +30,7 @@ import java.util.Optional;
  * <pre>
  *   state      where            entered by  left by
  *   prepared   any participant  PREPARE     DECIDE; COMMIT, unless a deputy must commit first
+ *   held       any partition    PREPARE     FREEZE HOMES; see {@link Prepare#hold}
  *   committed  primary, deputy  COMMIT      FORGET, once no participant or heir can need it
  *   intended   standby          INTENT      FORGET
  *   promised   primary, deputy  PROMISE     RELEASE, once the primary has ended the transaction
@@ -82,9 +85,25 @@ public sealed interface TransactionCommand extends Command {
       implements Part {
     private static final CommandKind KIND = new CommandKind(10, "prepare", Prepare::read);
 
+    /** No transaction has so many parts. */
+    private static final int HOLD = FIRST_INTENT - 1;
+
     public Prepare {
       mutations = List.copyOf(mutations);
       ranges = List.copyOf(ranges);
+    }
+
+    /**
+     * A <b>hold</b> keeps all writers from a table until the log freezes a later home version.
+     * Nothing else ends it. It needs {@code HELD_TABLES}.
+     */
+    public static Prepare hold(TransactionId id, OriginPartition self, LockedRange table) {
+      var alone = new Deciders(self, Optional.empty(), table.homeVersion(), /* canAppeal= */ false);
+      return new Prepare(id, HOLD, alone, List.of(), List.of(table));
+    }
+
+    public boolean isHold() {
+      return part == HOLD;
     }
 
     @Override

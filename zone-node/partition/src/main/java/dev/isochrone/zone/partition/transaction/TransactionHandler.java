@@ -211,6 +211,18 @@ public final class TransactionHandler {
         : end(decide.id(), decide.committedAt());
   }
 
+  /** Ends the holds whose home version the log has left. */
+  public void endHolds() {
+    for (OpenTransactions.Prepared each : open.prepares()) {
+      if (each.command().isHold()
+          && each.command().deciders().homeVersion() < state.freeze().homeVersion()) {
+        remove(each.id(), each.command().part());
+        open.remove(
+            each.id(), new OpenTransactions.Decision(/* isCommitted= */ false, state.entryAt()));
+      }
+    }
+  }
+
   ApplyResult promise(TransactionCommand.Promise promise) {
     if (state.identity().isEmpty()) {
       return ApplyResult.notInitialized();

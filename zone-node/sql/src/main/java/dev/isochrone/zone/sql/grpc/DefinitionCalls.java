@@ -21,6 +21,7 @@ import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
 import dev.isochrone.wire.cluster.TableWire;
 import dev.isochrone.zone.feature.NodeParts;
+import dev.isochrone.zone.sql.DirectoryChanges;
 import dev.isochrone.zone.sql.SqlErrors;
 import dev.isochrone.zone.sql.Waiter;
 import io.grpc.MethodDescriptor;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -45,15 +47,22 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
    */
   static final Duration PROBE_MAX = Duration.ofSeconds(10);
 
-  void change(TableChange change, Waiter waiter) {
-    probe(change, Set.of(), waiter);
-    ChangeTablesRequest request = toProto(newId(), change, node.clock().now().next());
+  /** See {@link DirectoryChanges#changeHeld}; {@code heldAt} is empty if no table is held. */
+  void change(TableChange change, Set<Integer> held, OptionalInt heldAt, Waiter waiter) {
+    probe(change, held, waiter);
+    ChangeTablesRequest.Builder request =
+        toProto(newId(), change, node.clock().now().next()).toBuilder();
+    heldAt.ifPresent(
+        version -> request.setBasis(new SqlTables(change.basis().all()).digestAt(version)));
     Waiter toEnd = waiter.uncancellable();
-    ChangeTablesAnswer answer =
-        SqlErrors.valueOf(
-            onBasis(
-                change.basis(), toEnd, insist(DefinitionsGrpc.getChangeMethod(), request, toEnd)));
-    awaitObeyed(change, answer, Set.of(), toEnd);
+    Outcome<ChangeTablesAnswer> answer =
+        insist(DefinitionsGrpc.getChangeMethod(), request.build(), toEnd);
+    // After a refusal of holds, the next attempt closes their tables, and so gets the directory.
+    awaitObeyed(
+        change,
+        SqlErrors.valueOf(held.isEmpty() ? onBasis(change.basis(), toEnd, answer) : answer),
+        held,
+        toEnd);
   }
 
   /**

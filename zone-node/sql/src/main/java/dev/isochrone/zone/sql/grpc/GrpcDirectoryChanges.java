@@ -18,6 +18,7 @@ import dev.isochrone.zone.sql.Waiter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,7 +46,12 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
 
   @Override
   public void change(TableChange change, Waiter waiter) {
-    calls.change(change, waiter);
+    calls.change(change, Set.of(), OptionalInt.empty(), waiter);
+  }
+
+  @Override
+  public void changeHeld(TableChange change, Set<Integer> held, int homeVersion, Waiter waiter) {
+    calls.change(change, held, OptionalInt.of(homeVersion), waiter);
   }
 
   @Override
