@@ -16,7 +16,6 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Determines the home, slot and stored-key range of a scan range. The counterpart of {@link
@@ -49,19 +48,16 @@ public final class RangePlacement {
 
   private static Outcome<RangeLocation> place(
       Directory directory, TableSpec table, ScanRange range, Optional<Region> writeRegion) {
+    RangeLocation.Tuples tuples =
+        new RangeLocation.Tuples(tuple(range.prefix()), tuple(range.from()), tuple(range.to()));
     Optional<Refusal> refusal =
         Placement.checkSupported(table)
-            .or(
-                () ->
-                    Stream.of(range.prefix(), range.from(), range.to())
-                        .flatMap(Optional::stream)
-                        .flatMap(bound -> checkBound(table, bound).stream())
-                        .findFirst());
+            .or(() -> checkBound(table, range.prefix(), tuples.prefix()))
+            .or(() -> checkBound(table, range.from(), tuples.from()))
+            .or(() -> checkBound(table, range.to(), tuples.to()));
     if (refusal.isPresent()) {
       return Outcome.refused(refusal.get());
     }
-    RangeLocation.Tuples tuples =
-        new RangeLocation.Tuples(tuple(range.prefix()), tuple(range.from()), tuple(range.to()));
     boolean isInPartitionKey =
         range.prefix().filter(key -> key.parts().size() >= table.partitionKeyColumns()).isPresent();
     return isInPartitionKey
@@ -77,7 +73,12 @@ public final class RangePlacement {
       Key prefix,
       RangeLocation.Tuples tuples,
       Optional<Region> writeRegion) {
-    Slot slot = Slot.of(KeyTuple.encode(prefix.prefix(table.partitionKeyColumns())));
+    int columns = table.partitionKeyColumns();
+    Slot slot =
+        Slot.of(
+            prefix.parts().size() == columns
+                ? tuples.prefix()
+                : KeyTuple.encode(prefix.prefix(columns)));
     StoredKeyRange all = StoredKeyRange.ofPrefix(table.id(), slot, tuples.prefix());
     StoredKeyRange above = all.atOrAbove(StoredKey.row(table.id(), slot, tuples.from()).bytes());
     StoredKeyRange between =
@@ -97,8 +98,8 @@ public final class RangePlacement {
     return key.map(KeyTuple::encode).orElse(Bytes.EMPTY);
   }
 
-  private static Optional<Refusal> checkBound(TableSpec table, Key bound) {
-    List<KeyPart> parts = bound.parts();
+  private static Optional<Refusal> checkBound(TableSpec table, Optional<Key> bound, Bytes tuple) {
+    List<KeyPart> parts = bound.map(Key::parts).orElse(List.of());
     if (parts.size() > table.key().size()) {
       return refusal(RefusalCode.INVALID_KEY, KeyText.miscount(table, parts.size()));
     }
@@ -106,7 +107,7 @@ public final class RangePlacement {
     if (mistyped.isPresent()) {
       return mistyped;
     }
-    return KeyTuple.encode(bound).length() > KeyTuple.BYTES_MAX
+    return tuple.length() > KeyTuple.BYTES_MAX
         ? refusal(RefusalCode.TOO_LARGE, "a bound has more than " + KeyTuple.BYTES_MAX + " bytes")
         : Optional.empty();
   }

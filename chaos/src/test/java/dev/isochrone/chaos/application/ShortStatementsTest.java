@@ -4,10 +4,15 @@ import static dev.isochrone.chaos.application.Cluster.EU;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.MoreCollectors;
+import com.sun.management.ThreadMXBean;
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -93,11 +98,12 @@ class ShortStatementsTest {
             new Counts(0, 3, 12, 4, isRemote ? 4 : 0, 0));
         awaitBudget(
             () -> count(cluster, n -> {}, n -> placeOrder(sql, 30 + n), LEAST),
-            partitions == 1
-                ? new Counts(0, 0, 2, 1, isRemote ? 5 : 0, 1)
-                : new Counts(0, 0, 2, 1, isRemote ? 9 : 0, 4));
+            new Counts(0, 0, 2, 1, isRemote ? 4 : 0, 1));
       }
+      assertThat(kibibytes(atLeader, n -> showPage(atLeader, n))).isLessThan(250);
+      assertThat(kibibytes(atLeader, n -> placeOrder(atLeader, n))).isLessThan(380);
       checkErrors(atFollower, atLeader);
+      checkSmallDdl(cluster, atFollower);
     }
   }
 
@@ -112,6 +118,41 @@ class ShortStatementsTest {
     assertThat(other.state("SELECT FROM orders WHERE id = 1 FOR UPDATE NOWAIT")).isEqualTo("00000");
     assertThat(other.state("SELECT FROM orders WHERE id = 2 FOR UPDATE NOWAIT")).isEqualTo("55P03");
     sql.run("COMMIT");
+  }
+
+  private static void checkSmallDdl(Cluster cluster, Sql sql) throws Exception {
+    sql.run("CREATE TABLE tags (id bigserial PRIMARY KEY, name text)");
+    long before = directoryVersion(cluster);
+
+    sql.run("CREATE UNIQUE INDEX ON tags (name)");
+
+    assertThat(directoryVersion(cluster) - before).isEqualTo(1);
+    sql.run("INSERT INTO tags (name) VALUES ('tea')");
+    assertThat(sql.state("INSERT INTO tags (name) VALUES ('tea')")).isEqualTo("23505");
+  }
+
+  private static long directoryVersion(Cluster cluster) throws RefusedException {
+    try (IsochroneClient client = cluster.connect(EU)) {
+      return client.directory().version();
+    }
+  }
+
+  /** What the connection's thread allocates. At the leader, it does all but the work of the log. */
+  private static long kibibytes(Sql sql, Request request) throws SQLException {
+    String name = "sql-" + sql.rows("SELECT pg_backend_pid()").get(0);
+    long thread =
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(each -> each.getName().equals(name))
+            .collect(MoreCollectors.onlyElement())
+            .getId();
+    var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    long least = Long.MAX_VALUE;
+    for (int n = 1; n <= RUNS; n++) {
+      long before = threads.getThreadAllocatedBytes(thread);
+      request.send(n);
+      least = Math.min(least, threads.getThreadAllocatedBytes(thread) - before);
+    }
+    return least >> 10;
   }
 
   private static void showPage(Sql sql, int n) throws SQLException {

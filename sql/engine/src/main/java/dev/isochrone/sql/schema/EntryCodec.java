@@ -2,6 +2,7 @@ package dev.isochrone.sql.schema;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Range;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -24,7 +25,6 @@ import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.StoreTransaction;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -172,7 +172,7 @@ public final class EntryCodec {
   /** The entry of a row with these values of the keys, and of the covered columns. */
   Optional<StoreTransaction.Row> entry(
       List<? extends @Nullable Object> values, Key row, List<? extends @Nullable Object> covered) {
-    boolean hasDistinctNull = !areNullsEqual && values.stream().anyMatch(Objects::isNull);
+    boolean hasDistinctNull = !areNullsEqual && Iterables.any(values, Objects::isNull);
     if (hasDistinctNull && (space == Space.CLAIMS || (!hasLeadingNulls && values.get(0) == null))) {
       return Optional.empty();
     }
@@ -300,11 +300,13 @@ public final class EntryCodec {
   }
 
   private Key key(List<? extends @Nullable Object> values, int bucket, Bytes... rest) {
-    List<KeyPart> parts = new ArrayList<>();
+    List<KeyPart> parts = new ArrayList<>(homes.size() + 4);
     domain.ifPresent(parts::add);
     homes.forEach(home -> parts.add(encoding.part(home, requireNonNull(values.get(home)))));
     parts.add(new KeyPart.Int64(space.firstBucket + bucket));
-    Arrays.stream(rest).forEach(bytes -> parts.add(new KeyPart.Binary(bytes)));
+    for (Bytes bytes : rest) {
+      parts.add(new KeyPart.Binary(bytes));
+    }
     return new Key(parts);
   }
 

@@ -37,6 +37,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,7 +168,7 @@ final class HeldLocks {
             batches.forEach(
                 batch -> all.add(() -> acquire(batch, request, Duration.ZERO, deadline))));
     return trips
-        .together(all.stream().map(Supplier::get))
+        .together(Stream.of(all).flatMap(steps -> calls.startTogether(steps).stream()))
         .map(
             replies ->
                 Streams.stream(Iterables.filter(replies, Reply.Locked.class))

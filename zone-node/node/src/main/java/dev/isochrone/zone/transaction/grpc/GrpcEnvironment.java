@@ -51,7 +51,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -72,6 +74,8 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
 
   private final NodeParts node;
   private final OperationClients<Operations> streams;
+  private final Queue<Runnable> unsent = new ConcurrentLinkedQueue<>();
+  private final Runnable flush = this::flush;
   private final PartitionLeaders leaders;
   private final ScheduledExecutorService timer;
   private final ExecutorService disk;
@@ -128,12 +132,9 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
     if (FormatFeature.STREAMED_CALLS.isOn(formatLevel())
         && request.getCall().size() <= STREAMED_BYTES_MAX
         && !(call instanceof Call.Scan || call instanceof Call.Compute)) {
-      streams
-          .to(to.internal())
-          .send(
-              Operation.newBuilder().setUnknownFields(CallField.of(request.toByteString())),
-              deadline,
-              reply);
+      var operation = Operation.newBuilder().setUnknownFields(CallField.of(request.toByteString()));
+      unsent.add(() -> streams.to(to.internal()).send(operation, deadline, reply));
+      node.replicaContext().responseBatch().defer(flush);
       return;
     }
     Channel channel;
@@ -150,6 +151,26 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
               UnaryCall.send(
                   channel, ParticipantsGrpc.getCallMethod(), request, deadline.remaining(), reply);
         });
+  }
+
+  @Override
+  public void inOneMessage(Runnable work) {
+    node.replicaContext().responseBatch().run(work);
+  }
+
+  /** A stream sends what it has got during one task of its event loop as one message. */
+  private void flush() {
+    Runnable sendAll =
+        () -> {
+          for (Runnable next = unsent.poll(); next != null; next = unsent.poll()) {
+            next.run();
+          }
+        };
+    try {
+      node.channels().eventLoop().execute(sendAll);
+    } catch (RejectedExecutionException e) {
+      sendAll.run(); // The streams are closed, and refuse each call.
+    }
   }
 
   /** Passes on the result of a call, whichever way it took. */

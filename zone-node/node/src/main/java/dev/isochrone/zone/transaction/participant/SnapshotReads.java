@@ -13,6 +13,7 @@ import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.Visibility;
 import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.PartitionEntry;
@@ -333,10 +334,11 @@ public record SnapshotReads(
    * what its heirs have.
    */
   private HlcTimestamp afterCuts(HlcTimestamp at) {
-    return homes.routes().versions().cuts().stream()
-        .filter(cut -> cut.hides(at))
-        .flatMap(cut -> cut.endedAt().stream())
-        .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+    HlcTimestamp end = HlcTimestamp.MIN;
+    for (Cut cut : homes.routes().versions().cuts()) {
+      end = cut.hides(at) ? end.max(cut.endedAt().orElse(end)) : end;
+    }
+    return end;
   }
 
   /**

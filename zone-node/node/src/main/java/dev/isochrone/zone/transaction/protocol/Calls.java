@@ -15,8 +15,11 @@ import dev.isochrone.zone.routing.AwayRefusals;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.LocalReplicas;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Sends calls to this node or to others, and repeats them. Thread-safe; never blocks. */
 public final class Calls {
@@ -102,6 +105,13 @@ public final class Calls {
     return (call instanceof Call.Compute compute && compute.job().readsCopies())
         ? replicas.findReadable(partition)
         : replicas.findLeader(partition);
+  }
+
+  /** Starts the steps, so that their calls to one node leave in one message. */
+  public <T> List<Step<T>> startTogether(List<Supplier<Step<T>>> steps) {
+    List<Step<T>> started = new ArrayList<>();
+    environment.inOneMessage(() -> steps.forEach(step -> started.add(step.get())));
+    return started;
   }
 
   /** Sends a call that recovery makes up for if it gets lost. */

@@ -265,8 +265,11 @@ public record Routes(Directory directory) {
   }
 
   public HomesVersion homes() {
-    long removals = directory.departures().stream().filter(each -> !each.isPending()).count();
-    return new HomesVersion(homeVersion(), (int) removals);
+    int removals = 0;
+    for (Departure each : directory.departures()) {
+      removals += each.isPending() ? 0 : 1;
+    }
+    return new HomesVersion(homeVersion(), removals);
   }
 
   /** The partition that has this one's verdicts: itself, unless it has merged. */

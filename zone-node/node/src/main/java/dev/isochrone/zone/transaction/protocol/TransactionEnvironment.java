@@ -24,6 +24,11 @@ public interface TransactionEnvironment {
   CompletableFuture<Outcome<Reply>> toNode(
       RegionEntry region, NodeEntry node, Call call, TimeLimit deadline);
 
+  /** Runs work whose calls to one node should leave in one message. */
+  default void inOneMessage(Runnable work) {
+    work.run();
+  }
+
   /** Sends a proposal to the global directory. */
   CompletableFuture<Outcome<Ruling.Answer>> proposeRuling(Ruling.Proposal proposal);
 
