@@ -27,6 +27,15 @@ public final class LocalClusterOption {
           "-XX:TieredStopAtLevel=1",
           "-XX:ReservedCodeCacheSize=240m");
 
+  /** The optimizing compiler, which inlines as little as in a node of its own (ADR 0042). */
+  private static final List<String> OPTIMIZING_OPTIONS =
+      List.of(
+          "-XX:TieredStopAtLevel=4",
+          "-XX:MaxInlineLevel=6",
+          "-XX:FreqInlineSize=100",
+          "-XX:InlineSmallCode=700",
+          "-XX:LoopOptsCount=8");
+
   /**
    * Makes starts with an ahead-of-time cache cheaper: the JVM does not compile the trained methods
    * in advance, and does not relocate the cache. Other versions may lack these flags.
@@ -61,6 +70,18 @@ public final class LocalClusterOption {
             ByteSize.parse("32MiB"), /* allowRamDisk= */ true, /* convert= */ null));
   }
 
+  /**
+   * The same for so many servers. They get the optimizing compiler if each has a core. With fewer
+   * cores, its work would delay their start.
+   */
+  static NodeCommandLine commandLine(int servers, int cores) {
+    NodeCommandLine line = commandLine();
+    for (String option : servers <= cores ? OPTIMIZING_OPTIONS : List.<String>of()) {
+      line = line.with(option);
+    }
+    return line;
+  }
+
   /** Returns the names of a region's servers. */
   static List<String> serversOf(LocalDeployment deployment, String region) throws InputException {
     Set<String> regions = deployment.file().regions().keySet();
@@ -79,6 +100,13 @@ public final class LocalClusterOption {
       throw new InputException(
           "there is no cluster in " + dir + "; create one with: isochrone local up --dir " + dir);
     }
-    return LocalDeployment.open(dir, commandLine());
+    return fit(LocalDeployment.open(dir, commandLine()));
+  }
+
+  /** Chooses the compiler of a cluster's servers for this machine. */
+  static LocalDeployment fit(LocalDeployment cluster) {
+    cluster.setProgram(
+        commandLine(cluster.servers().size(), Runtime.getRuntime().availableProcessors()));
+    return cluster;
   }
 }

@@ -291,8 +291,11 @@ final class UpCommand extends PrintingCommand {
       if (proxies || !wan.isEmpty()) {
         file = file.with(planProxies());
       }
-      return LocalDeployment.create(
-          localClusterOption.dir(), tls ? file.withTls() : file, LocalClusterOption.commandLine());
+      return LocalClusterOption.fit(
+          LocalDeployment.create(
+              localClusterOption.dir(),
+              tls ? file.withTls() : file,
+              LocalClusterOption.commandLine()));
     } catch (IllegalArgumentException e) {
       throw new InputException(String.valueOf(e.getMessage()));
     }
