@@ -121,6 +121,25 @@ class SqlClusterTest {
     assertThat(eu.rows(ship + " RETURNING payment")).containsExactly("1");
   }
 
+  @Test
+  @Tag("full")
+  void plainWrite_hasCopiedLocalRowsThatNoStandbyHas_waitsForThem() throws Exception {
+    eu.run("CREATE TABLE bills (id int PRIMARY KEY)");
+    cluster.administer("table create totals --key n:int64 --pinned us-east");
+    await().atMost(DEADLINE).until(() -> eu.state("TABLE totals"), DONE::equals);
+    String copy = "INSERT INTO totals SELECT count(*) FROM bills WHERE id IN (1, 2)";
+    cluster.administer("replication pause --from eu-west --to us-east");
+    try (Sql impatient = connect(EU, "root")) {
+      eu.run("INSERT INTO bills VALUES (1)");
+      impatient.run("SET statement_timeout = '1s'");
+
+      assertThat(impatient.state(copy)).isEqualTo("57014");
+    } finally {
+      cluster.administer("replication resume --from eu-west --to us-east");
+    }
+    assertThat(eu.rows(copy + " RETURNING n")).containsExactly("1");
+  }
+
   @ParameterizedTest
   @Tag("full")
   @ValueSource(

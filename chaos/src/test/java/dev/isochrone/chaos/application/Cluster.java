@@ -278,6 +278,10 @@ final class Cluster implements AutoCloseable {
         .sum();
   }
 
+  void beforeControllers(Consumer<Object> onRequest) {
+    overrides.traps.beforeRequest = onRequest;
+  }
+
   InProcessCluster servers() {
     return servers;
   }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Holds the thread of a connection at a point of its staged commit. Thread-safe. */
@@ -44,12 +45,18 @@ final class CommitTrap implements AutoCloseable {
     private final Map<String, CommitTrap> byThread = new ConcurrentHashMap<>();
     private final Set<String> silenced = ConcurrentHashMap.newKeySet();
 
+    /** Gets each request to the controllers, on the thread that is about to send it. */
+    volatile Consumer<Object> beforeRequest = request -> {};
+
     ControllerLink around(ControllerLink link) {
       return Reflection.newProxy(
           ControllerLink.class,
           (proxy, method, arguments) -> {
-            if (method.getName().equals("callLeader")
-                && arguments[1] instanceof StepCommitRequest request) {
+            if (!method.getName().equals("callLeader")) {
+              return method.invoke(link, arguments);
+            }
+            beforeRequest.accept(arguments[1]);
+            if (arguments[1] instanceof StepCommitRequest request) {
               CommitTrap trap = byThread.get(Thread.currentThread().getName());
               if (trap != null) {
                 return CompletableFuture.completedFuture(trap.send(link, request));

@@ -495,6 +495,20 @@ class ErasureTest {
     assertRestoresOthers(before);
   }
 
+  @Test
+  void eraseSubject_rowsAreStillStored_scansOfItsKeyFindNone() throws Exception {
+    Path key = dir.resolve(schema + ".key");
+    var unused = WrappingKeys.createFile(key);
+    run("table create %s.visits --key person:int64,day:int64 --partition-key-columns 1 --transactional --pinned eu-west")
+        .requireDone();
+    run("subject create %s --rows %s.visits/1 --key file:" + key).requireDone();
+    sql.run("INSERT INTO visits VALUES (1, 1), (1, 2)");
+
+    new SubjectAdmin(operator.client(EU)).erase(schema);
+
+    Cluster.patiently().until(() -> sql.rows("SELECT day FROM visits WHERE person = 1").isEmpty());
+  }
+
   private void fill() throws SQLException {
     sql.run(
         "INSERT INTO customers VALUES (1, 'secret'), (2, 'bob')",

@@ -10,6 +10,7 @@ import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.document.Document;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import java.lang.management.ManagementFactory;
@@ -30,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Counts the work of an ORM's page and of its order, on three nodes. Each request has other values,
- * and is sent as text. Timers add entries and messages, so each request runs several times.
+ * Counts the work of an ORM's page, of its order and of a put, on three nodes. Each request has
+ * other values, and SQL is sent as text. Timers add entries and messages, so each request runs
+ * several times.
  */
 @Tag("ci")
 class ShortStatementsTest {
@@ -78,7 +80,7 @@ class ShortStatementsTest {
   }
 
   private interface Request {
-    void send(int number) throws SQLException;
+    void send(int number) throws Exception;
   }
 
   @ParameterizedTest
@@ -104,6 +106,7 @@ class ShortStatementsTest {
       assertThat(kibibytes(atLeader, n -> placeOrder(atLeader, n))).isLessThan(380);
       checkErrors(atFollower, atLeader);
       checkSmallDdl(cluster, atFollower);
+      checkPuts(cluster);
     }
   }
 
@@ -131,6 +134,14 @@ class ShortStatementsTest {
     assertThat(sql.state("INSERT INTO tags (name) VALUES ('tea')")).isEqualTo("23505");
   }
 
+  private static void checkPuts(Cluster cluster) throws RefusedException {
+    cluster.run(EU, "table create carts --key id:int64 --pinned eu-west", any -> {}).requireDone();
+    try (IsochroneClient client = cluster.connect(EU)) {
+      Request put = n -> client.table("carts").put(n + "", Document.of(Map.of("items", n)));
+      awaitBudget(() -> count(cluster, n -> {}, put, MEDIAN), new Counts(0, 0, 0, 0, 0, 1));
+    }
+  }
+
   private static long directoryVersion(Cluster cluster) throws RefusedException {
     try (IsochroneClient client = cluster.connect(EU)) {
       return client.directory().version();
@@ -138,7 +149,7 @@ class ShortStatementsTest {
   }
 
   /** What the connection's thread allocates. At the leader, it does all but the work of the log. */
-  private static long kibibytes(Sql sql, Request request) throws SQLException {
+  private static long kibibytes(Sql sql, Request request) throws Exception {
     String name = "sql-" + sql.rows("SELECT pg_backend_pid()").get(0);
     long thread =
         Thread.getAllStackTraces().keySet().stream()
@@ -210,7 +221,7 @@ class ShortStatementsTest {
   }
 
   private static Counts count(Cluster cluster, Request before, Request counted, int rank)
-      throws SQLException {
+      throws Exception {
     List<Counts> runs = new ArrayList<>();
     for (int n = 1; n <= RUNS; n++) {
       before.send(n);

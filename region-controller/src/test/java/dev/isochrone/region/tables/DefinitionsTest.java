@@ -21,6 +21,7 @@ import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.KeyType;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
@@ -41,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,6 +87,26 @@ class DefinitionsTest {
     directory.apply(first);
 
     assertThat(directory.state.sqlTables().inUse()).hasSize(2);
+  }
+
+  @Test
+  void change_reliesOnAHomeVersion_isRefusedAtAnyOther() {
+    SqlTables tables = directory.state.sqlTables();
+    LongFunction<DefinitionCommand> create =
+        basis ->
+            new DefinitionCommand(
+                "held",
+                basis,
+                List.of(table("new", Links.NONE)),
+                List.of(),
+                List.of(),
+                HlcTimestamp.of(1_000, 0));
+
+    directory.assertRefused(
+        create.apply(tables.digestAt(homeVersion() + 1)), CONDITION_FAILED, "meanwhile");
+    directory.apply(create.apply(tables.digestAt(homeVersion())));
+
+    assertThat(directory.state.tables()).containsKey(TableName.parse("new"));
   }
 
   @Test

@@ -32,11 +32,17 @@
  * changes, the commit fails. A new leader collects the locks from their coordinators ({@code
  * LockRecovery}).
  *
+ * <p>A statement of READ COMMITTED first tries a shorter way ({@code DirectSnapshot}): it asks the
+ * leader for a time, and reads this node's replicas on its own thread. At the first read that would
+ * have to wait, it goes on as above, at the same time.
+ *
  * <h2>The commit</h2>
  *
  * <p>{@code CommitPlan} turns each read into a condition, and divides conditions and writes among
  * the participants. If there is one participant, no range, and room in one log entry, a single
- * WRITE checks and writes everything. Otherwise {@code Commit} logs:
+ * WRITE checks and writes everything. If the participants of a small commit without ranges share a
+ * log, their leader checks the conditions, and logs one JOINT WRITE for all ({@code JointWrites}).
+ * Otherwise {@code Commit} logs:
  *
  * <ol>
  *   <li>PREPARE at the primary. Applying it checks the conditions on rows, and stores the writes

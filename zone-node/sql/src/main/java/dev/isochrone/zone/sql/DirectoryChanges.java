@@ -92,4 +92,7 @@ public interface DirectoryChanges {
    * CONDITION_FAILED} unless the directory still has the home version of these holds.
    */
   void changeHeld(TableChange change, Set<Integer> held, int homeVersion, Waiter waiter);
+
+  /** Whether the leader of the directory answers a single call. */
+  boolean isAvailable(Waiter waiter);
 }

@@ -129,10 +129,14 @@ final class NodeCommit implements StagedCommit {
   public boolean holdIfUnused(TableSpec table) {
     if (Iterables.any(held, each -> each.id() == table.id())) {
       return true;
-    } else if (steps != null) {
-      return false;
     }
     grants.close(stored(table));
+    // Without named homes, a region that is joining could be one. Only controllers can end a hold.
+    if (steps != null
+        || table.placement().rule().homes().isEmpty()
+        || !changes.isAvailable(waiter)) {
+      return false;
+    }
     Optional<Integer> homeVersion =
         waiter.await(context.coordinator().holdUnused(table.id(), waiter.deadline())).toOptional();
     homeVersion.ifPresent(

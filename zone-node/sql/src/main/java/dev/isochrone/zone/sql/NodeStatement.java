@@ -81,6 +81,9 @@ final class NodeStatement implements StoreStatement {
 
   @Override
   public void renew() {
+    if (hasRead()) { // The commit depends on these reads, too.
+      direct.noteIn(transaction());
+    }
     owner.copies.nextStatement();
     owner.forgetIfEnded();
     direct = newSnapshot();

@@ -337,8 +337,8 @@ final class NodeTransaction implements StoreTransaction {
 
   /** Protects the reads of a transaction whose writes take another way than its commit. */
   private void awaitStandbys() {
-    if (begun != null) {
-      Step.Ok unused = valueOf(begun.transaction().staging().awaitStandbys(waiter.deadline()));
+    if (begun != null || statement.hasRead()) {
+      Step.Ok unused = valueOf(begun().transaction().staging().awaitStandbys(waiter.deadline()));
     }
   }
 

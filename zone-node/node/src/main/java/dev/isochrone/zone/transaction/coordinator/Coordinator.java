@@ -153,8 +153,8 @@ public final class Coordinator {
   }
 
   /**
-   * Holds a table in all its homes if it has never had rows, and returns the home version up to
-   * which it stays so. After a refusal, some partitions may hold it too.
+   * Holds a table in all its present homes if it has never had rows, and returns the home version
+   * up to which it stays so. After a refusal, some partitions may hold it too.
    */
   public CompletableFuture<Outcome<Integer>> holdUnused(int tableId, TimeLimit deadline) {
     Routes routes = calls.routes();

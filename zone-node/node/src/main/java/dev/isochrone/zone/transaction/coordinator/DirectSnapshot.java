@@ -184,6 +184,7 @@ public final class DirectSnapshot {
               Optional.of(each.row().version()),
               /* isErased= */ false));
     }
+    rows.removeIf(row -> row.document().isEmpty()); // Those of erased subjects.
     return rows;
   }
 

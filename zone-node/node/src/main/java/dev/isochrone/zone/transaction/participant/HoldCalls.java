@@ -27,7 +27,7 @@ import java.util.concurrent.Executor;
 record HoldCalls(Homes homes, Executor disk) {
   private static final Refusal USED = Refusals.conflict("the table has had rows");
 
-  /** It looks for rows twice, so that a table in use gets no hold, which would stop its writers. */
+  /** It looks for rows twice, so that a partition with rows logs no hold. */
   Step<Reply> serve(PartitionReplica leader, Call.Hold call, TimeLimit deadline)
       throws RefusedException {
     StoredKeyRange table = ScanRange.ALL.byTuple(call.tableId());

@@ -1,11 +1,13 @@
 package dev.isochrone.zone.sql.grpc;
 
 import dev.isochrone.api.internal.v1.AccessDirectoryGrpc;
+import dev.isochrone.api.internal.v1.CheckFenceRequest;
 import dev.isochrone.api.internal.v1.DefinitionsGrpc;
 import dev.isochrone.api.internal.v1.ReserveTableIdsAnswer;
 import dev.isochrone.api.internal.v1.ReserveTableIdsRequest;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.access.AccessChange;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.server.directory.AccessDirectoryClient;
 import dev.isochrone.sql.store.FormatChecks;
@@ -52,6 +54,13 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
   @Override
   public void changeHeld(TableChange change, Set<Integer> held, int homeVersion, Waiter waiter) {
     calls.change(change, held, OptionalInt.of(homeVersion), waiter);
+  }
+
+  @Override
+  public boolean isAvailable(Waiter waiter) {
+    var noTables = CheckFenceRequest.newBuilder().setClusterId(node.cluster().hex()).build();
+    return waiter.await(calls.call(DefinitionsGrpc.getCheckFenceMethod(), noTables))
+        instanceof Outcome.Done;
   }
 
   @Override
