@@ -116,7 +116,7 @@ public final class ByteWriter {
 
   /** Writes the length and the content of another writer. */
   public ByteWriter bytes(ByteWriter value) {
-    return varint(value.size).raw(value.buffer, 0, value.size);
+    return varint(value.size).raw(value);
   }
 
   /** Writes the length, then the text as UTF-8. */
@@ -128,6 +128,11 @@ public final class ByteWriter {
   /** Writes the bytes without their length. */
   public ByteWriter raw(Bytes value) {
     return raw(value.shared(), 0, value.length());
+  }
+
+  /** Writes the content of another writer without its length. */
+  public ByteWriter raw(ByteWriter value) {
+    return raw(value.buffer, 0, value.size);
   }
 
   /** Writes part of an array without its length. */

@@ -20,7 +20,15 @@ public record Murmur3(long high, long low) {
 
   /** Hashes part of an array. */
   public static Murmur3 of(byte[] array, int offset, int length) {
-    HashValue128 hash = HASHER.hashBytesTo128Bits(array, offset, length);
+    return of(HASHER.hashBytesTo128Bits(array, offset, length));
+  }
+
+  /** Hashes some bytes and then part of an array, without joining them. */
+  public static Murmur3 of(byte[] first, byte[] array, int offset, int length) {
+    return of(HASHER.hashStream().putBytes(first).putBytes(array, offset, length).get());
+  }
+
+  private static Murmur3 of(HashValue128 hash) {
     // The library reads the same bytes as one little-endian number.
     return new Murmur3(
         Long.reverseBytes(hash.getLeastSignificantBits()),

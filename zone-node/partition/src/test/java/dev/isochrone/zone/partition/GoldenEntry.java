@@ -42,6 +42,7 @@ import dev.isochrone.zone.partition.preamble.PreambleCommand;
 import dev.isochrone.zone.partition.retention.RetentionCommand;
 import dev.isochrone.zone.partition.rows.AdvanceCursors;
 import dev.isochrone.zone.partition.rows.CompletedWrites;
+import dev.isochrone.zone.partition.rows.JointWrite;
 import dev.isochrone.zone.partition.rows.LateChanges;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.Rewrite;
@@ -437,6 +438,15 @@ enum GoldenEntry {
           at(42),
           List.of(
               new TransactionCommand.Promise(id, deciders), new TransactionCommand.Release(id)));
+    }
+  },
+  JOINT_WRITE("joint-write", "5a8d2dda4b4c3867a4308f4b750f551ae0156cfe244c01419f513b3294926a95") {
+    @Override
+    LogEntry entry() {
+      TransactionId id = new TransactionId(at(7), new Origin(2), new NodeId("a"));
+      SessionSequence session = new SessionSequence(5, SESSION_TIME, 265, 263);
+      var shares = Map.of(3, List.of(put(Condition.None.NONE)));
+      return new LogEntry(at(42), at(42), List.of(JointWrite.of(id, session, shares)));
     }
   },
   UNVERIFIED("unverified", "5a1aa69feb72e96da0495b7e3af2017465ce3644e0529513c79fd2ca24e02547") {

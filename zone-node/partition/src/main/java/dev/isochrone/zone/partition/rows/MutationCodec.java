@@ -40,7 +40,9 @@ public final class MutationCodec {
   public static ByteWriter write(ByteWriter out, List<Mutation> mutations) {
     out.varint(mutations.size());
     for (Mutation mutation : mutations) {
-      out.bytes(toWriter(mutation));
+      ByteWriter head = head(mutation);
+      Bytes document = mutation.document().orElse(Bytes.EMPTY);
+      out.varint(head.size() + document.length()).raw(head).raw(document);
     }
     return out;
   }
@@ -69,10 +71,9 @@ public final class MutationCodec {
     };
   }
 
-  /** The encoded mutation, still in the writer's buffer, so that callers copy it only once. */
-  static ByteWriter toWriter(Mutation mutation) {
-    Bytes document = mutation.document().orElse(Bytes.EMPTY);
-    ByteWriter out = new ByteWriter(96 + document.length());
+  /** All that precedes the document. */
+  private static ByteWriter head(Mutation mutation) {
+    ByteWriter out = new ByteWriter();
     out.u8(kind(mutation));
     int homeVersion = mutation.routedBy().homeVersion();
     out.u8(
@@ -87,7 +88,7 @@ public final class MutationCodec {
     out.u32(mutation.writtenBy().schemaVersion()).u32(mutation.writtenBy().policyVersion());
     out.bytes(mutation.key().bytes());
     mutation.context().ifPresent(context -> RecordCodec.context(out, context));
-    return out.raw(document);
+    return out;
   }
 
   static Mutation decode(ByteReader in) throws FormatException {

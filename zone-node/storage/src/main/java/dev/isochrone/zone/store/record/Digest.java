@@ -1,6 +1,5 @@
 package dev.isochrone.zone.store.record;
 
-import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.Murmur3;
 
@@ -17,12 +16,10 @@ public record Digest(long high, long low) {
    * @param key its key in the store
    */
   public static Digest of(Bytes key, Bytes record) {
-    return of(new ByteWriter(key.length() + record.length()).raw(key).raw(record));
+    return of(Murmur3.of(key.shared(), record.shared(), 0, record.length()));
   }
 
-  /** The same for a key and a record that are written one after the other. */
-  static Digest of(ByteWriter keyAndRecord) {
-    Murmur3 hash = keyAndRecord.withBytes(Murmur3::of);
+  static Digest of(Murmur3 hash) {
     return new Digest(hash.high(), hash.low());
   }
 

@@ -5,7 +5,6 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.ByteReader;
-import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.key.StoredKey;
@@ -125,20 +124,21 @@ public final class StoredRow {
 
   /** The row's contribution to its partition's digest. */
   public Digest digest(StoredKey key) {
-    RowKey rowKey = new RowKey(key, version());
-    return Digest.of(
-        rowKey.encode(new ByteWriter(rowKey.length() + record().length())).raw(record()));
+    return Digest.of(Murmur3.of(rowKey(key), array, from, to - from));
   }
 
   /** The digest of its encoded {@link RowKey} alone. */
   public Digest versionDigest(StoredKey key) {
+    return Digest.of(Murmur3.of(Bytes.wrap(rowKey(key))));
+  }
+
+  private byte[] rowKey(StoredKey key) {
     int version = key.bytes().length();
     byte[] encoded = Arrays.copyOf(key.bytes().shared(), version + RowKey.VERSION_BYTES);
     U32.set(encoded, version, ~homeEpoch);
     U64.set(encoded, version + Integer.BYTES, ~at);
     U32.set(encoded, version + Integer.BYTES + Long.BYTES, ~origin);
-    Murmur3 hash = Murmur3.of(encoded, 0, encoded.length);
-    return new Digest(hash.high(), hash.low());
+    return encoded;
   }
 
   /** Whether both versions were created in the same incarnation of the same region. */
