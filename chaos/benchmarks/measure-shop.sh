@@ -93,11 +93,14 @@ compare() {
   done
 }
 
+# A follower reads pages in another way when nobody writes, so these get time of their own.
 warm_up() {
-  local server
-  for server in isochrone follower isochrone; do
-    bench $server -n -c 8 -f page.sql -f order.sql -T $((${WARM_SECONDS:-300} / 3)) >/dev/null
+  local server seconds=$((${WARM_SECONDS:-300} / 5))
+  for server in isochrone follower; do
+    bench $server -n -c 8 -f page.sql -f order.sql -T $seconds >/dev/null
+    bench $server -n -c 8 -f page.sql -T $seconds >/dev/null
   done
+  bench isochrone -n -c 8 -f page.sql -f order.sql -T $seconds >/dev/null
 }
 
 find_leader
@@ -107,4 +110,5 @@ warm_up
 find_leader
 compare page /s
 compare order /s
+for round in 1 2 3 4; do ddl isochrone "warm$round" >/dev/null; done
 compare ddl ms

@@ -65,6 +65,14 @@ class UpCommandTest {
   }
 
   @Test
+  void commandLine_eachServerHasACore_optimizes() {
+    assertThat(LocalClusterOption.commandLine(/* servers= */ 2, /* cores= */ 2).jvmOptions())
+        .containsSubsequence("-XX:TieredStopAtLevel=1", "-XX:TieredStopAtLevel=4");
+    assertThat(LocalClusterOption.commandLine(/* servers= */ 3, /* cores= */ 2).jvmOptions())
+        .doesNotContain("-XX:TieredStopAtLevel=4");
+  }
+
+  @Test
   void faults_unknownRegionOrNoProxies_areRefused(@TempDir Path dir) throws Exception {
     var unused = LocalDeployment.create(dir, PLAIN, LocalClusterOption.commandLine());
 

@@ -49,6 +49,12 @@
  * tables it only fences and publishes. If it has not closed a table either, it is one {@code
  * DefinitionCommand}.
  *
+ * <p>A single statement that adds an index or a check to a table that has never had rows needs no
+ * closing. Each partition of the table's homes logs a <b>hold</b>, which stops writers until the
+ * next home version, and confirms that it has no rows. The directory takes the command only at the
+ * home version of the holds, and raises it. After a refusal the gateway closes the table as above.
+ * If the gateway dies, the partitions have the home version raised after two seconds.
+ *
  * <h2>Invariants</h2>
  *
  * <ol>
