@@ -141,15 +141,15 @@ public enum MutatedClass {
       "Mutation.check(key, reads.condition(key),",
       "Mutation.check(key, dev.isochrone.model.request.Condition.None.NONE,"),
   /** A leader serves a snapshot without closing its time in the log. */
-  SNAPSHOTS_UNMARKED("SnapshotReads", "? mark(leader, at)", "? Step.OK"),
+  SNAPSHOTS_UNMARKED("SnapshotReads", "Step.OK : mark(leader, at)", "Step.OK : Step.OK"),
   /** Snapshots don't wait for the prepares that write their rows. */
   SNAPSHOTS_PASS_PREPARES("SnapshotReads", "writer.at().isAfter(view.at())", "true"),
   /** Strong reads don't wait for the prepares that write their rows. */
-  STRONG_READS_PASS_PREPARES("RowReads", "|| writers.isEmpty()", "|| true"),
+  STRONG_READS_PASS_PREPARES("RowReads", "awaitDecided(writers)", "awaitDecided(List.of())"),
   /** A new home does not wait for the transactions that were prepared before the freeze. */
   FREEZE_RECEIVED_BY_CLOSED("record/Cursor", "decided.min(unverified)", "reached.min(unverified)"),
   /** Prepares don't hold the resolved time back. */
-  PREPARES_RESOLVED("OpenTransactions", "return oldest == null", "return true"),
+  PREPARES_RESOLVED("OpenTransactions", "!oldest.command().isHold()", "false"),
   /** A commit is acknowledged before the other participants have its writes. */
   ANSWERED_BEFORE_DECISIONS(
       "coordinator/Commit",

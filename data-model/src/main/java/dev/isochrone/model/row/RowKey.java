@@ -22,16 +22,13 @@ public record RowKey(StoredKey key, Version version) {
 
   /** Encodes the key. The byte order is ascending by stored key and descending by version. */
   public Bytes encode() {
-    return encode(new ByteWriter(length())).toBytes();
-  }
-
-  /** Appends the encoded key to a writer, and returns the writer. */
-  public ByteWriter encode(ByteWriter out) {
     Stamp stamp = version.stamp();
-    return out.raw(key.bytes())
+    return new ByteWriter(length())
+        .raw(key.bytes())
         .u32(~version.homeEpoch())
         .u64(~stamp.at().packed())
-        .u32(~stamp.origin().number());
+        .u32(~stamp.origin().number())
+        .toBytes();
   }
 
   /** The size of the encoded key in bytes. */

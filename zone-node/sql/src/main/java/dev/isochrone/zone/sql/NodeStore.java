@@ -216,7 +216,7 @@ final class NodeStore implements Store {
     if (only.isEmpty() || !isOn(FormatFeature.QUERIES_AT_LEADERS)) {
       return Leaders.ELSEWHERE;
     }
-    return context.coordinator().directReads().areFollowersCurrent()
+    return context.coordinator().ownReplicas().areFollowersCurrent()
         ? Leaders.FOLLOWED
         : Leaders.ON_ONE_NODE;
   }

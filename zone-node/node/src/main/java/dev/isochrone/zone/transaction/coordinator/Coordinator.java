@@ -25,10 +25,10 @@ import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.replica.ClockRefusal;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.RowSealer;
-import dev.isochrone.zone.transaction.participant.DirectReads;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
 import dev.isochrone.zone.transaction.protocol.OpenTransaction;
+import dev.isochrone.zone.transaction.protocol.OwnReplicas;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
@@ -62,7 +62,7 @@ public final class Coordinator {
   private final LocalNode self;
   private final Gateway gateway;
   private final Calls calls;
-  private final DirectReads directReads;
+  private final OwnReplicas ownReplicas;
   private final HybridClock clock;
   private final Executor spills;
   private final TransactionMemory memory;
@@ -88,7 +88,7 @@ public final class Coordinator {
       LocalNode self,
       Gateway gateway,
       Calls calls,
-      DirectReads directReads,
+      OwnReplicas ownReplicas,
       Executor spills,
       HybridClock clock,
       LongSupplier random,
@@ -96,7 +96,7 @@ public final class Coordinator {
     this.self = self;
     this.gateway = gateway;
     this.calls = calls;
-    this.directReads = directReads;
+    this.ownReplicas = ownReplicas;
     this.clock = clock;
     this.spills = spills;
     this.memory = new TransactionMemory(bytesMax);
@@ -316,8 +316,8 @@ public final class Coordinator {
     return endings.get(ending);
   }
 
-  public DirectReads directReads() {
-    return directReads;
+  public OwnReplicas ownReplicas() {
+    return ownReplicas;
   }
 
   NewLeaders newLeaders() {

@@ -119,7 +119,7 @@ public final class DirectSnapshot {
                 && row.home().equals(first.home())
                 && keys.add(row.place().key()));
     Optional<Reply.Rows> reply =
-        hasTime(first) ? node.directReads().get(first, keys, at) : Optional.empty();
+        hasTime(first) ? node.ownReplicas().get(first, keys, at) : Optional.empty();
     reply.ifPresent(
         read -> {
           read.rows().forEach(row -> found.put(row.key(), row.row()));
@@ -153,7 +153,7 @@ public final class DirectSnapshot {
               new Call.Moment(at, Call.Moment.Covers.PARTITION),
               direction,
               BYTES_MAX);
-      Reply.Rows page = node.directReads().scan(any, scan).orElse(null);
+      Reply.Rows page = node.ownReplicas().scan(any, scan).orElse(null);
       if (page == null) {
         return Optional.empty();
       }
@@ -205,7 +205,7 @@ public final class DirectSnapshot {
         || !table.attributes().isTransactional()
         || !row.home().region().equals(node.gateway().localRegion())) {
       return false;
-    } else if (ofLeader == null && node.directReads().mayRead(partition)) {
+    } else if (ofLeader == null && node.ownReplicas().mayRead(partition)) {
       askLeader(partition);
     }
     return ofLeader != null
@@ -223,7 +223,7 @@ public final class DirectSnapshot {
     if (caller.await(deadline -> calls.toLeader(leader, time, calls.attempt(deadline)).future())
         instanceof Outcome.Done<Reply> done) {
       ofLeader = (Reply.Rows) done.value();
-      at = node.directReads().timeAfter(ofLeader);
+      at = node.ownReplicas().timeAfter(ofLeader);
     }
   }
 

@@ -16,6 +16,7 @@ import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Confirmed;
+import dev.isochrone.zone.transaction.protocol.OwnReplicas;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import java.time.Duration;
@@ -25,13 +26,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * Reads rows of this region from this node's replicas, on the caller's thread. The time must come
- * from their leader; a follower will do once it has closed that time.
- *
- * <p>These are the steps of {@link SnapshotReads} without any wait. Where those would wait, log an
- * entry, raise the time or refuse, the answer here is empty. Thread-safe; blocks on the disk.
+ * The steps of {@link SnapshotReads} without any wait. Where those would wait, log an entry, raise
+ * the time or refuse, the answer here is empty. Thread-safe; blocks on the disk.
  */
-public final class DirectReads {
+public final class DirectReads implements OwnReplicas {
   /** After a follower has lacked a write, it probably lacks the next ones too. */
   private static final Duration LAG_PAUSE = Duration.ofMillis(100);
 
@@ -48,12 +46,12 @@ public final class DirectReads {
     this.lagPause = TimeLimit.in(Duration.ZERO, reads.homes().gateway().ticker());
   }
 
-  /** Whether this node's followers have kept up with their leaders lately. */
+  @Override
   public boolean areFollowersCurrent() {
     return lagPause.isExpired();
   }
 
-  /** Whether it is worth asking the leader of a partition for a time. */
+  @Override
   public boolean mayRead(int partition) {
     return reads
         .replicas()
@@ -63,9 +61,10 @@ public final class DirectReads {
   }
 
   /**
-   * The time at which to read after a leader's answer. On a quiet log, history may no longer reach
-   * back to the last write, so this is the latest time that all its partitions have closed.
+   * On a quiet log, history may no longer reach back to the last write, so this is the latest time
+   * that all its partitions have closed.
    */
+  @Override
   public HlcTimestamp timeAfter(Reply.Rows ofLeader) {
     HlcTimestamp closed = HlcTimestamp.MAX;
     for (int partition : ofLeader.confirmed().partitions()) {
@@ -80,7 +79,7 @@ public final class DirectReads {
     return closed.equals(HlcTimestamp.MAX) ? ofLeader.at() : closed.max(ofLeader.at());
   }
 
-  /** Reads rows that share their table, home and partition. */
+  @Override
   public Optional<Reply.Rows> get(LocatedRow first, List<StoredKey> keys, HlcTimestamp at) {
     return read(
         first,
@@ -92,7 +91,7 @@ public final class DirectReads {
         });
   }
 
-  /** Reads the first rows of a range within the partition key of a row. */
+  @Override
   public Optional<Reply.Rows> scan(LocatedRow any, Call.Scan scan) {
     StoredKeyRange keys = scan.range().keys();
     HlcTimestamp at = scan.moment().at();

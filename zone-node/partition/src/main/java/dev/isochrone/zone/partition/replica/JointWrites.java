@@ -40,7 +40,7 @@ public final class JointWrites {
   public static final class Checked implements Command, AutoCloseable {
     private final JointWrite write;
     private final PartitionReplica first;
-    private final Map<JointChecks, JointChecks.Check> checks = new IdentityHashMap<>();
+    private final IdentityHashMap<JointChecks, JointChecks.Check> checks = new IdentityHashMap<>();
 
     /** Begins a write whose first partition has this leader. */
     public Checked(JointWrite write, PartitionReplica first) {
