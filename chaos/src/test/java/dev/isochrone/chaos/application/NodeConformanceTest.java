@@ -254,6 +254,28 @@ class NodeConformanceTest {
     }
   }
 
+  /** Only READ COMMITTED reads directly. It hands longer scans over after their first page. */
+  @Test
+  void directRead_shortAndLong_answersLikeASnapshot() throws SQLException {
+    try (Sql sql = cluster.connectSql(Cluster.EU)) {
+      sql.run(
+          "CREATE TABLE t (id int PRIMARY KEY, parent int, at int, note text); CREATE INDEX ON t (parent, at)",
+          "INSERT INTO t SELECT g, least(g / 10, 1), -g, 'n' || g FROM generate_series(1, 1200) g",
+          "DELETE FROM t WHERE id % 7 = 0",
+          "SET isochrone.push_down = off");
+      for (String rest :
+          List.of("ORDER BY at", "ORDER BY at DESC", "ORDER BY at OFFSET 300 LIMIT 2")) {
+        for (int parent = 0; parent <= 2; parent++) {
+          String query = "SELECT id, note FROM t WHERE parent = " + parent + " " + rest;
+          List<String> direct = sql.rows(query);
+          sql.run("BEGIN ISOLATION LEVEL REPEATABLE READ");
+          assertThat(direct).as(query).isEqualTo(sql.rows(query));
+          sql.run("COMMIT");
+        }
+      }
+    }
+  }
+
   @Test
   void cursorForUpdate_afterARollbackToALaterSavepoint_returnsLockedRows() throws Exception {
     try (Sql one = cluster.connectSql(Cluster.EU);

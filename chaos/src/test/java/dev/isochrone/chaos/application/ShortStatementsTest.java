@@ -104,10 +104,22 @@ class ShortStatementsTest {
       }
       assertThat(kibibytes(atLeader, n -> showPage(atLeader, n))).isLessThan(250);
       assertThat(kibibytes(atLeader, n -> placeOrder(atLeader, n))).isLessThan(380);
+      checkFreshness(atFollower, atLeader);
       checkErrors(atFollower, atLeader);
       checkSmallDdl(cluster, atFollower);
       checkPuts(cluster);
     }
+  }
+
+  /** A follower may lack the last write. Within a transaction, its queries can't travel. */
+  private static void checkFreshness(Sql reader, Sql writer) throws SQLException {
+    reader.run("BEGIN");
+    for (int n = 1; n <= 50; n++) {
+      writer.run("UPDATE products SET name = '%s' WHERE id IN (1, 2, 3)".formatted(n));
+      assertThat(reader.rows("SELECT name FROM products WHERE id IN (1, 2, 3)"))
+          .containsExactly(n + "", n + "", n + "");
+    }
+    reader.run("COMMIT");
   }
 
   /** Locks that are taken ahead must not move an error, nor outlast it. */

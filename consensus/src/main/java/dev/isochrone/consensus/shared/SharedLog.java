@@ -1,7 +1,5 @@
 package dev.isochrone.consensus.shared;
 
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
@@ -76,7 +74,7 @@ public final class SharedLog {
   private record Waiting(
       List<SharedEntry.Part<?>> parts, CompletableFuture<ProposeOutcome> outcome) {
     List<Integer> numbers() {
-      return Lists.transform(parts, part -> part.member().number());
+      return parts.stream().map(part -> part.member().number()).toList();
     }
 
     /** The sections of one proposal get the same time, so no other section may come between. */
@@ -84,7 +82,7 @@ public final class SharedLog {
     boolean mayFollow(List<SharedEntry.Part<?>> earlier) {
       SharedEntry.Part<?> first = parts.get(0);
       return first.repeats(earlier)
-          || !Iterables.any(earlier, part -> part.proposal() == first.proposal());
+          || earlier.stream().noneMatch(part -> part.proposal() == first.proposal());
     }
 
     /** What it adds to an entry with these parts. */
@@ -307,7 +305,7 @@ public final class SharedLog {
       return refused(Reason.TOO_LARGE);
     }
     synchronized (this) {
-      if (Iterables.any(parts, part -> part.member().isLeaving() || part.member().isUnborn())) {
+      if (parts.stream().anyMatch(part -> part.member().isLeaving() || part.member().isUnborn())) {
         return refused(Reason.NOT_LEADER);
       }
       waiting.add(next);
