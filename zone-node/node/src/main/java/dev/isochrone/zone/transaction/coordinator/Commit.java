@@ -142,7 +142,7 @@ record Commit(
           } else if (plan.isOnePhase()) {
             return inOnePhase(plan, reads.latest());
           }
-          return plan.isJoint(routes) && calls.isOn(FormatFeature.JOINT_WRITES)
+          return calls.mayWriteJointly() && plan.isJoint(routes)
               ? jointly(plan, reads.latest(), twoPhases)
               : twoPhases.run();
         });
