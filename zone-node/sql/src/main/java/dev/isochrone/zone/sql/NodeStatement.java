@@ -130,7 +130,7 @@ final class NodeStatement implements StoreStatement {
     return direct.view(transaction());
   }
 
-  /** Reads a table without the node's transaction, if the statement may and its replicas can. */
+  /** Reads a table from this node's replicas. Returns nothing if the caller must use a view. */
   <T> Optional<T> readDirectly(
       TableSpec table, Guard guard, Function<DirectSnapshot, Optional<T>> read) {
     if (guard != Guard.NONE || !owner.canUndo() || owner.isMeasuring()) {
@@ -149,7 +149,7 @@ final class NodeStatement implements StoreStatement {
     return direct.hasBegun();
   }
 
-  /** The view for a read without a guard that may come after this statement has ended. */
+  /** Supplies the view for an unguarded read. It stays usable after this statement ends. */
   Supplier<Transaction.View> viewLater() {
     DirectSnapshot snapshot = direct;
     Optional<WriteMark> mark = hidden;

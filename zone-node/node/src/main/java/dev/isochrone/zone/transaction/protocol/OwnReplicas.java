@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads rows of this region from this node's replicas, on the caller's thread. The time must come
- * from their leader; a follower will do once it has closed that time. A read that would have to
- * wait returns nothing. Thread-safe; blocks on the disk.
+ * Reads rows of this region from this node's replicas, on the caller's thread. The caller gets the
+ * time of a read from the leader. A follower can serve the read once it has closed that time. A
+ * read returns nothing if it would have to wait. Thread-safe; blocks on the disk.
  */
 public interface OwnReplicas {
-  /** Whether this node's followers have kept up with their leaders lately. */
+  /** Returns false for a short pause after a follower on this node fails a read because it lags. */
   boolean areFollowersCurrent();
 
-  /** Whether it is worth asking the leader of a partition for a time. */
+  /** Returns true if this node leads the partition, or follows it and is current. */
   boolean mayRead(int partition);
 
-  /** The time at which to read after a leader's answer. */
+  /** Returns a time for reads that includes all writes up to the leader's answer. */
   HlcTimestamp timeAfter(Reply.Rows ofLeader);
 
   /** Reads rows that share their table, home and partition. */
   Optional<Reply.Rows> get(LocatedRow first, List<StoredKey> keys, HlcTimestamp at);
 
-  /** Reads the first rows of a range within the partition key of a row. */
+  /** Reads the first rows of a range. The range has the same partition key as the given row. */
   Optional<Reply.Rows> scan(LocatedRow any, Call.Scan scan);
 }
