@@ -89,7 +89,9 @@ final class HomeChanges implements AutoCloseable {
       move(from, regions.get(move.to()), move.waits());
       return () -> move(from, from, move.waits());
     } else if (change instanceof Fault.FailOver failOver) {
-      return failOver(regions.get(failOver.region()), regions.get(failOver.heir()));
+      return failOver(
+          regions.get(failOver.region()),
+          failOver.heir().stream().mapToObj(regions::get).findAny());
     } else if (change instanceof Fault.FailBack failBack) {
       failBack(regions.get(failBack.region()));
       return () -> {};
@@ -162,18 +164,20 @@ final class HomeChanges implements AutoCloseable {
     return table.placement().rule() instanceof HomeRule.ByRegionColumn;
   }
 
-  private Nemesis.FaultRemoval failOver(Region region, Region heir) throws IOException {
+  private Nemesis.FaultRemoval failOver(Region region, Optional<Region> heir) throws IOException {
     boolean isDown = isDown(region);
     return order(
         "the failover of " + region,
         operator -> {
           long orderedNanos = params.ticker().nanos();
           FailoverPreview preview =
-              operator.failovers().failOver(FailoverOrder.of(region).to(heir).isolated());
+              operator
+                  .failovers()
+                  .failOver(new FailoverOrder(region, heir, /* isIsolated= */ true));
           Directory directory = operator.directory();
           int origin = directory.region(region).orElseThrow().origin().number();
           int epoch = versions(directory).current();
-          awaitHome(region, heir);
+          awaitHome(region, heir.orElseGet(() -> preview.heirs().values().iterator().next()));
           return () -> {
             awaitEnd(region);
             // Without a lease, a region that runs serves until it hears of the failover.

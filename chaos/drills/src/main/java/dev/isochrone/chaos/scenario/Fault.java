@@ -3,6 +3,7 @@ package dev.isochrone.chaos.scenario;
 import dev.isochrone.local.proxy.Toxic;
 import dev.isochrone.model.table.LeasePolicy;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 /** A temporary fault. {@link FaultText} defines the text syntax. */
 public sealed interface Fault {
@@ -112,16 +113,18 @@ public sealed interface Fault {
   /**
    * An heir gets the rows of a region, which other faults kill or cut off. Ends when the region is
    * back and has handed in its late writes.
+   *
+   * @param heir empty for the region's standby, which alone keeps commits over regions whole
    */
-  record FailOver(int region, int heir) implements ChangeHomes {
+  record FailOver(int region, OptionalInt heir) implements ChangeHomes {
     public FailOver {
-      requireTwoRegions(region, heir);
+      heir.ifPresent(other -> requireTwoRegions(region, other));
     }
 
     /** The other regions need a majority of the votes. */
     @Override
     public int requiredRegions() {
-      return Math.max(3, Math.max(region, heir) + 1);
+      return Math.max(3, Math.max(region, heir.orElse(0)) + 1);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.isochrone.server.config.DurationText;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,7 +51,12 @@ final class FaultText {
                       /* waits= */ matcher.group(3) == null)),
           new Syntax(
               "fail over ([A-Z]) to ([A-Z])",
-              matcher -> new Fault.FailOver(region(matcher.group(1)), region(matcher.group(2)))),
+              matcher ->
+                  new Fault.FailOver(
+                      region(matcher.group(1)), OptionalInt.of(region(matcher.group(2))))),
+          new Syntax(
+              "fail over ([A-Z])",
+              matcher -> new Fault.FailOver(region(matcher.group(1)), OptionalInt.empty())),
           new Syntax(
               "use leases of (\\w+)",
               matcher -> new Fault.UseLeases(DurationText.parse(matcher.group(1)))),
@@ -130,7 +136,9 @@ final class FaultText {
           + letter(move.to())
           + (move.waits() ? "" : " without waiting");
     } else if (fault instanceof Fault.FailOver failOver) {
-      return "fail over " + letter(failOver.region()) + " to " + letter(failOver.heir());
+      return "fail over "
+          + letter(failOver.region())
+          + (failOver.heir().isEmpty() ? "" : " to " + letter(failOver.heir().getAsInt()));
     } else if (fault instanceof Fault.FailBack failBack) {
       return "fail back " + letter(failBack.region());
     } else if (fault instanceof Fault.UseLeases leases) {

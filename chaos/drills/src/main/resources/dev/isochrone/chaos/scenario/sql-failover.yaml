@@ -8,5 +8,5 @@ faults:
   - for 16s, use leases of 3s
   - after 2s, for 4s, kill leader of A
   - after 3s, for 8s, cut A from others
-  - after 4s, for 7500ms, fail over A to B
+  - after 4s, for 7500ms, fail over A
   - after 14s, for 1s, fail back A

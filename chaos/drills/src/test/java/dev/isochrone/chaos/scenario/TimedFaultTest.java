@@ -27,6 +27,7 @@ class TimedFaultTest {
         "for 8s, move rows of A to B",
         "for 8s, move rows of A to B without waiting, flapping 500ms",
         "for 8s, fail over A to C",
+        "for 8s, fail over A",
         "for 8s, fail back A",
         "for 8s, split B",
         "for 8s, merge B",

@@ -142,7 +142,7 @@ record Commit(
           } else if (plan.isOnePhase()) {
             return inOnePhase(plan, reads.latest());
           }
-          return calls.mayWriteJointly() && plan.isJoint(routes)
+          return plan.isJoint(routes) && calls.isOn(FormatFeature.JOINT_WRITES)
               ? jointly(plan, reads.latest(), twoPhases)
               : twoPhases.run();
         });

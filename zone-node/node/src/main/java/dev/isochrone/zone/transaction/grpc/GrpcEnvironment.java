@@ -292,12 +292,6 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
     return node.clockProber().regions().isAway(region);
   }
 
-  /** Only where no failover can cut the log: see sql/OPEN.md. */
-  @Override
-  public boolean allowsJointWrites() {
-    return node.directory().get().regions().size() == 1;
-  }
-
   @Override
   public int formatLevel() {
     return node.formatLevel();

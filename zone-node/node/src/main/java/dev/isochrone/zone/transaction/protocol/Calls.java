@@ -64,10 +64,6 @@ public final class Calls {
     return feature.isOn(environment.formatLevel());
   }
 
-  public boolean mayWriteJointly() {
-    return isOn(FormatFeature.JOINT_WRITES) && environment.allowsJointWrites();
-  }
-
   public Origin origin() {
     return origin;
   }

@@ -29,11 +29,6 @@ public interface TransactionEnvironment {
     work.run();
   }
 
-  /** Whether commits may be joint writes, if the format level has them. */
-  default boolean allowsJointWrites() {
-    return true;
-  }
-
   /** Sends a proposal to the global directory. */
   CompletableFuture<Outcome<Ruling.Answer>> proposeRuling(Ruling.Proposal proposal);
 
