@@ -93,11 +93,8 @@ final class NodeStatement implements StoreStatement {
   }
 
   private DirectSnapshot newSnapshot() {
-    Waiter waiter = owner.waiter;
     return new DirectSnapshot(
-        owner.context.coordinator(),
-        call -> waiter.await(waiter.start(call::apply, waiter.deadline())),
-        owner.hasLockModes && isLeased());
+        owner.context.coordinator(), owner.waiter::await, owner.hasLockModes && isLeased());
   }
 
   private boolean isLeased() {

@@ -59,6 +59,11 @@ public final class Coordinator {
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
+  /** Statements wait behind a call for the time, so a silent leader must not hold it for long. */
+  private static final Duration TIME_CALL_MAX = Duration.ofSeconds(1);
+
+  private record TimeQuestion(int partition, Call.Moment.Covers covers) {}
+
   private final LocalNode self;
   private final Gateway gateway;
   private final Calls calls;
@@ -70,6 +75,7 @@ public final class Coordinator {
   private final Map<TransactionId, Transaction> open = new ConcurrentHashMap<>();
   private final Set<TransactionId> attempts = ConcurrentHashMap.newKeySet();
   private final NewLeaders newLeaders;
+  private final SharedCalls<TimeQuestion, Outcome<Reply>> times = new SharedCalls<>(this::askTime);
   private final AtomicLongMap<Ending> endings = AtomicLongMap.create();
   private final AtomicLong latestSeen = new AtomicLong();
   private final ConcurrentMap<Origin, HlcTimestamp> promised = new ConcurrentHashMap<>();
@@ -177,6 +183,18 @@ public final class Coordinator {
             })
         .map(any -> routes.homeVersion())
         .future();
+  }
+
+  /** Asks a leader of this region for a time that covers its acknowledged writes. */
+  CompletableFuture<Outcome<Reply>> timeOf(int partition, Call.Moment.Covers covers) {
+    return times.ask(new TimeQuestion(partition, covers));
+  }
+
+  private CompletableFuture<Outcome<Reply>> askTime(TimeQuestion question) {
+    var leader = new OriginPartition(calls.origin(), question.partition());
+    Call time =
+        new Call.Get(List.of(), new Call.Moment(latestSeen(), question.covers()), HlcTimestamp.MIN);
+    return Step.run(() -> calls.toLeader(leader, time, calls.in(TIME_CALL_MAX))).future();
   }
 
   /** Draws values of a sequence at the leader of its counter. */

@@ -1,14 +1,12 @@
 package dev.isochrone.zone.transaction.coordinator;
 
 import dev.isochrone.hlc.HlcTimestamp;
-import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
@@ -19,7 +17,6 @@ import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.protocol.Call;
-import dev.isochrone.zone.transaction.protocol.Calls;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
@@ -30,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +47,7 @@ public final class DirectSnapshot {
   /** Waits for a call of the snapshot. */
   @FunctionalInterface
   public interface Caller {
-    Outcome<Reply> await(Function<TimeLimit, CompletableFuture<Outcome<Reply>>> call);
+    Outcome<Reply> await(CompletableFuture<Outcome<Reply>> call);
   }
 
   /** The first rows of a range. */
@@ -214,14 +210,9 @@ public final class DirectSnapshot {
   }
 
   private void askLeader(int partition) {
-    Calls calls = node.calls();
     Call.Moment.Covers covers =
         trustsLeases ? Call.Moment.Covers.NOTHING_LEASED : Call.Moment.Covers.NOTHING;
-    Call time =
-        new Call.Get(List.of(), new Call.Moment(node.latestSeen(), covers), HlcTimestamp.MIN);
-    var leader = new OriginPartition(calls.origin(), partition);
-    if (caller.await(deadline -> calls.toLeader(leader, time, calls.attempt(deadline)).future())
-        instanceof Outcome.Done<Reply> done) {
+    if (caller.await(node.timeOf(partition, covers)) instanceof Outcome.Done<Reply> done) {
       ofLeader = (Reply.Rows) done.value();
       at = node.ownReplicas().timeAfter(ofLeader);
     }

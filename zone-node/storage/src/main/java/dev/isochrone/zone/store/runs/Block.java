@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * Sorted entries, the unit in which a run is read and cached. The beginning that all keys share is
- * stored once. Immutable.
+ * stored once. Its entries are immutable.
  */
 final class Block {
   /** The numbers in {@link #bounds} for each entry. */
@@ -27,6 +27,8 @@ final class Block {
    * For each entry: where the rest of its key begins, where its value begins, and where it ends.
    */
   private final int[] bounds;
+
+  private int hits;
 
   Block(ByteBuffer encoded) throws FormatException {
     int base = encoded.arrayOffset();
@@ -96,6 +98,11 @@ final class Block {
 
   int size() {
     return bounds.length / STRIDE;
+  }
+
+  /** Returns the number of earlier calls. Racing threads may count as one. */
+  int countHit() {
+    return hits++;
   }
 
   int memoryBytes() {

@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Policy;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class BlockCache {
   /** Estimated size of a part's objects and map entries, in addition to its bytes. */
   private static final int OVERHEAD_BYTES = 220;
+
+  /**
+   * Caffeine learns of one in so many hits. It relinks an old object for each, which costs the
+   * collector more than the lookup.
+   */
+  private static final int HITS_PER_USE = 8;
 
   private record Place(long run, long offset) {}
 
@@ -26,7 +33,6 @@ final class BlockCache {
           .maximumWeight(0)
           .<Place, Block>weigher((place, block) -> OVERHEAD_BYTES + block.memoryBytes())
           .executor(Runnable::run)
-          .recordStats()
           .build();
 
   // Caffeine sees only the loads of a section. It keeps those that are loaded again and again.
@@ -39,8 +45,17 @@ final class BlockCache {
           .executor(Runnable::run)
           .build();
 
+  private final LongAdder hits = new LongAdder();
+  private final LongAdder misses = new LongAdder();
+
   @Nullable Block find(long run, BlockHandle handle) {
-    return blocks.getIfPresent(new Place(run, handle.offset()));
+    Place place = new Place(run, handle.offset());
+    Block block = blocks.policy().getIfPresentQuietly(place);
+    (block == null ? misses : hits).increment();
+    if (block != null && block.countHit() % HITS_PER_USE == 0) {
+      Block unused = blocks.getIfPresent(place);
+    }
+    return block;
   }
 
   /** Unlike {@link #find}, it counts neither as a hit nor as a use. */
@@ -86,7 +101,7 @@ final class BlockCache {
 
   ReplicaStatus.RowCache counts() {
     return new ReplicaStatus.RowCache(
-        blocks.stats().hitCount(), blocks.stats().missCount(), bytesOf(blocks) + bytesOf(sections));
+        hits.sum(), misses.sum(), bytesOf(blocks) + bytesOf(sections));
   }
 
   private static long bytesOf(Cache<Place, ?> cache) {

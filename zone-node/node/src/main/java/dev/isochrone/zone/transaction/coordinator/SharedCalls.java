@@ -1,0 +1,61 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import dev.isochrone.server.WaitingThread;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Function;
+
+/**
+ * Lets callers with equal questions share a call. Each gets the answer of a call that began after
+ * its question: if one is under way, it waits for the next. Thread-safe; never blocks.
+ */
+final class SharedCalls<Q, A> {
+  private final Function<Q, CompletableFuture<A>> call;
+
+  /** For each question that is under way, the callers that wait for the next call. */
+  private final ConcurrentMap<Q, List<CompletableFuture<A>>> waiting = new ConcurrentHashMap<>();
+
+  /** The function must not throw, and each of its calls must end. */
+  SharedCalls(Function<Q, CompletableFuture<A>> call) {
+    this.call = call;
+  }
+
+  CompletableFuture<A> ask(Q question) {
+    CompletableFuture<A> answer = new CompletableFuture<>();
+    if (waiting.computeIfPresent(question, (any, others) -> with(others, answer)) == null) {
+      send(question, List.of(answer));
+    }
+    return answer;
+  }
+
+  private static <T> List<T> with(List<T> list, T element) {
+    list.add(element);
+    return list;
+  }
+
+  private void send(Q question, List<CompletableFuture<A>> callers) {
+    WaitingThread.withhold(() -> await(question, call.apply(question), callers));
+  }
+
+  /** A call that ends at once makes nobody wait, so no thread serves others without end. */
+  private void await(Q question, CompletableFuture<A> sent, List<CompletableFuture<A>> callers) {
+    boolean hasQueue = !sent.isDone() && waiting.putIfAbsent(question, new ArrayList<>()) == null;
+    var unused =
+        sent.whenComplete(
+            (answer, failure) -> {
+              List<CompletableFuture<A>> next = hasQueue ? waiting.remove(question) : null;
+              if (next != null && !next.isEmpty()) {
+                send(question, next);
+              }
+              for (CompletableFuture<A> caller : callers) {
+                boolean unusedIsFirst =
+                    failure == null
+                        ? caller.complete(answer)
+                        : caller.completeExceptionally(failure);
+              }
+            });
+  }
+}
