@@ -13,6 +13,7 @@ import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.spill.ValueCodec;
 import dev.isochrone.sql.type.Type;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys) {
   /** Spreads the hash codes of small numbers: 2^32 divided by the golden ratio. */
-  private static final int SPREAD = 0x9E3779B9;
+  static final int SPREAD = 0x9E3779B9;
 
   private static final int COLLISIONS_MAX = 1_000;
 
@@ -75,6 +76,14 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
       }
       return false;
     };
+  }
+
+  /** Announces a search, unless a value is null. */
+  void announce(List<Scalar> values, PartitionedSearches searches, Execution run) {
+    @Nullable Object[] wanted = run.evaluate(values);
+    if (!Arrays.asList(wanted).contains(null)) {
+      searches.ask(hash(keys, wanted));
+    }
   }
 
   /** Keeps the rows of a batch whose values have the hash of a key. It decodes no row. */

@@ -18,10 +18,11 @@ import java.util.Set;
 public record Join(Node left, Node right, boolean isOuter) implements Node {
   @Override
   public Cursor open(Execution run) {
-    Cursor lefts = left.open(run);
-    if (lefts instanceof Batches batches && joinBatches(batches, run)) {
+    Cursor opened = left.open(run);
+    if (opened instanceof Batches batches && joinBatches(batches, run)) {
       return batches;
     }
+    Cursor lefts = left instanceof ReadAhead ? opened : OuterRows.of(opened, left, right, run);
     List<ValueSlot> nullable = isOuter ? right.outputs() : List.of();
     return Cursors.flatten(
         () ->

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.operator;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Quantified;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The conditions on the rows of an inner node, divided for a hash table.
@@ -21,6 +24,8 @@ import java.util.Set;
  */
 public record JoinConditions(
     List<Scalar> local, List<Scalar> keys, List<Scalar> values, List<Scalar> rest) {
+  private static final int BRANCHES_MAX = 8;
+
   public static JoinConditions of(List<Scalar> conditions, Collection<ValueSlot> outputs) {
     Set<ValueSlot> own = Set.copyOf(outputs);
     var divided =
@@ -50,6 +55,57 @@ public record JoinConditions(
                     Lists.transform(condition.operands().get(0).operands(), JoinConditions::asRow),
                     own));
     return divided;
+  }
+
+  /**
+   * If only an {@code OR} has keys: the conditions for each of its branches, which no pair meets
+   * twice. Otherwise empty.
+   */
+  public static List<List<Scalar>> branches(List<Scalar> conditions, Collection<ValueSlot> own) {
+    JoinConditions divided = of(conditions, own);
+    for (Scalar or : divided.keys.isEmpty() ? divided.rest : List.<Scalar>of()) {
+      List<Scalar> parts = flatten(Form.OR, or);
+      if (parts.size() > 1
+          && parts.size() <= BRANCHES_MAX
+          && conditions.stream().noneMatch(each -> each.isVolatile() || Scalars.hasSubquery(each))
+          && parts.stream()
+              .map(part -> of(flatten(Form.AND, part), own))
+              .allMatch(part -> part.canStandAlone(/* hasGuards= */ divided.rest.size() > 1))) {
+        List<List<Scalar>> branches = new ArrayList<>();
+        List<Scalar> common = new ArrayList<>(conditions);
+        common.remove(or);
+        List<Scalar> unmet = new ArrayList<>();
+        for (Scalar part : parts) {
+          branches.add(
+              ImmutableList.copyOf(Iterables.concat(common, flatten(Form.AND, part), unmet)));
+          Scalar isMet =
+              Form.COALESCE.of(Types.BOOL, List.of(part, new Scalar.Constant(Types.BOOL, false)));
+          unmet.add(Form.NOT.of(Types.BOOL, List.of(isMet)));
+        }
+        return branches;
+      }
+    }
+    return List.of();
+  }
+
+  /**
+   * Whether a branch can find its rows. It computes its keys and values first, so none may need
+   * another condition to protect it, as in {@code a.kind = 'id' AND b.id = a.target::int}.
+   */
+  private boolean canStandAlone(boolean hasGuards) {
+    if (keys.isEmpty()) {
+      return rest.isEmpty();
+    }
+    return (!hasGuards && rest.isEmpty() && keys.size() == 1)
+        || Stream.concat(keys.stream(), values.stream())
+            .map(Scalars::withoutRelabels)
+            .allMatch(ValueSlot.class::isInstance);
+  }
+
+  private static List<Scalar> flatten(Form junction, Scalar condition) {
+    return junction.isOf(condition)
+        ? condition.operands().stream().flatMap(each -> flatten(junction, each).stream()).toList()
+        : List.of(condition);
   }
 
   private static Scalar asRow(Scalar value) {

@@ -19,6 +19,7 @@ import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,11 @@ public record Probe(
       tables.whole = build(input, run);
     }
     return tables.whole;
+  }
+
+  /** The same if it is built. */
+  Optional<HashTable> builtTable(Execution run) {
+    return Optional.ofNullable(run.once(this, Tables::new).whole);
   }
 
   private HashTable build(Node source, Execution run) {

@@ -48,7 +48,7 @@ public record ReadAhead(Node input, Node inner) implements Stage {
     return firstLeaf(inner);
   }
 
-  private static Node firstLeaf(Node node) {
+  static Node firstLeaf(Node node) {
     boolean isAbove =
         node instanceof Join || (node instanceof Stage && !(node instanceof Prefetcher));
     return isAbove ? firstLeaf(node.inputs().get(0)) : node;
@@ -56,7 +56,7 @@ public record ReadAhead(Node input, Node inner) implements Stage {
 
   @Override
   public Cursor open(Execution run) {
-    return new Batches(run);
+    return OuterRows.of(new Batches(run), input, inner, run);
   }
 
   private final class Batches implements Cursor {

@@ -10,22 +10,25 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.sql.spill.Memory;
+import dev.isochrone.sql.spill.PackedBytes;
 import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.spill.ValueCodec;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The encoded rows of a hash table, in the order of their arrival. If they don't fit its memory, it
- * sorts them by hash into the statement's file, and a search reads one small block. Once it is
- * built, several threads may search an index that is in memory.
+ * sorts them by hash into the statement's file, and a search reads one small block. Many searches
+ * are {@linkplain PartitionedSearches prepared together}. Once it is built, several threads may
+ * search an index that is in memory.
  */
 public abstract class RowIndex {
-  private static final int ROW_BYTES = 40;
+  /** Its address and link, and one and a half places of the table. */
+  private static final int ROW_BYTES = PackedBytes.OVERHEAD_BYTES + 4 * Integer.BYTES;
 
   private RowIndex() {}
 
@@ -55,7 +58,7 @@ public abstract class RowIndex {
     private final Memory.Account memory;
     private final long bytesMax;
     private ImmutableIntArray.Builder hashes = ImmutableIntArray.builder();
-    private List<Bytes> rows = new ArrayList<>();
+    private List<Bytes> rows = new PackedBytes();
     private @Nullable Sorter overflow;
 
     /** It spills beyond so many bytes, or earlier if its memory is full. */
@@ -69,12 +72,16 @@ public abstract class RowIndex {
         overflow.add(new Object[] {(long) hash, row});
         return;
       }
-      hashes.add(hash);
-      rows.add(row);
-      memory.add(ROW_BYTES + row.length());
+      hold(hash, row);
       if (memory.isFull() || memory.bytes() > bytesMax) {
         spill();
       }
+    }
+
+    private void hold(int hash, Bytes row) {
+      hashes.add(hash);
+      rows.add(row);
+      memory.add(ROW_BYTES + row.length());
     }
 
     private void spill() {
@@ -82,7 +89,7 @@ public abstract class RowIndex {
       overflow = new Sorter(Comparator.comparingLong(row -> (Long) requireNonNull(row[0])), memory);
       ImmutableIntArray earlier = hashes.build();
       for (int i = 0; i < rows.size(); i++) {
-        add(earlier.get(i), rows.set(i, Bytes.EMPTY));
+        add(earlier.get(i), rows.get(i));
       }
       hashes = ImmutableIntArray.builder();
       rows = List.of();
@@ -95,54 +102,67 @@ public abstract class RowIndex {
     }
   }
 
-  /** Chains of rows. A link is a row's position plus one, and 0 ends a chain. */
+  /**
+   * A table of hashes with linear probing, and chains of the rows with equal hashes. A search for a
+   * unique key reads one place of the table, and then its row. A link is a row's position plus one,
+   * and 0 ends a chain.
+   */
   private static final class InMemory extends RowIndex {
-    private final int[] hashes;
+    /** In a place of the table: whether its first row has a link. */
+    private static final long HAS_MORE = 1L << 31;
+
     private final List<Bytes> rows;
-    private final int[] heads;
+
+    /** Each has a hash in its high half, and the link to its first row. 0 if it is empty. */
+    private final long[] places;
+
     private final int[] links;
 
     InMemory(int[] hashes, List<Bytes> rows) {
-      this.hashes = hashes;
       this.rows = rows;
-      this.heads = new int[2 * Integer.highestOneBit(hashes.length + 1)];
+      this.places = new long[hashes.length + hashes.length / 2 + 1];
       this.links = new int[hashes.length];
       for (int i = hashes.length - 1; i >= 0; i--) {
-        links[i] = heads[bucket(hashes[i])];
-        heads[bucket(hashes[i])] = i + 1;
+        int at = placeOf(hashes[i]);
+        links[i] = linkIn(places[at]);
+        places[at] = ((long) hashes[i] << Integer.SIZE) + (links[i] == 0 ? 0 : HAS_MORE) + i + 1;
       }
     }
 
-    private int bucket(int hash) {
-      return hash & (heads.length - 1);
+    /** Where the table has a hash, or would have it. */
+    private int placeOf(int hash) {
+      // The hashes of one part of a spilled table share their high bits.
+      int at =
+          (int)
+              ((Integer.toUnsignedLong(hash * HashTable.SPREAD) * places.length) >>> Integer.SIZE);
+      while (places[at] != 0 && (int) (places[at] >> Integer.SIZE) != hash) {
+        at = at + 1 == places.length ? 0 : at + 1;
+      }
+      return at;
     }
 
-    /** The first link of a chain whose row has this hash. */
-    private int seek(int first, int hash) {
-      int link = first;
-      while (link != 0 && hashes[link - 1] != hash) {
-        link = links[link - 1];
-      }
-      return link;
+    private static int linkIn(long place) {
+      return (int) (place & (HAS_MORE - 1));
     }
 
     @Override
     boolean mayHave(int hash) {
-      return seek(heads[bucket(hash)], hash) != 0;
+      return places[placeOf(hash)] != 0;
     }
 
     @Override
     Iterator<Bytes> colliding() {
-      return IntStream.range(0, hashes.length)
-          .filter(row -> seek(links[row], hashes[row]) != 0)
+      return IntStream.range(0, links.length)
+          .filter(row -> links[row] != 0)
           .mapToObj(rows::get)
           .iterator();
     }
 
     @Override
     Iterator<Bytes> find(int hash) {
+      long place = places[placeOf(hash)];
       return new Iterator<>() {
-        private int link = seek(heads[bucket(hash)], hash);
+        private int link = linkIn(place);
 
         @Override
         public boolean hasNext() {
@@ -152,7 +172,7 @@ public abstract class RowIndex {
         @Override
         public Bytes next() {
           int row = link - 1;
-          link = seek(links[row], hash);
+          link = (place & HAS_MORE) == 0 ? 0 : links[row];
           return rows.get(row);
         }
       };
@@ -170,12 +190,15 @@ public abstract class RowIndex {
   }
 
   /** Blocks of rows, each row after its hash. Memory has the first hash of each block. */
-  private static final class OnDisk extends RowIndex {
+  static final class OnDisk extends RowIndex {
     private static final int BLOCK_BYTES = 1 << 10;
+    private static final int READ_BYTES_MAX = 32 << 10;
 
     private final SpillFile file;
     private final ImmutableIntArray firstHashes;
     private final ImmutableLongArray bounds;
+    private long searches;
+    private @Nullable PartitionedSearches prepared;
 
     OnDisk(Iterator<@Nullable Object[]> sorted, Memory.Account memory) {
       this.file = memory.file();
@@ -197,8 +220,54 @@ public abstract class RowIndex {
       memory.add((long) bounds.length() * (Integer.BYTES + Long.BYTES));
     }
 
+    /** Whether single searches have read so much that one pass over all rows pays. */
+    boolean isWorthPartitioning() {
+      return searches > firstHashes.length() / 2;
+    }
+
+    /** Divides the rows into parts of about this size, and returns the least hash of each. */
+    int[] divide(long partBytes) {
+      int blocks = (int) Math.max(1, partBytes * firstHashes.length() / bytes());
+      return IntStream.iterate(0, block -> block < firstHashes.length(), block -> block + blocks)
+          .map(block -> block == 0 ? Integer.MIN_VALUE : firstHashes.get(block))
+          .distinct()
+          .toArray();
+    }
+
+    long bytes() {
+      return bounds.get(bounds.length() - 1) - bounds.get(0);
+    }
+
+    /** The rows with these hashes; empty if they don't fit the memory. */
+    Optional<RowIndex> load(int least, int greatest, Memory.Account memory) {
+      Builder part = new Builder(memory, Long.MAX_VALUE);
+      for (Rows rows = new Rows(least, greatest); rows.hasNext(); ) {
+        Bytes row = requireNonNull(rows.next());
+        part.hold(rows.hash, row);
+        if (memory.isFull()) {
+          return Optional.empty();
+        }
+      }
+      return Optional.of(part.build());
+    }
+
+    /** Lets searches take their rows from there, as long as they come in the announced order. */
+    void use(PartitionedSearches next) {
+      prepared = next;
+      searches = 0;
+    }
+
     @Override
     Iterator<Bytes> find(int hash) {
+      List<Bytes> known = prepared == null ? null : prepared.find(hash);
+      if (known != null) {
+        return known.iterator();
+      }
+      searches++;
+      return new Rows(hash, hash);
+    }
+
+    private int firstBlockOf(int hash) {
       int low = 0;
       for (int high = firstHashes.length(); high - low > 1; ) {
         int middle = (low + high) >>> 1;
@@ -208,44 +277,58 @@ public abstract class RowIndex {
           high = middle;
         }
       }
-      return read(low, hash, hash);
+      return low;
     }
 
     @Override
     public Iterator<Bytes> all() {
-      return read(0, Integer.MIN_VALUE, Integer.MAX_VALUE);
+      return new Rows(Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
-    private Iterator<Bytes> read(int firstBlock, int least, int greatest) {
-      return new AbstractIterator<>() {
-        private int next = firstBlock;
-        private ByteReader block = new ByteReader(Bytes.EMPTY);
+    /** The rows in a range of hashes. */
+    private final class Rows extends AbstractIterator<Bytes> {
+      private final int least;
+      private final int greatest;
+      private int next;
+      private ByteReader block = new ByteReader(Bytes.EMPTY);
 
-        @Override
-        protected @Nullable Bytes computeNext() {
-          try {
-            while (block.remaining() > 0 || advance()) {
-              int hash = block.u32();
-              if (hash >= least) {
-                return hash > greatest ? endOfData() : block.bytes();
-              }
-              block.skip(block.count(1));
+      /** That of the last row that was read. */
+      private int hash;
+
+      Rows(int least, int greatest) {
+        this.least = least;
+        this.greatest = greatest;
+        this.next = firstBlockOf(least);
+      }
+
+      @Override
+      protected @Nullable Bytes computeNext() {
+        try {
+          while (block.remaining() > 0 || advance()) {
+            hash = block.u32();
+            if (hash >= least) {
+              return hash > greatest ? endOfData() : block.bytes();
             }
-          } catch (FormatException e) {
-            throw ValueCodec.damaged();
+            block.skip(block.count(1));
           }
-          return endOfData();
+        } catch (FormatException e) {
+          throw ValueCodec.damaged();
         }
+        return endOfData();
+      }
 
-        private boolean advance() {
-          boolean hasNext = next < firstHashes.length() && firstHashes.get(next) <= greatest;
-          if (hasNext) {
-            block = file.read(bounds.get(next), bounds.get(next + 1));
-            next++;
-          }
-          return hasNext;
+      private boolean advance() {
+        int first = next;
+        while (next < firstHashes.length()
+            && firstHashes.get(next) <= greatest
+            && bounds.get(next) - bounds.get(first) < READ_BYTES_MAX) {
+          next++;
         }
-      };
+        if (next > first) {
+          block = file.read(bounds.get(first), bounds.get(next));
+        }
+        return next > first;
+      }
     }
 
     @Override

@@ -1,15 +1,20 @@
 package dev.isochrone.sql.operator;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ObjectArrays;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Accumulator;
 import dev.isochrone.sql.function.Routine;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.syntax.Window;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,38 +23,53 @@ import org.jspecify.annotations.Nullable;
  */
 final class WindowPartition {
   private final WindowCall call;
-  private final List<@Nullable Object[]> rows;
+
+  /** Each row ends with the number of its group. */
+  private final SpillingList rows;
+
   private final List<ValueSlot> slots;
   private final Execution run;
-  private final int[] groups;
 
   /** The first row of each group, and the size. */
-  private final List<Integer> groupStarts = new ArrayList<>();
+  private final SpillingList groupStarts;
 
   /** The aggregate of the rows from {@link #from} to before {@link #to}. */
   private @Nullable Accumulator accumulator;
 
+  private final Memory.Account accumulated;
   private int from;
   private int to;
 
+  /** Where the last searches have found the start and the end of a frame. */
+  private final int[] lastEdges = new int[2];
+
+  /** The lists and the account must be empty. */
   WindowPartition(
       WindowCall call,
-      List<@Nullable Object[]> rows,
       List<ValueSlot> slots,
-      Comparator<@Nullable Object[]> order,
+      SpillingList rows,
+      SpillingList groupStarts,
+      Memory.Account accumulated,
       Execution run) {
     this.call = call;
-    this.rows = rows;
     this.slots = slots;
+    this.rows = rows;
+    this.groupStarts = groupStarts;
+    this.accumulated = accumulated;
     this.run = run;
-    this.groups = new int[rows.size()];
-    for (int row = 0; row < rows.size(); row++) {
-      if (row == 0 || order.compare(rows.get(row - 1), rows.get(row)) != 0) {
-        groupStarts.add(row);
+  }
+
+  /** Takes all its rows. */
+  void fill(Iterator<@Nullable Object[]> sorted, Comparator<@Nullable Object[]> order) {
+    for (@Nullable Object[] previous = null; sorted.hasNext(); ) {
+      @Nullable Object[] row = sorted.next();
+      if (previous == null || order.compare(previous, row) != 0) {
+        groupStarts.add(new Object[] {(long) rows.size()});
       }
-      groups[row] = groupStarts.size() - 1;
+      rows.add(ObjectArrays.concat(row, groupStarts.size() - 1L));
+      previous = row;
     }
-    groupStarts.add(rows.size());
+    groupStarts.add(new Object[] {(long) rows.size()});
   }
 
   /** The call's result. It is cheapest for rows in their order. */
@@ -63,6 +83,7 @@ final class WindowPartition {
     Routine routine = call.aggregate().orElseThrow();
     if (accumulator == null || start != from || end < to) {
       accumulator = ((Routine.Aggregate) routine.body()).start(run.environment());
+      accumulated.clear();
       from = start;
       to = start;
     }
@@ -72,6 +93,7 @@ final class WindowPartition {
         Object[] arguments = run.evaluate(call.arguments());
         if (!Scalar.Call.isSkipped(routine, arguments)) {
           accumulator.add(arguments);
+          accumulated.add(accumulator.bytes() - accumulated.bytes());
         }
       }
     }
@@ -82,16 +104,24 @@ final class WindowPartition {
     return rows.size();
   }
 
+  @Nullable Object[] row(int position) {
+    return rows.get(position);
+  }
+
+  private int startOf(int group) {
+    return (int) (long) (Long) requireNonNull(groupStarts.get(group)[0]);
+  }
+
   int group(int row) {
-    return groups[row];
+    return (int) (long) (Long) requireNonNull(row(row)[row(row).length - 1]);
   }
 
   int firstPeer(int row) {
-    return groupStarts.get(groups[row]);
+    return startOf(group(row));
   }
 
   int afterPeers(int row) {
-    return groupStarts.get(groups[row] + 1);
+    return startOf(group(row) + 1);
   }
 
   @Nullable Object argument(int row, int position) {
@@ -124,7 +154,7 @@ final class WindowPartition {
     }
     return unit == Window.Unit.ROWS
         ? clamp(row + distance + after, size())
-        : groupStarts.get(clamp(groups[row] + distance + after, groupStarts.size() - 1));
+        : startOf(clamp(group(row) + distance + after, groupStarts.size() - 1));
   }
 
   private Object offset(Scalar scalar) {
@@ -142,16 +172,26 @@ final class WindowPartition {
   private int search(WindowCall.Bound bound, int row, int after) {
     Object limit = evaluate(row, bound.operands().get(1));
     SortKey key = call.order().get(0).with(bound.operands().get(2));
-    int low = 0;
-    int high = size();
+    IntPredicate isBefore =
+        at -> Integer.signum(key.compare(evaluate(at, key.value()), limit)) < after;
+    // It begins at the last result, because the rows far from there may be in a file.
+    int low = lastEdges[after];
+    int high = low;
+    for (long step = 1; low > 0 && !isBefore.test(low - 1); step *= 2) {
+      low = clamp(low - step, size());
+    }
+    for (long step = 1; high < size() && isBefore.test(high); step *= 2) {
+      high = clamp(high + step, size());
+    }
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (Integer.signum(key.compare(evaluate(middle, key.value()), limit)) < after) {
+      if (isBefore.test(middle)) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
+    lastEdges[after] = low;
     return low;
   }
 

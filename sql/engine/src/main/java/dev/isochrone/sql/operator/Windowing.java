@@ -1,6 +1,8 @@
 package dev.isochrone.sql.operator;
 
-import com.google.common.collect.ObjectArrays;
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
@@ -8,8 +10,11 @@ import dev.isochrone.sql.plan.ScalarText;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.spill.Memory;
+import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,52 +23,70 @@ public record Windowing(Node input, List<WindowCall> calls, List<ValueSlot> resu
     implements Stage {
   @Override
   public Cursor open(Execution run) {
-    Memory.Account memory = run.memory().open(this);
-    List<@Nullable Object[]> rows = Cursors.collect(input, run, memory);
+    Cursor source = input.open(run);
     List<ValueSlot> slots = input.outputs();
     for (int i = 0; i < calls.size(); i++) {
-      add(calls.get(i), slots.size() + i, rows, slots, run, memory);
+      var rows = withResults(calls.get(i), results.get(i), source, slots, run);
+      slots = Cursors.concat(slots, List.of(results.get(i)));
+      source = Cursors.over(rows, slots, run);
     }
-    return Cursors.over(rows.iterator(), outputs(), run);
+    return source;
   }
 
-  /**
-   * Gives each row a further column for the result, and after it the keys by which it is sorted.
-   */
-  private void add(
-      WindowCall call,
-      int column,
-      List<@Nullable Object[]> rows,
-      List<ValueSlot> slots,
-      Execution run,
-      Memory.Account memory) {
+  /** Sorts all rows, and then adds the call's results to one partition after another. */
+  private Iterator<@Nullable Object[]> withResults(
+      WindowCall call, ValueSlot result, Cursor source, List<ValueSlot> slots, Execution run) {
     List<SortKey> partitionKeys = SortKey.ascending(call.partitionBy());
     List<SortKey> keys = Cursors.concat(partitionKeys, call.order());
-    List<Scalar> keyValues = SortKey.values(keys);
-    Memory.Account keyMemory = run.memory().open(results);
-    rows.replaceAll(
-        row -> {
-          run.load(slots, row);
-          return ObjectArrays.concat(
-              Arrays.copyOf(row, column + 1),
-              keyMemory.hold(run.evaluate(keyValues)),
-              Object.class);
-        });
+    // A sorted row has its slots, a place for the result, and its keys.
+    int column = slots.size();
+    List<Scalar> values = new ArrayList<>(slots);
+    values.add(new Scalar.Constant(Types.BOOL, null));
+    values.addAll(SortKey.values(keys));
     Comparator<@Nullable Object[]> order = SortKey.order(keys, column + 1, run);
     Comparator<@Nullable Object[]> byPartition = SortKey.order(partitionKeys, column + 1, run);
-    rows.sort(order);
-    int start = 0;
-    for (int end = 1; end <= rows.size(); end++) {
-      if (end == rows.size() || byPartition.compare(rows.get(start), rows.get(end)) != 0) {
-        WindowPartition partition =
-            new WindowPartition(call, rows.subList(start, end), slots, order, run);
-        for (int row = start; row < end; row++) {
-          rows.get(row)[column] = partition.result(row - start);
-          memory.add(Memory.sizeOf(rows.get(row)[column]));
-        }
-        start = end;
-      }
+    Memory.Account sorting = run.memory().open(call);
+    Sorter sorter = new Sorter(order, sorting);
+    while (source.next()) {
+      sorter.add(run.evaluate(values));
     }
+    PeekingIterator<@Nullable Object[]> sorted = Iterators.peekingIterator(sorter.sorted());
+    return new AbstractIterator<>() {
+      private @Nullable WindowPartition partition;
+      private int next;
+
+      @Override
+      protected @Nullable Object @Nullable [] computeNext() {
+        if (partition == null || next == partition.size()) {
+          if (!sorted.hasNext()) {
+            List.of(call, result, Windowing.this, sorting)
+                .forEach(owner -> run.memory().open(owner).clear());
+            return endOfData();
+          }
+          var rows = new SpillingList(run.memory().open(result));
+          var groupStarts = new SpillingList(run.memory().open(Windowing.this));
+          partition =
+              new WindowPartition(call, slots, rows, groupStarts, run.memory().open(sorting), run);
+          partition.fill(whileEqual(sorted, byPartition), order);
+          next = 0;
+        }
+        @Nullable Object[] row = Arrays.copyOf(partition.row(next), column + 1);
+        row[column] = partition.result(next++);
+        return row;
+      }
+    };
+  }
+
+  /** Takes the next row, and those that equal it. */
+  private static Iterator<@Nullable Object[]> whileEqual(
+      PeekingIterator<@Nullable Object[]> rows, Comparator<@Nullable Object[]> order) {
+    @Nullable Object[] first = rows.peek();
+    return new AbstractIterator<>() {
+      @Override
+      protected @Nullable Object @Nullable [] computeNext() {
+        return rows.hasNext() && order.compare(first, rows.peek()) == 0 ? rows.next() : endOfData();
+      }
+    };
   }
 
   @Override

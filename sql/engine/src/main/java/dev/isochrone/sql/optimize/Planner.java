@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.Alternatives;
 import dev.isochrone.sql.operator.CatalogScan;
 import dev.isochrone.sql.operator.CommonTable;
 import dev.isochrone.sql.operator.Cursors;
@@ -182,6 +183,17 @@ public final class Planner {
   }
 
   private Node scan(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
+    List<List<Scalar>> branches =
+        isRepeated ? JoinConditions.branches(conditions, scan.outputs()) : List.of();
+    return branches.isEmpty()
+        ? scanWithoutBranches(scan, conditions, isRepeated)
+        : new Alternatives(
+            branches.stream()
+                .map(each -> scanWithoutBranches(scan, each, /* isRepeated= */ true))
+                .toList());
+  }
+
+  private Node scanWithoutBranches(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
     TableScan chosen = isRepeated ? forEachRow(scan, conditions) : indexes.apply(scan, conditions);
     if (!isRepeated || !KeyLookup.canRun(chosen)) {
       return leaf(chosen, conditions, isRepeated);

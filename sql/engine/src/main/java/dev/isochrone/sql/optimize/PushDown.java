@@ -86,14 +86,19 @@ final class PushDown {
 
   /** A join at the gateway that no limit can stop need not try lookups before it hashes. */
   private Node readToItsEnd(Join join) {
-    if (join.left() instanceof Remote outer
+    Node first = join.left();
+    while (first instanceof Join earlier) {
+      first = earlier.left();
+    }
+    if (first instanceof Remote outer
+        && 2 * estimates.rows(join.left()) >= estimates.rows(outer)
         && join.right() instanceof KeyLookup lookup
         && Remote.source(outer).isWhole()
         && context.sample(lookup.scan().table()).isPresent()
         && estimates.rows(outer) > FEW_ROWS
         && new Chain(outer.input()).isHashCheaper(lookup)) {
       return new Join(
-          outer,
+          join.left(),
           new KeyLookup(
               lookup.scan(), lookup.conditions(), lookup.byHash(), /* prefersHash= */ true),
           join.isOuter());

@@ -39,7 +39,12 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
 
   /** The rows last until the memory is released. */
   public RowSpool(Memory memory) {
-    this.memory = memory.open(this);
+    this(memory, new Object());
+  }
+
+  /** The same, but it ends the owner's earlier spool. */
+  public RowSpool(Memory memory, Object owner) {
+    this.memory = memory.open(owner);
     this.retryBytes = memory.canSpill() ? 0 : Long.MAX_VALUE;
   }
 

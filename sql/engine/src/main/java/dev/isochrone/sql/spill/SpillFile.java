@@ -26,6 +26,7 @@ import javax.crypto.spec.SecretKeySpec;
 public final class SpillFile implements AutoCloseable {
   private static final int AES_BYTES = 16;
   private static final int BUFFER_BYTES = 64 << 10;
+  private static final int ENCRYPTED_BYTES = 32 << 10;
   private static final int PIECE_BYTES = 2 << 10;
 
   private final SpillSpace space;
@@ -36,6 +37,9 @@ public final class SpillFile implements AutoCloseable {
   private ByteWriter buffer = new ByteWriter();
   private long flushed;
 
+  /** All encrypted bytes pass through it. */
+  private final byte[] encrypted = new byte[ENCRYPTED_BYTES];
+
   /** The source of random numbers must be secure. */
   public SpillFile(SpillSpace space, LongSupplier random) {
     ByteWriter secret = new ByteWriter();
@@ -45,7 +49,6 @@ public final class SpillFile implements AutoCloseable {
     try {
       this.encryption = Cipher.getInstance("AES/CTR/NoPadding");
       this.decryption = Cipher.getInstance("AES/CTR/NoPadding");
-      encryption.init(Cipher.ENCRYPT_MODE, key, counter(0));
       this.channel =
           FileChannel.open(
               space.directory().resolve("spill-" + Long.toHexString(random.getAsLong())),
@@ -64,8 +67,9 @@ public final class SpillFile implements AutoCloseable {
   }
 
   public void append(Bytes bytes) {
-    buffer.raw(bytes);
-    if (buffer.size() >= BUFFER_BYTES) {
+    if (buffer.size() == 0 && bytes.length() >= BUFFER_BYTES) {
+      write(bytes.shared());
+    } else if (buffer.raw(bytes).size() >= BUFFER_BYTES) {
       flush();
     }
   }
@@ -75,16 +79,22 @@ public final class SpillFile implements AutoCloseable {
     if (to > flushed) {
       flush();
     }
+    space.onRead(to - from);
     int lead = (int) (from % AES_BYTES);
-    ByteBuffer stored = ByteBuffer.allocate(lead + (int) (to - from));
+    byte[] plain = new byte[lead + (int) (to - from)];
     try {
-      while (stored.hasRemaining()) {
-        if (channel.read(stored, from - lead + stored.position()) < 0) {
-          throw new EOFException("it is too short");
-        }
-      }
       decryption.init(Cipher.DECRYPT_MODE, key, counter(from / AES_BYTES));
-      return new ByteReader(crypt(decryption, stored.array()), lead, (int) (to - from));
+      for (int at = 0; at < plain.length; at += encrypted.length) {
+        ByteBuffer stored =
+            ByteBuffer.wrap(encrypted, 0, Math.min(encrypted.length, plain.length - at));
+        while (stored.hasRemaining()) {
+          if (channel.read(stored, from - lead + at + stored.position()) < 0) {
+            throw new EOFException("it is too short");
+          }
+        }
+        crypt(decryption, encrypted, 0, plain, at, stored.limit());
+      }
+      return new ByteReader(plain, lead, (int) (to - from));
     } catch (IOException | GeneralSecurityException e) {
       throw failed(e);
     }
@@ -99,12 +109,25 @@ public final class SpillFile implements AutoCloseable {
     }
     byte[] plain = buffer.toArray();
     buffer = new ByteWriter();
+    write(plain);
+  }
+
+  /** A failure uses up the positions of the bytes, so no part of the key stream serves twice. */
+  private void write(byte[] plain) {
     space.reserve(flushed, plain.length);
+    long from = flushed;
     flushed += plain.length;
     try {
-      ByteBuffer encrypted = ByteBuffer.wrap(crypt(encryption, plain));
-      while (encrypted.hasRemaining()) {
-        channel.write(encrypted, flushed - encrypted.remaining());
+      int lead = (int) (from % AES_BYTES);
+      encryption.init(Cipher.ENCRYPT_MODE, key, counter(from / AES_BYTES));
+      encryption.update(encrypted, 0, lead, encrypted);
+      for (int at = 0; at < plain.length; at += encrypted.length) {
+        ByteBuffer piece =
+            ByteBuffer.wrap(encrypted, 0, Math.min(encrypted.length, plain.length - at));
+        crypt(encryption, plain, at, encrypted, 0, piece.limit());
+        while (piece.hasRemaining()) {
+          channel.write(piece, from + at + piece.position());
+        }
       }
     } catch (IOException | GeneralSecurityException e) {
       throw failed(e);
@@ -114,12 +137,11 @@ public final class SpillFile implements AutoCloseable {
   /**
    * Works in pieces, because the JVM uses the processor's fast counter mode only after many calls.
    */
-  private static byte[] crypt(Cipher cipher, byte[] in) throws GeneralSecurityException {
-    byte[] out = new byte[in.length];
-    for (int at = 0; at < in.length; at += PIECE_BYTES) {
-      cipher.update(in, at, Math.min(PIECE_BYTES, in.length - at), out, at);
+  private static void crypt(Cipher cipher, byte[] in, int from, byte[] out, int to, int length)
+      throws GeneralSecurityException {
+    for (int at = 0; at < length; at += PIECE_BYTES) {
+      cipher.update(in, from + at, Math.min(PIECE_BYTES, length - at), out, to + at);
     }
-    return out;
   }
 
   private static IvParameterSpec counter(long block) {

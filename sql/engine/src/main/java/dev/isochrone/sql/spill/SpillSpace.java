@@ -4,6 +4,7 @@ import com.google.common.math.LongMath;
 import dev.isochrone.sql.error.SqlState;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,6 +19,8 @@ public final class SpillSpace {
   private final LongSupplier freeBytes;
   private final LongSupplier roomBytes;
   private final AtomicLong usedBytes = new AtomicLong();
+  private final LongAdder writtenBytes = new LongAdder();
+  private final LongAdder readBytes = new LongAdder();
 
   public SpillSpace(Path directory) {
     this(directory, directory.toFile()::getUsableSpace);
@@ -39,6 +42,20 @@ public final class SpillSpace {
     return usedBytes.get();
   }
 
+  /** What all files have taken so far. */
+  public long writtenBytes() {
+    return writtenBytes.sum();
+  }
+
+  /** What has been read from them so far. */
+  public long readBytes() {
+    return readBytes.sum();
+  }
+
+  void onRead(long bytes) {
+    readBytes.add(bytes);
+  }
+
   Path directory() {
     return directory;
   }
@@ -53,6 +70,7 @@ public final class SpillSpace {
           .withHint(
               "Read fewer rows or columns, use another node, or give this one a larger disk.");
     }
+    writtenBytes.add(bytes);
   }
 
   /** A node that refuses writes even without these files must still sort and delete rows. */

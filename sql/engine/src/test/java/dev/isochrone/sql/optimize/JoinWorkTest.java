@@ -58,6 +58,10 @@ class JoinWorkTest {
 1000 | generate_series(1, 1000) a, generate_series(1, 1000) b, t WHERE t.k = a AND t.id = b
 1000 | (WITH w AS (TABLE t) SELECT FROM w a, w b, t WHERE t.k = a.k AND t.id = b.k) q
 1000 | t a JOIN t b ON b.tenant = a.tenant AND b.k = a.k
+1999 | t a JOIN t b ON b.k = a.k OR b.at = a.at + 1
+1000 | t a JOIN t b ON b.id = a.k OR b.k = a.id
+1001 | t a LEFT JOIN t b ON nullif(b.k, 7) = a.k OR (b.at = a.at - 1 AND b.k = 8) OR b.id = -1
+500 | t a WHERE EXISTS (SELECT FROM t b WHERE b.k = 2 * a.k OR b.at = 4 * a.at)
 500 | t a JOIN t b ON b.tenant = a.id % 2 AND b.k = a.k AND b.k + a.k > 1000
 1000 | t a LEFT JOIN t b ON b.at >= a.at AND b.k = a.k
           1000 | t a LEFT JOIN t b ON b.at BETWEEN a.at - 500 AND a.at + 500 AND b.k = a.k
@@ -99,6 +103,24 @@ class JoinWorkTest {
     SELECT count(b.id) FROM generate_series(1, 9) a
       LEFT JOIN t b ON b.tenant = a % 2 AND b.k = a AND 0 / (b.k - 500) = a - a"""))
         .containsExactly("9");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+"""
+3 | (a.kind = 'id' AND b.k = a.target::int) OR b.at = length(a.kind)
+2 | (b.tenant = a.n AND 7 / b.tenant = a.n) OR b.k = a.n
+2 | a.kind = 'id' AND ((b.k = a.n AND b.at < a.target::int) OR b.at = a.n)
+""")
+  void join_byAnOr_keepsTheGuardsOfWhatCanFail(String count, String condition) {
+    assertThat(
+            session.run(
+                "SELECT count(*) FROM (VALUES ('id', '7', 1), ('name', 'x', 1)) a (kind, target, n) LEFT JOIN t b ON "
+                    + condition))
+        .containsExactly(count);
   }
 
   @Test

@@ -2,8 +2,10 @@ package dev.isochrone.sql.type;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 
 /** The units of intervals, from the smallest, with all their spellings. */
@@ -22,6 +24,11 @@ public enum IntervalUnit {
   CENTURY(1200, 0, 0, "c cent centuries"),
   MILLENNIUM(12_000, 0, 0, "mil mils millennia");
 
+  private static final ImmutableMap<String, IntervalUnit> BY_WORD =
+      Arrays.stream(values())
+          .flatMap(unit -> unit.words.stream().map(word -> Map.entry(word, unit)))
+          .collect(ImmutableMap.toImmutableMap(Map.Entry::getKey, Map.Entry::getValue));
+
   private final int months;
   private final int days;
   private final long micros;
@@ -37,8 +44,7 @@ public enum IntervalUnit {
 
   /** Finds the unit for a word in lower case. Only its first ten letters count. */
   public static Optional<IntervalUnit> named(String word) {
-    String start = Ascii.truncate(word, 10, "");
-    return Arrays.stream(values()).filter(unit -> unit.words.contains(start)).findFirst();
+    return Optional.ofNullable(BY_WORD.get(Ascii.truncate(word, 10, "")));
   }
 
   /** One of this unit. Exactly one part of it is not zero. */

@@ -64,6 +64,8 @@ class SpillTest {
         "SELECT count(DISTINCT s), sum(DISTINCT k) FROM %s a",
         "SELECT a.g, b.g FROM %s a LEFT JOIN %1$s b ON b.s = a.s AND b.g > 3000",
         "SELECT a.g, b.s FROM %s a FULL JOIN %1$s b ON b.g = a.g + 3000 ORDER BY 1, 2",
+        "SELECT g, rank() OVER (ORDER BY k), lag(s, 900) OVER (PARTITION BY k %% 2 ORDER BY g) FROM %s a",
+        "SELECT g, min(s) OVER (ORDER BY g RANGE BETWEEN 3 PRECEDING AND 9 FOLLOWING), count(*) OVER (ORDER BY s GROUPS 2 PRECEDING) FROM %s a",
         "SELECT count(b.s) FROM (VALUES (1), (2)) a (g) LEFT JOIN %s b ON b.k < a.g",
         "SELECT g FROM %s a WHERE NOT EXISTS (SELECT FROM %1$s b WHERE b.s = a.s AND b.g <> a.g)"
       })
@@ -75,6 +77,50 @@ class SpillTest {
     assertThat(session.run(query)).isEqualTo(inMemory);
     assertThat(memoryOf(query)).matches("Memory: \\d\\d kB at most, and \\d+ kB on disk");
     assertThat(space.usedBytes()).isZero();
+  }
+
+  @Test
+  void join_whoseTableSpills_readsAtMostTwiceWhatItWrites() {
+    session.run("SET work_mem = '4MB'");
+
+    assertThat(
+            session.run(
+                """
+                SELECT count(b.s), sum(a.g) FROM generate_series(1, 300000) a (g)
+                  LEFT JOIN (SELECT g, repeat('x', 50) || g AS s FROM generate_series(1, 150000) g OFFSET 0) b ON b.g = a.g * 7 % 200000"""))
+        .containsExactly("228572|45000150000");
+    assertThat(space.writtenBytes()).isGreaterThan(4 << 20);
+    assertThat(space.readBytes()).isLessThan(2 * space.writtenBytes());
+  }
+
+  @Test
+  void join_whoseTableSpills_underALimit_endsDespiteEndlessOuterRows() {
+    session.run("SET work_mem = '2MB'");
+
+    assertThat(
+            session.run(
+                """
+                SELECT count(*), sum(n) FROM (
+                  SELECT b.g AS n FROM generate_series(1, 1000000000000) a (g)
+                    LEFT JOIN generate_series(1, 80000) b (g) ON b.g = a.g % 80000 + 1 LIMIT 480000) q"""))
+        .containsExactly("480000|19200240000");
+    assertThat(space.writtenBytes()).isPositive();
+  }
+
+  @Test
+  void window_whoseAggregateExceedsTheLimitOfAStatement_fails() {
+    assertThat(
+            session.stateOf(
+                "SELECT cardinality(array_agg(repeat('x', 2000) || g) OVER ()) FROM generate_series(1, 30000) g LIMIT 1"))
+        .isEqualTo("53200");
+  }
+
+  @Test
+  void rank_overRowsBeyondTheLimitOfAStatement_spills() {
+    assertThat(
+            session.run(
+                "SELECT sum(r) FROM (SELECT rank() OVER (ORDER BY g / 2 DESC) AS r FROM generate_series(0, 399999) g) q"))
+        .containsExactly("80000000000");
   }
 
   @Test
