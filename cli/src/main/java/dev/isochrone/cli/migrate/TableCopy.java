@@ -1,20 +1,57 @@
 package dev.isochrone.cli.migrate;
 
+import com.google.common.primitives.Bytes;
 import dev.isochrone.cli.command.InputException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.copy.CopyIn;
 import org.postgresql.copy.CopyOut;
 
 /**
- * Copies the missing tables at one snapshot, in chunks that are transactions of their own. A
- * failure of the target repeats a chunk. The loss of the snapshot repeats a table.
+ * Copies the missing tables at one snapshot. A table is one transaction, which the target loads in
+ * blocks. If that fails, each of its chunks gets a transaction, and a further failure repeats only
+ * that chunk. The loss of the snapshot repeats a table.
  */
 record TableCopy(Source source, Target target, Progress progress) {
   private static final int CHUNK_ROWS_MAX = 10_000;
   private static final int CHUNK_BYTES_MAX = 4 << 20;
+
+  @FunctionalInterface
+  private interface Sink {
+    void write(List<byte[]> chunk, boolean isLast)
+        throws SQLException, InputException, InterruptedException;
+  }
+
+  /** Sends chunks in one {@code COPY}, and drops those after a failure. */
+  private final class WholeTable implements Sink {
+    private final PublishedTable table;
+    private @Nullable CopyIn copy;
+    private boolean hasFailed;
+
+    WholeTable(PublishedTable table) {
+      this.table = table;
+    }
+
+    @Override
+    public void write(List<byte[]> chunk, boolean isLast)
+        throws SQLException, InputException, InterruptedException {
+      if (hasFailed) {
+        return;
+      } else if (isLast && copy == null) {
+        writeOnce(table, chunk);
+        return;
+      }
+      try {
+        copy = copy == null ? target.copyInto(table) : copy;
+        send(copy, chunk, isLast);
+      } catch (SQLException e) {
+        hasFailed = true; // If the cause lasts, the first chunk reports it.
+      }
+    }
+  }
 
   /** The target's checkpoint must be at the snapshot's position. */
   void run(Connection reader, SourceSnapshot snapshot, List<PublishedTable> tables)
@@ -26,30 +63,35 @@ record TableCopy(Source source, Target target, Progress progress) {
     }
     target.commit(target.checkpoint());
     for (int i = first; i < tables.size(); i++) {
-      if (!snapshot.tryBegin(reader, tables.get(i))) {
-        throw Jdbc.retry(tables.get(i).name() + " was truncated or rewritten after the snapshot");
+      PublishedTable table = tables.get(i);
+      WholeTable whole = new WholeTable(table);
+      copy(reader, snapshot, tables, i, whole);
+      if (whole.hasFailed && !hasCommitted(table)) {
+        copy(reader, snapshot, tables, i, (chunk, isLast) -> writeOnce(table, chunk));
       }
-      copy(reader, tables, i);
-      Jdbc.execute(reader, "COMMIT");
       target.commit(new Target.Checkpoint(snapshot.position(), i + 1));
     }
   }
 
-  private void copy(Connection reader, List<PublishedTable> tables, int index)
+  private void copy(
+      Connection reader, SourceSnapshot snapshot, List<PublishedTable> tables, int index, Sink sink)
       throws SQLException, InputException, InterruptedException {
     PublishedTable table = tables.get(index);
+    if (!snapshot.tryBegin(reader, table)) {
+      throw Jdbc.retry(table.name() + " was truncated or rewritten after the snapshot");
+    }
     CopyOut lines = Jdbc.copies(reader).copyOut("COPY " + table.nameAndColumns() + " TO STDOUT");
-    byte[] line = lines.readFromCopy();
+    byte[] line = readLine(reader, lines);
     long rows = 0;
     while (line != null) {
       List<byte[]> chunk = new ArrayList<>();
       for (long bytes = 0;
           line != null && chunk.size() < CHUNK_ROWS_MAX && bytes < CHUNK_BYTES_MAX;
-          line = lines.readFromCopy()) {
+          line = readLine(reader, lines)) {
         chunk.add(line);
         bytes += line.length;
       }
-      writeOnce(table, chunk);
+      sink.write(chunk, line == null);
       rows += chunk.size();
       if (line != null) {
         source.giveWay(table);
@@ -60,29 +102,57 @@ record TableCopy(Source source, Target target, Progress progress) {
     }
   }
 
+  /** Frees the table after its last line, because the target's commit can take minutes. */
+  private static byte @Nullable [] readLine(Connection reader, CopyOut lines) throws SQLException {
+    byte[] line = lines.readFromCopy();
+    if (line == null) {
+      Jdbc.execute(reader, "COMMIT");
+    }
+    return line;
+  }
+
   private void writeOnce(PublishedTable table, List<byte[]> chunk)
       throws SQLException, InputException, InterruptedException {
-    for (boolean hasFailed = false; ; hasFailed = true) {
+    do {
       try {
-        Target.Outcome outcome = hasFailed ? target.recover() : Target.Outcome.ROLLED_BACK;
-        if (outcome == Target.Outcome.SUPERSEDED) {
-          break;
-        }
-        if (outcome == Target.Outcome.ROLLED_BACK) {
-          CopyIn copy = target.copyInto(table);
-          for (byte[] line : chunk) {
-            copy.writeToCopy(line, 0, line.length);
-          }
-          copy.endCopy();
-          target.commit(target.checkpoint());
-        }
+        send(target.copyInto(table), chunk, /* isLast= */ true);
         return;
       } catch (SQLException e) {
-        progress.awaitRetry(e);
-        progress.watchSlot(source);
-        source.giveWay(table);
+        awaitRetry(table, e);
+      }
+    } while (!hasCommitted(table));
+  }
+
+  private void send(CopyIn copy, List<byte[]> chunk, boolean isLast) throws SQLException {
+    byte[] lines = Bytes.concat(chunk.toArray(byte[][]::new));
+    copy.writeToCopy(lines, 0, lines.length);
+    if (isLast) {
+      copy.endCopy();
+      target.commit(target.checkpoint());
+    }
+  }
+
+  /** Connects again after a failure, and learns what became of the transaction. */
+  private boolean hasCommitted(PublishedTable table)
+      throws SQLException, InputException, InterruptedException {
+    Target.Outcome outcome = null;
+    while (outcome == null) {
+      try {
+        outcome = target.recover();
+      } catch (SQLException e) {
+        awaitRetry(table, e);
       }
     }
-    throw Jdbc.retry("a failover or another run has changed the progress in Isochrone");
+    if (outcome == Target.Outcome.SUPERSEDED) {
+      throw Jdbc.retry("a failover or another run has changed the progress in Isochrone");
+    }
+    return outcome == Target.Outcome.COMMITTED;
+  }
+
+  private void awaitRetry(PublishedTable table, SQLException failure)
+      throws SQLException, InputException, InterruptedException {
+    progress.awaitRetry(failure);
+    progress.watchSlot(source);
+    source.giveWay(table);
   }
 }
