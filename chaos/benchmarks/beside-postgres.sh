@@ -8,6 +8,7 @@ PATH=$(dirname "$(readlink -f "$("$chaos/tools/install-postgres.sh")")"):$PATH
 mkdir -p "$(dirname "${dir:?}")"
 mkdir "$dir" "$dir/postgres"
 cd "$dir" || exit
+dir=$PWD
 
 owner=()
 if [ "$(id -u)" = 0 ]; then # PostgreSQL refuses to run as root.
@@ -15,8 +16,11 @@ if [ "$(id -u)" = 0 ]; then # PostgreSQL refuses to run as root.
   chown nobody postgres
 fi
 stop() {
+  cd "$dir" || exit
   jobs -p | xargs -r kill 2>/dev/null || true
-  "$isochrone" local down --dir cluster >>log || true
+  for data in cluster */cluster; do
+    [ ! -d "$data" ] || "$isochrone" local down --dir "$data" >>log || true
+  done
   for data in postgres/?; do
     "${owner[@]}" pg_ctl -D "$data" -m immediate stop >>log || true
   done
@@ -35,13 +39,19 @@ done
 options='-XX:TieredStopAtLevel=4 -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC -Xmn32m -XX:MaxTenuringThreshold=0 -XX:MaxHeapFreeRatio=100'
 options+=' -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=700 -XX:LoopOptsCount=8 -XX:+UseTransparentHugePages'
 options+=' -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:+AOTReplayTraining' # only Java 25 has it
+
+# start_cluster OPTION...: starts one in the current directory. Later commands go to it.
+start_cluster() {
+  "$isochrone" local up --dir cluster --timeout 300 "$@" >>log 2>&1
+  "$isochrone" local down --dir cluster >>log
+  sed -i '/^  cache:/d; /^store:/,/^  row-cache:/d' cluster/*-[a-c]/server.yaml
+  _JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --timeout 300 >>log 2>&1
+  # shellcheck source=/dev/null
+  . cluster/env
+}
+
 [ -n "${layout:-}" ] || layout=(--regions eu-west --zones 3)
-"$isochrone" local up --dir cluster --timeout 300 "${layout[@]}" >>log 2>&1
-"$isochrone" local down --dir cluster >>log
-sed -i '/^  cache:/d; /^store:/,/^  row-cache:/d' cluster/*-[a-c]/server.yaml
-_JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --timeout 300 >>log 2>&1
-# shellcheck source=/dev/null
-. cluster/env
+start_cluster "${layout[@]}"
 declare -A servers=([postgres]="host=127.0.0.1 port=25431 user=postgres dbname=postgres")
 
 # find_leader [REGION]: sets the servers "isochrone", which is the leader, and "follower".

@@ -105,6 +105,11 @@ final class HomeResolver {
   }
 
   private static Outcome<Region> regionByName(Directory directory, TableSpec table, String name) {
+    for (Region region : directory.regions().keySet()) { // The usual case needs no set of homes.
+      if (region.name().equals(name) && directory.mayHold(table, region)) {
+        return Outcome.done(region);
+      }
+    }
     Set<Region> homes = directory.homes(table);
     for (Region home : homes) {
       if (home.name().equals(name)) {

@@ -27,13 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks for the locks of new rows in one round trip: their keys, their unique entries and their
- * parents. The writers of rows, indexes and foreign keys then find these locks taken.
+ * parents. The writers of rows, indexes and foreign keys then find these locks taken. At the leader
+ * that would save nothing.
  */
 record LocksAhead(Context context, Table table) {
   /** Takes the locks that the rows of a table with claims need in any statement. */
   void lockWithClaims(List<@Nullable Object[]> rows) {
     Index claims = table.primary().claims().orElse(null);
-    if (claims == null || !canUnlock()) {
+    if (claims == null || context.store().leaders() == Store.Leaders.HERE || !canUnlock()) {
       return;
     }
     List<Key> keys = Lists.transform(rows, RowCodec::keyOf);
@@ -48,9 +49,8 @@ record LocksAhead(Context context, Table table) {
   }
 
   /**
-   * Takes the locks for all rows of a statement, if leaders are on other nodes. A statement with
-   * further rows could wait for those with the parents in hand, and so deadlock where PostgreSQL
-   * does not.
+   * Takes the locks for all rows of a statement. A statement with further rows could wait for those
+   * with the parents in hand, and so deadlock where PostgreSQL does not.
    *
    * @param isChecked whether this statement checks a foreign key
    */
