@@ -200,7 +200,16 @@ public enum FormatFeature {
   HELD_TABLES(5),
 
   /** A short query travels to the node that leads its partitions, among the calls to that node. */
-  QUERIES_AT_LEADERS(5);
+  QUERIES_AT_LEADERS(5),
+
+  /** Runs have no tuple entries for new indexes. */
+  INDEXES_WITHOUT_TUPLES(5),
+
+  /** Blocks of rows are compressed in calls and logs. */
+  COMPRESSED_BLOCKS(5),
+
+  /** A row of a patch's hidden table can hold many changes. */
+  PACKED_PATCHES(5);
 
   private final int level;
 

@@ -282,6 +282,14 @@ final class Cluster implements AutoCloseable {
     overrides.traps.beforeRequest = onRequest;
   }
 
+  /** A counter of the metrics, over all nodes. */
+  long sum(String counter) {
+    return servers().nodes().stream()
+        .map(id -> servers().node(id).orElseThrow().metrics().registry())
+        .mapToLong(meters -> (long) meters.get(counter).functionCounter().count())
+        .sum();
+  }
+
   InProcessCluster servers() {
     return servers;
   }

@@ -256,21 +256,14 @@ class ShortStatementsTest {
 
   private static Counts totals(Cluster cluster) {
     return new Counts(
-        sum(cluster, "isochrone_sql_plans"),
-        sum(cluster, "isochrone_transactions_scans"),
-        sum(cluster, "isochrone_transactions_row_gets"),
-        sum(cluster, "isochrone_confirmations"),
-        sum(cluster, "isochrone_transactions_messages"),
+        cluster.sum("isochrone_sql_plans"),
+        cluster.sum("isochrone_transactions_scans"),
+        cluster.sum("isochrone_transactions_row_gets"),
+        cluster.sum("isochrone_confirmations"),
+        cluster.sum("isochrone_transactions_messages"),
         cluster.servers().nodes().stream()
             .mapToLong(id -> replicaOf(cluster, id).group().commitIndex())
             .max()
             .orElseThrow());
-  }
-
-  private static long sum(Cluster cluster, String counter) {
-    return cluster.servers().nodes().stream()
-        .map(id -> cluster.servers().node(id).orElseThrow().metrics().registry())
-        .mapToLong(meters -> (long) meters.get(counter).functionCounter().count())
-        .sum();
   }
 }

@@ -226,6 +226,27 @@ class StagedCommitsTest {
   }
 
   @Test
+  void patch_ofTwoHomesWhoseGatewayDies_isAppliedFromItsPacks() throws Exception {
+    eu.run(
+        "CREATE TABLE spread (id int PRIMARY KEY, pad text) WITH (locality = 'by-row')",
+        "INSERT INTO spread SELECT g, repeat('x', 100) FROM generate_series(1, 900) g");
+
+    crashGateway(
+        """
+        CREATE TABLE other ();
+        UPDATE spread SET sql_home = 'us-east' WHERE id % 3 = 0;
+        DELETE FROM spread WHERE id % 3 = 1;
+        UPDATE spread SET pad = repeat('y', 20000) WHERE id = 2""",
+        Point.APPLYING);
+
+    eu.run("UPDATE spread SET pad = pad WHERE id = 2"); // It waits for the recovery.
+    assertThat(
+            eu.rows(
+                "SELECT sql_home, count(*), sum(length(pad)) FROM spread GROUP BY 1 ORDER BY 1"))
+        .containsExactly("eu-west 300 49900", "us-east 300 30000");
+  }
+
+  @Test
   @Tag("full")
   void delete_ofAParentWhoseLockDiedWithAPatch_findsTheNewChild() throws Exception {
     eu.run("CREATE TABLE child (id int REFERENCES t)");

@@ -337,6 +337,7 @@ class DiskCheckerTest {
                 OpenFiles.OF_PROCESS,
                 Keyring.of(),
                 () -> false,
+                table -> false,
                 MaintenanceBudget.offline())
             .open(store);
     try {

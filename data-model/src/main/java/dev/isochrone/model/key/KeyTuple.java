@@ -7,6 +7,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.Utf8;
 import dev.isochrone.model.table.TableSpec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 
@@ -38,6 +39,8 @@ public final class KeyTuple {
 
   private static final int ESCAPED_ZERO = 0xFF;
   private static final int END = 0x01;
+
+  private static final byte[] CHUNK_END = Utf8.encode(CHUNK_SUFFIX + "\0\1");
 
   private KeyTuple() {}
 
@@ -90,6 +93,47 @@ public final class KeyTuple {
       throw FormatException.malformed("a key has the mark of a chunk, but not its end");
     }
     return new Key(parts);
+  }
+
+  /** The first components of a valid tuple without a mark, or all if it has no more. */
+  public static Bytes prefix(Bytes tuple, int components) {
+    int end = 0;
+    for (int i = 0; i < components && end < tuple.length(); i++) {
+      end = endOfPart(tuple, end);
+    }
+    return end == tuple.length() ? tuple : tuple.slice(0, end);
+  }
+
+  /** Whether a valid tuple ends like the key of a chunk. */
+  public static boolean mayBeChunk(Bytes tuple) {
+    int from = tuple.length() - CHUNK_END.length;
+    return from > 0
+        && Arrays.equals(tuple.shared(), from, tuple.length(), CHUNK_END, 0, CHUNK_END.length);
+  }
+
+  /** Whether the first component of a valid tuple is a string without content. */
+  public static boolean beginsEmpty(Bytes tuple) {
+    return (tuple.at(0) == BYTES || tuple.at(0) == STRING)
+        && tuple.at(1) == 0
+        && tuple.at(2) == END;
+  }
+
+  private static int endOfPart(Bytes tuple, int from) {
+    int code = tuple.at(from);
+    int at = from + 1;
+    return switch (code) {
+      case BYTES, STRING -> {
+        while (tuple.at(at) != 0 || tuple.at(at + 1) != END) {
+          at++;
+        }
+        yield at + 2;
+      }
+      case FALSE, TRUE -> at;
+      case UUID_CODE -> at + 2 * Long.BYTES;
+      case TIMESTAMP -> at + Long.BYTES;
+      case DATE -> at + Integer.BYTES;
+      default -> at + Math.abs(code - INT_ZERO);
+    };
   }
 
   /** Decodes one component of a row's tuple. */

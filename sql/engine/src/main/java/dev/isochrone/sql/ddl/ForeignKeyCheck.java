@@ -11,6 +11,7 @@ import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.write.KnownParents;
 import dev.isochrone.sql.write.ReferenceReader;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.Violations;
@@ -26,6 +27,7 @@ final class ForeignKeyCheck {
   private final Editor editor;
   private final Context context;
   private final Reference reference;
+  private final KnownParents parents;
   private @Nullable RowWriter writer;
   private @Nullable SqlException violation;
 
@@ -33,14 +35,20 @@ final class ForeignKeyCheck {
     this.editor = view.editor();
     this.context = view.context();
     this.reference = reference;
+    this.parents = KnownParents.ofAllChildren(context, reference);
   }
 
   void add(List<@Nullable Object[]> rows, TableReader reader) {
     List<Key> strays = new ArrayList<>();
-    var orphans =
-        new ReferenceReader(reference)
-            .orphans(rows, reader, Guard.NONE, (row, parent) -> strays.add(RowCodec.keyOf(row)));
+    ReferenceReader.StrayListener onStray = (row, parent) -> strays.add(RowCodec.keyOf(row));
     boolean isHomeKey = reference.isHomeKey(context.schema());
+    List<@Nullable Object[]> orphans;
+    if (isHomeKey && reference.parent().oid() == reference.child().oid()) { // Its parents move.
+      orphans = new ReferenceReader(reference).orphans(rows, reader, Guard.NONE, onStray);
+    } else {
+      parents.scanIfCheaper(reader, Guard.NONE);
+      orphans = parents.orphans(rows, reader, Guard.NONE, onStray);
+    }
     if (!orphans.isEmpty()) {
       violation = Violations.noParent(reference, orphans.get(0), context);
       // Moves outside a transaction outlast the failure, so an undrop goes on with the other rows.
@@ -54,6 +62,7 @@ final class ForeignKeyCheck {
   }
 
   void finish() {
+    parents.close();
     if (violation != null) {
       throw violation;
     } else if (writer != null) {

@@ -197,12 +197,11 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     transaction.closeTable(after);
     boolean hasNewLocality = !after.locality().equals(before.locality());
     boolean isPlaced = hasNewLocality && !keepsHomes(after);
-    Reference.ofHomes(edit.schema(), after)
-        .filter(any -> isPlaced)
-        .map(Reference::parent)
-        .ifPresent(transaction::closeTable);
+    Optional<Reference> homeKey = Reference.ofHomes(edit.schema(), after).filter(any -> isPlaced);
+    homeKey.map(Reference::parent).ifPresent(transaction::closeTable);
     RowHomes homes = new RowHomes(context, Guard.NONE);
     transaction.statement().renew();
+    homeKey.filter(key -> key.parent().oid() != after.oid()).ifPresent(homes::scanParents);
     Iterator<@Nullable Object[]> old =
         Residencies.share(
             before, after, new TableReader(transaction, context).scan(before, Guard.NONE));

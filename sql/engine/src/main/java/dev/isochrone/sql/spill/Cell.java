@@ -4,13 +4,11 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
-import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.Slot;
-import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.EncodedWrite;
 import dev.isochrone.sql.store.StoreTransaction.Write;
 import java.util.Iterator;
-import java.util.Optional;
 
 /**
  * One write to {@link PrivateRows}. Cells are ordered by key, and then from new to old.
@@ -21,25 +19,9 @@ import java.util.Optional;
 record Cell(Bytes key, long sequence, Bytes document) implements Comparable<Cell> {
   private static final int OVERHEAD_BYTES = 160;
 
-  /** Refuses what the store would refuse at the commit. */
   static Cell of(Write write, long sequence) {
-    try {
-      Bytes document =
-          write.document().isEmpty() ? Bytes.EMPTY : DocumentCodec.encode(write.document().get());
-      Bytes key = KeyTuple.encode(write.key());
-      checkSize("key", key, KeyTuple.BYTES_MAX);
-      checkSize("document", document, DocumentCodec.BYTES_MAX);
-      return new Cell(key, sequence, document);
-    } catch (FormatException e) {
-      throw SqlState.DATA_EXCEPTION.error("%s", e.getMessage());
-    }
-  }
-
-  private static void checkSize(String what, Bytes bytes, int bytesMax) {
-    if (bytes.length() > bytesMax) {
-      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
-          "the %s has %s bytes; the maximum is %s", what, bytes.length(), bytesMax);
-    }
+    EncodedWrite encoded = EncodedWrite.of(write);
+    return new Cell(encoded.tuple(), sequence, encoded.document());
   }
 
   /** The position of the first cell of a key that a mark may show. */
@@ -85,27 +67,23 @@ record Cell(Bytes key, long sequence, Bytes document) implements Comparable<Cell
 
   /** A copy whose key begins with its slot. */
   Cell withSlot(int partitionKeyColumns, long newSequence) {
-    Slot slot = Slot.of(KeyTuple.encode(toWrite().key().prefix(partitionKeyColumns)));
+    Slot slot = Slot.of(KeyTuple.prefix(key, partitionKeyColumns));
     return new Cell(
         new ByteWriter(Short.BYTES + key.length()).u16(slot.number()).raw(key).toBytes(),
         newSequence,
         document);
   }
 
-  Cell withoutSlot() {
-    return new Cell(key.slice(Short.BYTES, key.length()), sequence, document);
+  EncodedWrite withoutSlot() {
+    return new EncodedWrite(key.slice(Short.BYTES, key.length()), document);
+  }
+
+  EncodedWrite encoded() {
+    return new EncodedWrite(key, document);
   }
 
   Write toWrite() {
-    try {
-      return new Write(
-          KeyTuple.decode(key),
-          document.isEmpty()
-              ? Optional.empty()
-              : Optional.of(DocumentCodec.fromVerifiedRecord(document)));
-    } catch (FormatException e) {
-      throw damaged(e);
-    }
+    return encoded().decode();
   }
 
   private static IllegalStateException damaged(FormatException cause) {

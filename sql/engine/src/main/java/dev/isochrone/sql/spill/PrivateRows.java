@@ -17,6 +17,7 @@ import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.EncodedWrite;
 import dev.isochrone.sql.store.StoreTransaction.Write;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -131,13 +132,18 @@ public final class PrivateRows {
    * Copies the last write of each key, and orders the copies by slot, as partitions store them.
    * They last until the transaction ends.
    */
-  public Iterable<Write> sortBySlot(int partitionKeyColumns, Runnable checkCancelled) {
+  public Iterable<EncodedWrite> sortBySlot(int partitionKeyColumns, Runnable checkCancelled) {
     PrivateRows sorted = scratch.newRows();
     for (Iterator<Cell> cells = newestCells(); cells.hasNext(); ) {
       checkCancelled.run();
       sorted.append(cells.next().withSlot(partitionKeyColumns, scratch.nextSequence()));
     }
-    return () -> Iterators.transform(sorted.allCells(), cell -> cell.withoutSlot().toWrite());
+    return () -> Iterators.transform(sorted.allCells(), Cell::withoutSlot);
+  }
+
+  /** The last write of each key, ascending. */
+  public Iterator<EncodedWrite> encoded() {
+    return Iterators.transform(newestCells(), Cell::encoded);
   }
 
   /** The first key that was written twice, among rows that no rollback has touched. */

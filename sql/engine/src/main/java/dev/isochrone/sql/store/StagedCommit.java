@@ -1,7 +1,6 @@
 package dev.isochrone.sql.store;
 
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.sql.store.StoreTransaction.Write;
 import java.util.List;
 
 /**
@@ -29,7 +28,7 @@ public interface StagedCommit {
    * @param writes each key once, fastest in the order of slots. They can be read again until the
    *     commit ends
    */
-  record Upload(TableSpec table, Role role, Iterable<Write> writes) {}
+  record Upload(TableSpec table, Role role, Iterable<EncodedWrite> writes) {}
 
   /** Returns when no other transaction can change the rows or definitions of these tables. */
   void close(List<TableSpec> tables);

@@ -26,11 +26,10 @@ import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.verify.Finding.Problem;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.IndexWriter;
+import dev.isochrone.sql.write.KnownParents;
 import dev.isochrone.sql.write.ReferenceReader;
 import dev.isochrone.sql.write.RowProgress;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks one table at one snapshot, in batches and without locks. Not thread-safe. */
@@ -48,17 +48,11 @@ public final class Verification {
 
   private static final int WANTED_MAX = 4_000;
 
-  /** Entries are counted in so many groups, by the hash of their keys. */
-  private static final int GROUPS = 4_096;
-
   private final Context context;
   private final Table table;
   private final boolean repairs;
   private final SqlTransaction transaction;
   private final Map<List<Object>, Finding> findings = new LinkedHashMap<>();
-
-  /** The number of entries that agree with a row, by the id of the index's table and by group. */
-  private final Map<Integer, long[]> matched = new HashMap<>();
 
   private Verification(Context context, Table table, boolean repairs) {
     this.context = context;
@@ -108,13 +102,18 @@ public final class Verification {
 
   private void checkForeignKeys() {
     TableReader reader = new TableReader(transaction, context);
-    List<Reference> references =
-        context.schema().referencesFrom(table).stream()
-            .filter(each -> each.key().isValid())
-            .toList();
+    Map<Reference, KnownParents> parents = new LinkedHashMap<>();
+    for (Reference reference : context.schema().referencesFrom(table)) {
+      if (reference.key().isValid()) {
+        KnownParents known = KnownParents.ofAllChildren(context, reference);
+        known.scanIfCheaper(reader, Guard.NONE);
+        parents.put(reference, known);
+      }
+    }
     forEachBatch(
         rows -> {
-          for (Reference reference : references) {
+          for (Map.Entry<Reference, KnownParents> known : parents.entrySet()) {
+            Reference reference = known.getKey();
             String name = reference.key().name();
             ReferenceReader.StrayListener onStray =
                 (row, parent) -> {
@@ -122,47 +121,53 @@ public final class Verification {
                     report(name, Problem.STRAY, RowCodec.keyOf(row));
                   }
                 };
-            new ReferenceReader(reference)
+            known
+                .getValue()
                 .orphans(rows, reader, Guard.NONE, onStray)
                 .forEach(row -> report(name, Problem.ORPHAN, RowCodec.keyOf(row)));
           }
         });
+    parents.values().forEach(KnownParents::close);
   }
 
+  /**
+   * Compares a scan of the rows with one of each index, and looks only at the groups that differ.
+   */
   private void checkIndexes() {
+    Map<Index, EntrySums> sums = new LinkedHashMap<>();
+    indexesOf(table).forEach(index -> sums.put(index, new EntrySums(context.random())));
     forEachBatch(
         rows -> {
-          indexesOf(table)
-              .forEach(index -> index.withClaims().forEach(each -> findMissing(each, rows)));
+          sums.forEach(
+              (index, own) ->
+                  index.withClaims().forEach(each -> entriesOf(each, rows).forEach(own::add)));
           if (table.isGlobal()) {
             compareReplicas(Lists.transform(rows, RowCodec::keyOf));
           }
         });
-    for (Index index : indexesOf(table)) {
-      // Counting the entries is far cheaper than fetching their rows.
-      TableSpec entries = index.entries().spec();
-      long[] counts = matchedIn(entries);
-      scan(entries).forEachRemaining(entry -> counts[groupOf(entry)]--);
-      if (Arrays.stream(counts).anyMatch(count -> count != 0)) {
-        Iterators.partition(
-                Iterators.filter(scan(entries), entry -> counts[groupOf(entry)] != 0), ENTRIES_MAX)
-            .forEachRemaining(some -> findSurplus(index, some));
-      }
+    sums.forEach((index, own) -> scan(index.entries().spec()).forEachRemaining(own::subtract));
+    sums.values().removeIf(EntrySums::isBalanced);
+    if (!sums.isEmpty()) {
+      findings.values().removeIf(finding -> finding.problem() == Problem.INCOMPLETE); // It recurs.
+      forEachBatch(
+          rows ->
+              sums.forEach(
+                  (index, own) ->
+                      index.withClaims().forEach(each -> findMissing(each, rows, own))));
     }
+    sums.forEach(
+        (index, own) ->
+            Iterators.partition(
+                    Iterators.filter(scan(index.entries().spec()), own::isSuspect), ENTRIES_MAX)
+                .forEachRemaining(some -> findSurplus(index, some)));
   }
 
-  private long[] matchedIn(TableSpec entries) {
-    return matched.computeIfAbsent(entries.id(), any -> new long[GROUPS]);
+  private Stream<Row> entriesOf(Index index, List<@Nullable Object[]> rows) {
+    return rows.stream().flatMap(row -> index.allEntries(row, context::checkCancelled));
   }
 
-  private static int groupOf(Row entry) {
-    return Math.floorMod(entry.key().hashCode(), GROUPS);
-  }
-
-  private void findMissing(Index index, List<@Nullable Object[]> rows) {
-    Iterators.partition(
-            rows.stream().flatMap(row -> index.allEntries(row, context::checkCancelled)).iterator(),
-            WANTED_MAX)
+  private void findMissing(Index index, List<@Nullable Object[]> rows, EntrySums sums) {
+    Iterators.partition(entriesOf(index, rows).filter(sums::isSuspect).iterator(), WANTED_MAX)
         .forEachRemaining(wanted -> compareEntries(index, wanted));
   }
 
@@ -175,8 +180,9 @@ public final class Verification {
       Row entry = wanted.get(i);
       Row present = stored.get(i).map(document -> new Row(entry.key(), document)).orElse(null);
       if (entry.equals(present)) {
-        matchedIn(spec)[groupOf(entry)]++;
-      } else if (present != null
+        continue;
+      }
+      if (present != null
           && !EntryCodec.rowOf(present).equals(EntryCodec.rowOf(entry))
           && withoutRows(index, List.of(present)).isEmpty()) {
         report(index.name(), Problem.DUPLICATE, EntryCodec.rowOf(entry));

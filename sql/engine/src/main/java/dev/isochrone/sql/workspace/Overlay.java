@@ -10,6 +10,7 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.spill.PrivateRows;
 import dev.isochrone.sql.spill.Scratch;
+import dev.isochrone.sql.store.EncodedWrite;
 import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.RowScan.Order;
 import dev.isochrone.sql.store.StoreTransaction.Row;
@@ -71,18 +72,19 @@ public record Overlay(PrivateRows rows, boolean isWhole) {
   }
 
   /** What a commit must store, with the writes from before the table was closed. */
-  Iterable<Write> writes(TableSpec table, Supplier<List<Write>> earlier, Runnable checkCancelled) {
+  Iterable<EncodedWrite> writes(
+      TableSpec table, Supplier<List<Write>> earlier, Runnable checkCancelled) {
     // The entries of an index begin with their few buckets, so they are grouped by slot already.
-    Iterable<Write> own =
+    Iterable<EncodedWrite> own =
         (rows.hasSpilled() && table.attributes().links().owner().isEmpty())
             ? rows.sortBySlot(table.partitionKeyColumns(), checkCancelled)
-            : () -> rows.scan(ScanRange.ALL, ScanDirection.ASCENDING, Scratch.NEWEST);
-    return isWhole
-        ? Iterables.filter(own, Overlay::isPut)
-        : Iterables.concat(
-            Iterables.filter(
-                earlier.get(), write -> rows.find(write.key(), Scratch.NEWEST).isEmpty()),
-            own);
+            : rows::encoded;
+    if (isWhole) {
+      return Iterables.filter(own, EncodedWrite::isPut);
+    }
+    Iterable<Write> kept =
+        Iterables.filter(earlier.get(), write -> rows.find(write.key(), Scratch.NEWEST).isEmpty());
+    return Iterables.concat(Iterables.transform(kept, EncodedWrite::of), own);
   }
 
   private static boolean isPut(Write write) {

@@ -3,6 +3,7 @@ package dev.isochrone.sql.workspace;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -24,6 +25,7 @@ import dev.isochrone.sql.spill.Scratch;
 import dev.isochrone.sql.spill.SpillFile;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.store.DomainWork;
+import dev.isochrone.sql.store.EncodedWrite;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.StagedCommit;
@@ -179,7 +181,7 @@ public final class Workspace {
   }
 
   /** A delegate's rows of a table that is new or replaced. */
-  public Iterable<Write> rowsOf(int tableId) {
+  public Iterable<EncodedWrite> rowsOf(int tableId) {
     if (!sequences.isEmpty()) { // The gateway has handed out the same values.
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "a sequence can't fill a column before its own commit; create the sequence first, and then add a column with DEFAULT nextval(...)");
@@ -518,7 +520,7 @@ public final class Workspace {
         hasAllRows(table) ? ofWhole : Role.PATCH,
         overlayOf(table)
             .map(overlay -> overlay.writes(table, buffered, checkCancelled))
-            .orElseGet(buffered));
+            .orElseGet(() -> Lists.transform(buffered.get(), EncodedWrite::of)));
   }
 
   /** The loads of an earlier format level can only close what they replace. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
+import com.google.common.collect.Streams;
 import com.google.common.primitives.Ints;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
@@ -92,7 +93,12 @@ public record CheckRunner(Library library, Context context, PendingChecks pendin
   public void runDue() {
     RowWriter writer = new RowWriter(library, context);
     Map<Check, Long> due = pending.open(pending::isDue);
-    for (var rest = pending.log().from(Collections.min(due.values())); rest.hasNext(); ) {
+    long first = Collections.min(due.values());
+    long rowsPerCheck = (pending.log().size() - first) / due.size();
+    if (pending.log().size() - first > BATCH_ROWS_MAX) {
+      due.forEach((check, tag) -> writer.expect(check, rowsOf(check, tag), rowsPerCheck));
+    }
+    for (var rest = pending.log().from(first); rest.hasNext(); ) {
       ListMultimap<Object, @Nullable Object[]> byTag =
           Multimaps.index(Iterators.limit(rest, BATCH_ROWS_MAX), entry -> requireNonNull(entry[0]));
       due.forEach(
@@ -105,6 +111,15 @@ public record CheckRunner(Library library, Context context, PendingChecks pendin
     }
     pending.markDone(pending::isDue);
     writer.finish();
+  }
+
+  /** A tag is also the position of its first entry. */
+  private Iterable<@Nullable Object[]> rowsOf(Check check, Long tag) {
+    return () ->
+        Streams.stream(pending.log().from(tag))
+            .filter(entry -> tag.equals(entry[0]))
+            .map(entry -> rowOf(check, entry))
+            .iterator();
   }
 
   /** A row of the check's table, whose other columns are null. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.RowLocker;
@@ -27,6 +28,7 @@ import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -43,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * child locks the key of its parent, so the removal of that parent waits, and then finds the child.
  */
 final class ForeignKeys {
+  private static final int PARENT_HASHES = 8 * TransactionLimits.ROWS_MAX;
+
   /** Large, because each batch scans a child table that has no index. */
   static final int PARENT_BATCH_BYTES_MAX = 8 << 20;
 
@@ -63,6 +67,10 @@ final class ForeignKeys {
   private final ChildMoves moves;
   private final Map<Reference, List<@Nullable Object[]>> newChildren = new LinkedHashMap<>();
   private final Map<Removal, EditSpool> removedParents = new LinkedHashMap<>();
+
+  /** For a run of postponed checks, which changes no row before {@link #finish}. */
+  private final Map<Reference, KnownParents> knownParents = new HashMap<>();
+
   private boolean hasActions = true;
   private Function<Reference, Action> onDelete = reference -> reference.key().onDelete();
 
@@ -192,6 +200,8 @@ final class ForeignKeys {
   }
 
   void finish() {
+    knownParents.values().forEach(KnownParents::close);
+    knownParents.clear();
     do {
       moves.finish();
       while (!removedParents.isEmpty()) {
@@ -204,6 +214,32 @@ final class ForeignKeys {
       newChildren.forEach(this::checkParents);
       newChildren.clear();
     } while (!moves.isEmpty());
+  }
+
+  /** Closes the parents' table at once if the locks for these children would lead to that. */
+  void expect(Reference reference, Iterable<@Nullable Object[]> children, long count) {
+    knownParents.computeIfAbsent(reference, any -> new KnownParents(context, reference, count));
+    Table parent = reference.parent();
+    if (count > TransactionLimits.ROWS_MAX
+        && KnownParents.rowsOf(context, parent) > TransactionLimits.ROWS_MAX
+        && context.transaction().table(parent.spec()).rowsLeft().isPresent()
+        && haveTooManyParents(reference, children)) {
+      context.transaction().table(parent.spec()).liftLimits();
+    }
+  }
+
+  /** Counts hashes, so it never finds more parents than there are. */
+  private boolean haveTooManyParents(Reference reference, Iterable<@Nullable Object[]> children) {
+    ReferenceReader references = new ReferenceReader(reference);
+    BitSet hashes = new BitSet();
+    int count = 0;
+    for (var rest = children.iterator(); rest.hasNext() && count <= TransactionLimits.ROWS_MAX; ) {
+      context.checkCancelled();
+      int hash = Math.floorMod(references.ofChild(rest.next()).hashCode(), PARENT_HASHES);
+      count += hashes.get(hash) ? 0 : 1;
+      hashes.set(hash);
+    }
+    return count > TransactionLimits.ROWS_MAX;
   }
 
   void checkParents(Reference reference, List<@Nullable Object[]> children) {
@@ -227,11 +263,14 @@ final class ForeignKeys {
     }
     context.locks().lockTable(reference.parent().spec(), LockMode.ROW_SHARE);
     ReferenceReader references = new ReferenceReader(reference);
-    return references.orphans(
-        children.stream().filter(child -> !references.hasMixedNulls(child)).toList(),
-        reader(),
-        Guard.PRESENCE,
-        moveLater(reference));
+    var whole = children.stream().filter(child -> !references.hasMixedNulls(child)).toList();
+    KnownParents known = knownParents.get(reference);
+    if (known == null) {
+      return references.orphans(whole, reader(), Guard.PRESENCE, moveLater(reference));
+    } else if (context.transaction().table(reference.parent().spec()).isClosed()) {
+      known.scanIfCheaper(reader(), Guard.VALIDATE);
+    }
+    return known.orphans(whole, reader(), Guard.PRESENCE, moveLater(reference));
   }
 
   private ReferenceReader.StrayListener moveLater(Reference reference) {

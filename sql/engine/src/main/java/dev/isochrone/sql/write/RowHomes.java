@@ -30,6 +30,7 @@ public final class RowHomes {
   private final Context context;
   private final Guard guard;
   private boolean hasCounted;
+  private @Nullable KnownParents scanned;
 
   /** The homes of the parents that it has read, by {@link ReferenceReader#ofParent}. */
   private final Map<Reference, Map<List<Object>, String>> parents = new HashMap<>();
@@ -38,6 +39,12 @@ public final class RowHomes {
   public RowHomes(Context context, Guard guard) {
     this.context = context;
     this.guard = guard;
+  }
+
+  /** Reads the parents of all rows of a table in one scan, if that pays. They must stay closed. */
+  public void scanParents(Reference reference) {
+    scanned = KnownParents.ofAllChildren(context, reference);
+    scanned.scanIfCheaper(new TableReader(context.transaction(), context), guard);
   }
 
   /**
@@ -72,6 +79,10 @@ public final class RowHomes {
     ReferenceReader references = new ReferenceReader(reference);
     parents.values().removeIf(known -> known.size() > PARENTS_MAX);
     Map<List<Object>, String> homes = parents.computeIfAbsent(reference, any -> new HashMap<>());
+    for (int i = 0; scanned != null && i < children.size(); i++) {
+      @Nullable Object[] child = children.get(i);
+      scanned.findHome(child).ifPresent(home -> homes.put(references.ofChild(child), home));
+    }
     List<@Nullable Object[]> unknown =
         children.stream()
             .filter(

@@ -262,13 +262,7 @@ public final class RowWriter {
 
   /** Runs a postponed check, unless its constraint was dropped with the table at its other end. */
   void check(PendingChecks.Check check, List<@Nullable Object[]> rows) {
-    // A table with pending checks keeps its columns, but may have become a parent.
-    Table table =
-        writable(
-            schema
-                .table(check.table().id())
-                .filter(now -> now.columns().equals(check.table().columns()))
-                .orElse(check.table()));
+    Table table = tableOf(check);
     Predicate<Reference> isMeant = each -> ConstraintId.of(each).equals(check.constraint());
     switch (check.kind()) {
       case NEW_CHILD ->
@@ -292,6 +286,24 @@ public final class RowWriter {
                       new IndexWriter(index, context.transaction(), context)
                           .settle(Lists.transform(rows, RowCodec::keyOf)));
     }
+  }
+
+  /** Prepares for the many rows of a postponed check, of which there are about so many. */
+  void expect(PendingChecks.Check check, Iterable<@Nullable Object[]> rows, long count) {
+    if (check.kind() == PendingChecks.Kind.NEW_CHILD) {
+      schema.referencesFrom(tableOf(check)).stream()
+          .filter(each -> ConstraintId.of(each).equals(check.constraint()))
+          .forEach(each -> foreignKeys.expect(each, rows, count));
+    }
+  }
+
+  /** A table with pending checks keeps its columns, but may have become a parent. */
+  private Table tableOf(PendingChecks.Check check) {
+    return writable(
+        schema
+            .table(check.table().id())
+            .filter(now -> now.columns().equals(check.table().columns()))
+            .orElse(check.table()));
   }
 
   /** A hidden component for the key of a new row. */

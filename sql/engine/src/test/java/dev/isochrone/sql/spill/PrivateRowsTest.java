@@ -15,6 +15,7 @@ import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.store.EncodedWrite;
 import dev.isochrone.sql.store.StoreTransaction.Write;
 import dev.isochrone.testing.ForSeeds;
 import java.nio.file.Path;
@@ -118,7 +119,8 @@ class PrivateRowsTest {
     rows.write(List.of(put(-1, 1)));
     scratch.rollBackTo(mark);
 
-    assertThat(Lists.newArrayList(rows.sortBySlot(1, () -> {})))
+    assertThat(
+            Lists.transform(Lists.newArrayList(rows.sortBySlot(1, () -> {})), EncodedWrite::decode))
         .isEqualTo(
             replay(log).values().stream()
                 .sorted(Comparator.comparing(write -> Slot.of(KeyTuple.encode(write.key()))))

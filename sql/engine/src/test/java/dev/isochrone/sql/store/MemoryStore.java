@@ -3,6 +3,7 @@ package dev.isochrone.sql.store;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Preconditions;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import com.google.common.reflect.Reflection;
@@ -699,8 +700,7 @@ public final class MemoryStore implements Store {
         if (upload.role() != Role.REPLACEMENT && !isOn(FormatFeature.STAGED_COMMITS)) {
           throw SqlException.notSupported("a patch during an upgrade");
         }
-        upload
-            .writes()
+        Iterables.transform(upload.writes(), EncodedWrite::decode)
             .forEach(write -> rowOf(write).ifPresent(row -> validate(upload.table(), row)));
       }
       uploads = all;
@@ -738,8 +738,7 @@ public final class MemoryStore implements Store {
       NavigableMap<Bytes, Version> content =
           upload.role() == Role.PATCH ? rows(table.id()) : new TreeMap<>();
       long at = upload.role() == Role.PATCH ? time + 1 : 0;
-      upload
-          .writes()
+      Iterables.transform(upload.writes(), EncodedWrite::decode)
           .forEach(
               write ->
                   content.compute(

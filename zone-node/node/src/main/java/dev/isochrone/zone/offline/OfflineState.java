@@ -84,6 +84,7 @@ public final class OfflineState implements AutoCloseable {
             OpenFiles.OF_PROCESS,
             keys,
             () -> mayHaveRuns,
+            /* isIndex= */ table -> false,
             MaintenanceBudget.offline()));
   }
 

@@ -5,6 +5,8 @@ import dev.isochrone.consensus.ratis.LogRewrite;
 import dev.isochrone.consensus.shared.SharedEntryCodec;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
@@ -110,6 +112,19 @@ public final class ReplicaStores {
     return FormatFeature.RUNS.isOn(context.data().formatLevel());
   }
 
+  /** With other columns in its rule, an index can have entries in all slots. */
+  private boolean isIndex(int tableId) {
+    return FormatFeature.INDEXES_WITHOUT_TUPLES.isOn(context.data().formatLevel())
+        && context
+            .directory()
+            .get()
+            .table(tableId)
+            .filter(table -> table.attributes().links().kind() == Links.Kind.INDEX)
+            .map(table -> table.placement().rule())
+            .filter(rule -> rule.columns().isEmpty() || rule instanceof HomeRule.ByRegionColumn)
+            .isPresent();
+  }
+
   private Keyring keys() {
     return context.replicaContext().keys();
   }
@@ -128,6 +143,7 @@ public final class ReplicaStores {
             OpenFiles.OF_PROCESS,
             keys(),
             this::mayHaveRuns,
+            this::isIndex,
             budget));
   }
 

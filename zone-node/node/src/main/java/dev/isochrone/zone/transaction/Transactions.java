@@ -137,6 +137,9 @@ public final class Transactions {
   }
 
   private Step<Reply> answer(int partition, Call call, TimeLimit deadline) {
+    if (call instanceof Call.Scan || call instanceof Call.Compute) {
+      scans.increment();
+    }
     if (call instanceof Call.Status status) {
       return Step.done(status(status.id()));
     } else if (call instanceof Call.Collect collect) {
@@ -154,8 +157,6 @@ public final class Transactions {
       return requireNonNull(queries).apply(query);
     } else if (call instanceof Call.Get get) {
       rowGets.add(get.keys().size());
-    } else if (call instanceof Call.Scan) {
-      scans.increment();
     }
     return participant.serve(partition, call, deadline);
   }

@@ -7,8 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -75,7 +79,7 @@ class BulkWriterTest extends BankFixture {
     Optional<Document> large = Optional.of(Document.of(Map.of("filler", "x".repeat(20_000))));
 
     for (int attempt = 0; attempt < 2; attempt++) {
-      writer.write(table, Key.of(EU.name(), 1_000), large);
+      write(writer, table, Key.of(EU.name(), 1_000), large);
       assertThat(writer.finish()).hasSize(1);
       for (int partition = 0; isFlushed && partition < 2; partition++) {
         assertThat(banks.eu.replicas.get(partition).store().flush())
@@ -140,7 +144,7 @@ class BulkWriterTest extends BankFixture {
       assertThatThrownBy(
               () -> {
                 for (long id = 1_000; id < 1_010; id++) {
-                  impatient.write(table, Key.of(ASIA.name(), id), large);
+                  write(impatient, table, Key.of(ASIA.name(), id), large);
                 }
               })
           .isInstanceOf(CancellationException.class);
@@ -171,8 +175,8 @@ class BulkWriterTest extends BankFixture {
     PartitionStore store = banks.eu.replicas.get(0).store();
     Optional<StoredRow> before = store.newest(stored);
 
-    writer.write(table, key(ann), Optional.of(money(7)));
-    writer.write(table, key(bob), Optional.empty());
+    write(writer, table, key(ann), Optional.of(money(7)));
+    write(writer, table, key(bob), Optional.empty());
 
     assertThat(writer.finish().get(0).stamp().at()).isGreaterThan(decided);
     assertThat(store.history().asOf(stored, store.newest(stored), decided).orThrow())
@@ -187,7 +191,7 @@ class BulkWriterTest extends BankFixture {
   void patch_blockArrivesDuringTheNextCommit_writesNothing() throws RefusedException {
     patch(COMMIT, banks.eu.clock.now());
     banks.network = call -> Fate.DELAY;
-    writer.write(table, key(chen), Optional.of(money(7)));
+    write(writer, table, key(chen), Optional.of(money(7)));
     var unused = banks.eu.after(Duration.ZERO).thenRun(() -> patch("next", banks.eu.clock.now()));
 
     assertFinishRefused(RefusalCode.TRANSACTION_CONFLICT);
@@ -199,7 +203,7 @@ class BulkWriterTest extends BankFixture {
   @Test
   void block_admittedBeforeAFreezeAndLoggedAfterIt_isRefused() throws RefusedException {
     patch(COMMIT, banks.eu.clock.now());
-    writer.write(table, key(chen), Optional.of(money(7)));
+    write(writer, table, key(chen), Optional.of(money(7)));
     assertThat(writer.finish()).hasSize(1);
     var late =
         new RowCommand.Bulk(
@@ -236,7 +240,7 @@ class BulkWriterTest extends BankFixture {
 
   private void writeNew(Region home, int rows) throws RefusedException {
     for (long id = 1_000; id < 1_000 + rows; id++) {
-      writer.write(table, Key.of(home.name(), id), Optional.of(money(id)));
+      write(writer, table, Key.of(home.name(), id), Optional.of(money(id)));
     }
   }
 
@@ -259,5 +263,17 @@ class BulkWriterTest extends BankFixture {
       rows += state.parts().rowCounts().values().stream().mapToLong(Long::longValue).sum();
     }
     assertThat(rows).isEqualTo(count);
+  }
+
+  private static void write(BulkWriter to, TableSpec table, Key key, Optional<Document> document)
+      throws RefusedException {
+    try {
+      to.write(
+          table,
+          KeyTuple.encode(key),
+          document.isEmpty() ? Bytes.EMPTY : DocumentCodec.encode(document.get()));
+    } catch (FormatException e) {
+      throw new AssertionError(e);
+    }
   }
 }

@@ -4,10 +4,12 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.placement.Home;
+import dev.isochrone.sql.store.EncodedWrite;
 import dev.isochrone.zone.transaction.coordinator.BulkWriter;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 
 /** A {@link BulkWriter} that can be cancelled, and throws {@code SqlException}. Not thread-safe. */
 final class CommitWriter implements AutoCloseable {
@@ -19,13 +21,22 @@ final class CommitWriter implements AutoCloseable {
     this.waiter = waiter;
   }
 
-  void write(TableSpec table, Iterator<StoreTransaction.Write> writes) {
+  void write(TableSpec table, Iterator<EncodedWrite> writes) {
     waiter.checkCancelled().run();
     try {
       while (writes.hasNext()) {
-        StoreTransaction.Write write = writes.next();
-        rows.write(table, write.key(), write.document());
+        EncodedWrite write = writes.next();
+        rows.write(table, write.tuple(), write.document());
       }
+    } catch (RefusedException e) {
+      throw SqlErrors.of(e.refusal());
+    }
+  }
+
+  /** See {@link BulkWriter#findSharedHome}. */
+  Optional<Home> findSharedHome(TableSpec table, EncodedWrite write) {
+    try {
+      return rows.findSharedHome(table, write.tuple());
     } catch (RefusedException e) {
       throw SqlErrors.of(e.refusal());
     }

@@ -7,8 +7,8 @@ import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.HomeOverrides;
+import dev.isochrone.sql.store.EncodedWrite;
 import dev.isochrone.sql.store.StoreTransaction;
-import dev.isochrone.sql.store.StoreTransaction.Write;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -38,11 +38,11 @@ final class MovedKeys {
   }
 
   /** Returns whether the replacement then has all moves. */
-  boolean carry(Iterable<Write> newRows, DirectoryChanges.Commit commit) {
+  boolean carry(Iterable<EncodedWrite> newRows, DirectoryChanges.Commit commit) {
     if (!hidden.placement().equals(old.placement())) {
       return movesOf(old).isEmpty();
     } else if (lacksMoves() && hidden.role().orElseThrow() == LoadState.Role.REPLACEMENT) {
-      search(hidden, Iterators.transform(newRows.iterator(), Write::key));
+      search(hidden, Iterators.transform(newRows.iterator(), EncodedWrite::decodeKey));
       search(old, Iterators.transform(context.scanClosed(old, waiter), StoreTransaction.Row::key));
       commit.inherit(hidden, tokens);
     }

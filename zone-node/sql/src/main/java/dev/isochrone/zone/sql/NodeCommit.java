@@ -7,8 +7,10 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -25,8 +27,8 @@ import dev.isochrone.placement.TableHomes;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.sql.store.DomainWork;
+import dev.isochrone.sql.store.EncodedWrite;
 import dev.isochrone.sql.store.StagedCommit;
-import dev.isochrone.sql.store.StoreTransaction.Write;
 import dev.isochrone.sql.store.TableChange;
 import dev.isochrone.zone.routing.RowRouter;
 import dev.isochrone.zone.sql.SchemaGrants.Need;
@@ -69,7 +71,7 @@ final class NodeCommit implements StagedCommit {
   private final Waiter waiter;
   private final AtomicReference<SessionToken> seen;
   private final List<Need> replacements = new ArrayList<>();
-  private final Map<PatchTable, Iterable<Write>> patches = new LinkedHashMap<>();
+  private final Map<PatchTable, Iterable<EncodedWrite>> patches = new LinkedHashMap<>();
 
   /** The hidden tables that get all rows of a table, by the ids that the transaction uses. */
   private final Map<Integer, TableSpec> filled = new HashMap<>();
@@ -217,11 +219,7 @@ final class NodeCommit implements StagedCommit {
               TableSpec target = stored(upload.table());
               patches.put(new PatchTable(table, target), upload.writes());
               patchBytes.put(
-                  target,
-                  send(
-                      target,
-                      upload.writes(),
-                      some -> writer.write(table, PatchTable.encode(some))));
+                  target, send(target, upload.writes(), some -> writePatch(writer, table, some)));
             } else {
               filled.put(upload.table().id(), table);
               send(table, upload.writes(), some -> writer.write(table, some));
@@ -231,6 +229,14 @@ final class NodeCommit implements StagedCommit {
     }
     requireRoom(patchBytes);
     return unmoved;
+  }
+
+  private void writePatch(CommitWriter writer, TableSpec hidden, Iterator<EncodedWrite> writes) {
+    boolean mayPack = FormatFeature.PACKED_PATCHES.isOn(context.node().formatLevel());
+    writer.write(
+        hidden,
+        PatchTable.encode(
+            writes, write -> mayPack ? writer.findSharedHome(hidden, write) : Optional.empty()));
   }
 
   @Override
@@ -289,7 +295,7 @@ final class NodeCommit implements StagedCommit {
   }
 
   /** Adds this domain's rows to a hidden table of another gateway's commit. */
-  void fill(int hiddenId, Iterable<Write> writes) {
+  void fill(int hiddenId, Iterable<EncodedWrite> writes) {
     TableSpec hidden =
         context
             .directory()
@@ -348,14 +354,15 @@ final class NodeCommit implements StagedCommit {
 
   /** Passes on the writes that the caller may make to a table, and returns their size. */
   @CanIgnoreReturnValue
-  private long send(TableSpec table, Iterable<Write> all, Consumer<Iterator<Write>> sink) {
+  private long send(
+      TableSpec table, Iterable<EncodedWrite> all, Consumer<Iterator<EncodedWrite>> sink) {
     long bytes = 0;
-    for (Iterator<Write> writes = all.iterator(); writes.hasNext(); ) {
-      List<Write> batch = new ArrayList<>();
+    for (Iterator<EncodedWrite> writes = all.iterator(); writes.hasNext(); ) {
+      List<EncodedWrite> batch = new ArrayList<>();
       for (long end = bytes + BATCH_BYTES; bytes < end && writes.hasNext(); ) {
-        Write write = writes.next();
+        EncodedWrite write = writes.next();
         batch.add(write);
-        bytes += write.estimateBytes();
+        bytes += write.bytes();
       }
       checkOpen();
       admitRows(table, batch);
@@ -364,23 +371,23 @@ final class NodeCommit implements StagedCommit {
     return bytes;
   }
 
-  private void admitRows(TableSpec table, List<Write> writes) {
-    writes.stream()
-        .collect(
-            Collectors.groupingBy(
-                write -> write.document().isPresent(),
-                Collectors.mapping(Write::key, Collectors.toList())))
-        .forEach(
-            (isPut, keys) -> {
-              if (isPut) {
-                grants.put(table, keys);
-              } else {
-                grants.delete(table, keys);
-              }
-            });
+  private void admitRows(TableSpec table, List<EncodedWrite> writes) {
+    // Most checks need no keys, so these are decoded only when they are read.
+    Map<Boolean, List<EncodedWrite>> byKind =
+        writes.stream().collect(Collectors.groupingBy(EncodedWrite::isPut));
+    byKind.forEach(
+        (isPut, some) -> {
+          List<Key> keys = Lists.transform(some, EncodedWrite::decodeKey);
+          if (isPut) {
+            grants.put(table, keys);
+          } else {
+            grants.delete(table, keys);
+          }
+        });
     if (table.isRelocated()) { // The row may have another domain than its patch.
-      for (Write write : writes) {
-        Region home = SqlErrors.valueOf(context.place(table, write.key())).place().home().region();
+      for (EncodedWrite write : writes) {
+        Region home =
+            SqlErrors.valueOf(context.place(table, write.decodeKey())).place().home().region();
         SqlErrors.throwIfRefused(
             RowRouter.checkResidency(
                 context.directory(), table, Optional.of(home), context.gateway().localRegion()));

@@ -3,6 +3,7 @@ package dev.isochrone.zone.sql;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.bytes.Bytes;
@@ -11,6 +12,7 @@ import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.ReadLevel;
@@ -46,6 +48,12 @@ import java.util.function.Function;
  * and its subclasses reach the rows.
  */
 abstract sealed class NodeTable implements StoreTable permits TransactionalTable, PlainTable {
+  /** Each page routes and admits all ranges that are left. */
+  private static final int RANGES_PER_SCAN_MAX = 1_024;
+
+  /** A guess, which only sets the size of pages. */
+  private static final int ROWS_PER_RANGE = 16;
+
   final NodeTransaction owner;
   final TableSpec table;
 
@@ -108,14 +116,42 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
     List<ScanRange> ranges = scan.ranges();
     Order order = scan.order().orElse(null);
     if (order == null) {
-      return ranges.size() > 1 && (guard == Guard.NONE || guard == Guard.CLOSED) && canCompute()
-          ? scanAtOnce(ranges, guard)
-          : scanInTurn(ranges, guard);
+      return ranges.size() > 1 ? scanMany(ranges, guard) : scanInTurn(ranges, guard);
     } else if (!FormatFeature.ORDERED_READS.isOn(owner.context.node().formatLevel())) {
       return Streams.stream(scanInTurn(ranges, guard)).sorted(order.comparator()).iterator();
     }
     owner.grants.scan(table, ranges, guard, level());
     return readInOrder(owner.context.possible(table, ranges), order, guard);
+  }
+
+  /** Reads many ranges in each call. */
+  private Iterator<Row> scanMany(List<ScanRange> ranges, Guard guard) {
+    if (ranges.size() > RANGES_PER_SCAN_MAX) {
+      return Iterators.concat(
+          Iterators.transform(
+              Lists.partition(ranges, RANGES_PER_SCAN_MAX).iterator(),
+              some -> scanMany(some, guard)));
+    } else if ((guard == Guard.NONE || guard == Guard.CLOSED || guard == Guard.CHILDREN)
+        && canCompute()) {
+      return scanAtOnce(ranges, guard);
+    }
+    // Fragments see no writes of the transaction. An ordered scan does, and also takes many ranges.
+    boolean isOrderCheap =
+        table.attributes().isTransactional()
+            && FormatFeature.ORDERED_READS.isOn(owner.context.node().formatLevel())
+            && ranges.stream()
+                .allMatch(
+                    range ->
+                        range
+                            .prefix()
+                            .filter(key -> key.parts().size() >= table.partitionKeyColumns())
+                            .isPresent());
+    return isOrderCheap
+        ? scan(
+            RowScan.of(
+                ranges, new Order(0, ScanDirection.ASCENDING, ROWS_PER_RANGE * ranges.size())),
+            guard)
+        : scanInTurn(ranges, guard);
   }
 
   private Iterator<Row> scanInTurn(List<ScanRange> ranges, Guard guard) {

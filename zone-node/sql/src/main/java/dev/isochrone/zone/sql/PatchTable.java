@@ -1,21 +1,45 @@
 package dev.isochrone.zone.sql;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.ListMultimap;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.Home;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.store.EncodedWrite;
+import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.store.StoreTransaction.Write;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * The hidden table with the changes that a staged commit makes to another table. A put is stored as
- * it is. A deletion is a document whose only field has a name that no column can have.
+ * The hidden table with the changes that a staged commit makes to another table. Its rows have one
+ * of three forms. The last two have a single field, whose name no column can have.
+ *
+ * <pre>
+ *   a put        is stored as it is
+ *   a deletion   has null in that field
+ *   a pack       has writes of one home there, each as "bytes tuple, bytes document". Its key is
+ *                that of the first write
+ * </pre>
  */
 record PatchTable(TableSpec hidden, TableSpec target) {
-  private static final Document DELETION = Document.of(Map.of("\0", Value.Null.NULL));
+  private static final String FIELD = "\0";
+  private static final Bytes DELETION = documentOf(Value.Null.NULL);
+  private static final int PACK_BYTES = 16 << 10;
 
   /** Empty unless a patch is being applied to the table. */
   static Optional<PatchTable> of(TableSpec target, Directory directory) {
@@ -27,20 +51,66 @@ record PatchTable(TableSpec hidden, TableSpec target) {
         .map(hidden -> new PatchTable(hidden, target));
   }
 
-  /** The rows that stand for these writes. */
-  static Iterator<Write> encode(Iterator<Write> writes) {
+  /**
+   * The rows that stand for some writes, which it keeps in memory.
+   *
+   * @param homeOf empty for a write that needs a row of its own
+   */
+  static Iterator<EncodedWrite> encode(
+      Iterator<EncodedWrite> writes, Function<EncodedWrite, Optional<Home>> homeOf) {
+    List<EncodedWrite> rows = new ArrayList<>();
+    ListMultimap<Home, EncodedWrite> byHome = ArrayListMultimap.create();
+    while (writes.hasNext()) {
+      EncodedWrite write = writes.next();
+      Optional<Home> home = write.bytes() < PACK_BYTES ? homeOf.apply(write) : Optional.empty();
+      if (home.isPresent()) {
+        byHome.put(home.get(), write);
+      } else {
+        rows.add(write.isPut() ? write : new EncodedWrite(write.tuple(), DELETION));
+      }
+    }
+    for (Collection<EncodedWrite> ofHome : byHome.asMap().values()) {
+      for (Iterator<EncodedWrite> rest = ofHome.iterator(); rest.hasNext(); ) {
+        rows.add(nextPack(rest));
+      }
+    }
+    return rows.iterator();
+  }
 
-    return Iterators.transform(
-        writes,
-        write ->
-            write.document().isPresent() ? write : new Write(write.key(), Optional.of(DELETION)));
+  private static EncodedWrite nextPack(Iterator<EncodedWrite> writes) {
+    EncodedWrite first = writes.next();
+    ByteWriter out = new ByteWriter().bytes(first.tuple()).bytes(first.document());
+    while (writes.hasNext() && out.size() < PACK_BYTES) {
+      EncodedWrite write = writes.next();
+      out.bytes(write.tuple()).bytes(write.document());
+    }
+    return new EncodedWrite(first.tuple(), documentOf(new Value.Binary(out.toBytes())));
+  }
+
+  private static Bytes documentOf(Value value) {
+    return EncodedWrite.of(Write.put(new Row(Key.of(0), Document.of(Map.of(FIELD, value)))))
+        .document();
   }
 
   /** Reads the writes back from the leaders. */
-  Iterator<Write> read(StoreContext context, Waiter waiter) {
+  Iterator<EncodedWrite> read(StoreContext context, Waiter waiter) {
+    return Iterators.concat(
+        Iterators.transform(context.scanClosed(hidden, waiter), row -> decode(row).iterator()));
+  }
 
-    return Iterators.transform(
-        context.scanClosed(hidden, waiter),
-        row -> row.document().equals(DELETION) ? Write.delete(row.key()) : Write.put(row));
+  static List<EncodedWrite> decode(Row row) {
+    Value marked = row.document().fields().get(FIELD);
+    if (!(marked instanceof Value.Binary pack)) {
+      return List.of(EncodedWrite.of(marked == null ? Write.put(row) : Write.delete(row.key())));
+    }
+    List<EncodedWrite> writes = new ArrayList<>();
+    try {
+      for (ByteReader in = new ByteReader(pack.value()); in.remaining() > 0; ) {
+        writes.add(new EncodedWrite(in.bytes(), in.bytes()));
+      }
+    } catch (FormatException e) {
+      throw SqlState.DATA_CORRUPTED.error("a patch is damaged; run 'isochrone verify'");
+    }
+    return writes;
   }
 }

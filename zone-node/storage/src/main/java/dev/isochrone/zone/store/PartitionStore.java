@@ -1,11 +1,15 @@
 package dev.isochrone.zone.store;
 
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterators;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.RowKey;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.HistoryLog;
@@ -20,6 +24,7 @@ import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.ConflictLog;
 import dev.isochrone.zone.store.memory.DeadRanges;
 import dev.isochrone.zone.store.memory.Flusher;
+import dev.isochrone.zone.store.memory.Memtable;
 import dev.isochrone.zone.store.memory.MemtableView;
 import dev.isochrone.zone.store.memory.OutboxStore;
 import dev.isochrone.zone.store.memory.ReadSource;
@@ -42,6 +47,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +92,9 @@ public final class PartitionStore implements AutoCloseable {
   /** It also flushes this often between two checkpoints, which only follow flushes. */
   private static final int IDLE_FLUSHES_PER_CHECKPOINT = 8;
 
+  /** Passing so many rows costs about as much as a get. */
+  private static final int OTHERS_PER_NEW_ROW_MAX = 8;
+
   private final KvEngine engine;
   private final StoreConfig config;
   private final Ticker ticker;
@@ -106,6 +117,8 @@ public final class PartitionStore implements AutoCloseable {
 
   /** The size of the entries applied so far. Only the apply thread writes it. */
   private final AtomicLong loggedBytes = new AtomicLong();
+
+  private final AtomicLong rowPuts = new AtomicLong();
 
   private volatile Optional<FlushedKeys> watcher = Optional.empty();
   private final List<RowChanges> subscribers = new CopyOnWriteArrayList<>();
@@ -307,16 +320,37 @@ public final class PartitionStore implements AutoCloseable {
   }
 
   /**
-   * Apply thread: false if {@link #newest} is empty for all keys of a range. It sorts the new rows
-   * of the memtables, so it only pays for many keys.
+   * Apply thread: true only if these keys ascend, and the store has no state of any. It reads the
+   * rows between them, and gives up as soon as those are far more than the keys that it has passed.
    */
-  public boolean mayHaveRows(StoredKeyRange range) {
-    if (source.readableView().hasRows(range)) {
-      return true;
+  public boolean areNew(List<StoredKey> keys) {
+    // The get spares a block of updates the sorting of the memtables.
+    if (!Comparators.isInStrictOrder(keys, Comparator.naturalOrder())
+        || newestToReplace(keys.get(0)).isPresent()) {
+      return false;
     }
+    var range =
+        new StoredKeyRange(
+            keys.get(0).bytes(),
+            new ByteWriter().raw(keys.get(keys.size() - 1).bytes()).u8(0).toBytes());
+    Iterator<KeyedRow> inMemory = source.readableView().rows(range);
     try (KvSnapshot stored = flushed()) {
-      return stored.rows(range, ScanDirection.ASCENDING).hasNext();
+      return lacks(Iterators.transform(inMemory, KeyedRow::key), keys)
+          && lacks(
+              Iterators.transform(
+                  stored.rows(range, ScanDirection.ASCENDING), entry -> RowKey.rowOf(entry.key())),
+              keys);
     }
+  }
+
+  private static boolean lacks(Iterator<StoredKey> others, List<StoredKey> keys) {
+    for (int seen = 0; others.hasNext(); seen++) {
+      int passed = -Collections.binarySearch(keys, others.next());
+      if (passed <= 0 || seen > OTHERS_PER_NEW_ROW_MAX * (passed + OTHERS_PER_NEW_ROW_MAX)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Whether {@link #newest} is likely to read a file. Never blocks. */
@@ -352,13 +386,34 @@ public final class PartitionStore implements AutoCloseable {
    * @param replaced the current result of {@link #newest}; that version is deleted
    */
   public void putRow(StoredKey key, StoredRow row, Optional<StoredRow> replaced) {
-    insideEntry = true;
-    SnapshotTracker.Entry current = currentEntry;
-    if (current == null) {
-      current = snapshotTracker.beginEntry();
-      currentEntry = current;
-    }
+    SnapshotTracker.Entry current = beginEntry();
     source.readableView().active().put(key, row, replaced, current);
+    rowPuts.lazySet(rowPuts.get() + 1); // Only one thread writes it.
+    onWrite(key, row, replaced, current);
+  }
+
+  /** How often {@link #putRow} was called. */
+  public long rowPuts() {
+    return rowPuts.get();
+  }
+
+  /** Apply thread: adds at least one row. Their keys must have passed {@link #areNew}. */
+  public void appendRows(List<KeyedRow> fresh) {
+    SnapshotTracker.Entry current = beginEntry();
+    source.readableView().active().append(fresh, current);
+    fresh.forEach(each -> onWrite(each.key(), each.row(), Optional.empty(), current));
+  }
+
+  private SnapshotTracker.Entry beginEntry() {
+    insideEntry = true;
+    if (currentEntry == null) {
+      currentEntry = snapshotTracker.beginEntry();
+    }
+    return currentEntry;
+  }
+
+  private void onWrite(
+      StoredKey key, StoredRow row, Optional<StoredRow> replaced, SnapshotTracker.Entry current) {
     source.deadRanges().onWrite(key, row, current);
     for (RowChanges changes : subscribers) {
       if (changes.tableId() == key.tableId()) {

@@ -11,15 +11,17 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.document.Document;
-import dev.isochrone.model.key.Key;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.subject.Subjects;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.partition.rows.RowCommand;
 import dev.isochrone.zone.routing.RowRouter;
@@ -30,7 +32,6 @@ import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
-import dev.isochrone.zone.write.WriteCommandBuilder;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class BulkWriter implements AutoCloseable {
   private static final int CHUNK_BYTES = 384 << 10;
 
   private static final int ROW_HEAP_BYTES = 96;
+  private static final int COMPRESSED_BYTES_MIN = 4 << 10;
   private static final int UNANSWERED_CHUNKS_MAX = 8;
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(10);
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(30);
@@ -89,17 +91,19 @@ public final class BulkWriter implements AutoCloseable {
   }
 
   /**
-   * Puts a row, or deletes it if there is no document. A patch leaves out the rows of erased
+   * Puts a row, or deletes it if the document is empty. A patch leaves out the rows of erased
    * subjects, because its commit is decided.
    *
    * @param table gives the id and the schema version. The document may have any columns
+   * @param tuple a key of the table as a {@code KeyTuple}, without the mark of a chunk
+   * @param document encoded, and within the limit of documents
    */
-  public void write(TableSpec table, Key key, Optional<Document> document) throws RefusedException {
+  public void write(TableSpec table, Bytes tuple, Bytes document) throws RefusedException {
     RoutedRows rows = chunkFor(table);
-    TableSpec stored = rows.routes().table(table.id());
-    RowPlace place = rows.routes().place(stored, key, node.gateway().localRegion());
+    TableSpec stored = rows.table();
+    RowPlace place = rows.place(tuple);
     Outcome<Bytes> encoded =
-        document.isEmpty() ? Outcome.done(Bytes.EMPTY) : encode(stored, place, document.get());
+        document.isEmpty() ? Outcome.done(document) : payload(stored, place, document);
     if (encoded instanceof Outcome.Refused<?> refused
         && refused.refusal().code() == RefusalCode.SUBJECT_ERASED
         && !stored.isHidden()) {
@@ -110,10 +114,29 @@ public final class BulkWriter implements AutoCloseable {
     chunkBytes += ROW_HEAP_BYTES + place.key().bytes().length() + payload.length();
   }
 
-  private Outcome<Bytes> encode(TableSpec table, RowPlace place, Document document) {
-    return table.placement().isMerging()
-        ? new Edits(table).ofNewRow(document).map(Edit::encode)
-        : WriteCommandBuilder.payload(place.key(), document, node.sealer());
+  /**
+   * The home of a row. Empty if its document must be stored under its own key, because the table
+   * may have subjects. A table gets no subject while a commit writes it.
+   */
+  public Optional<Home> findSharedHome(TableSpec table, Bytes tuple) throws RefusedException {
+    Home home = chunkFor(table).place(tuple).home();
+    Subjects subjects = node.sealer().keys().subjects();
+    return subjects.lacksTable(table.id()) || subjects.covers(table)
+        ? Optional.empty()
+        : Optional.of(home);
+  }
+
+  private Outcome<Bytes> payload(TableSpec table, RowPlace place, Bytes document) {
+    if (!table.placement().isMerging()) {
+      return node.sealer().seal(place.key(), document);
+    }
+    try {
+      return new Edits(table)
+          .ofNewRow(DocumentCodec.fromVerifiedRecord(document))
+          .map(Edit::encode);
+    } catch (FormatException e) {
+      throw new IllegalArgumentException("the gateway has encoded this document itself", e);
+    }
   }
 
   /** Waits until the leaders have applied all rows, and returns the last version of each home. */
@@ -134,6 +157,8 @@ public final class BulkWriter implements AutoCloseable {
       chunk =
           new RoutedRows(
               calls.routes(),
+              table.id(),
+              node.gateway().localRegion(),
               new RowVersion.WrittenBy(table.versions().schema(), table.versions().policy()));
       chunkTableId = table.id();
       chunkBytes = 0;
@@ -201,7 +226,11 @@ public final class BulkWriter implements AutoCloseable {
 
   private Call toCall(Routed part) throws RefusedException {
     if (calls.isOn(FormatFeature.STAGED_COMMITS)) {
-      return new Call.Bulk(commit, part.routes().homes(), part.block());
+      boolean compresses =
+          calls.isOn(FormatFeature.COMPRESSED_BLOCKS)
+              && part.block().rows().length() >= COMPRESSED_BYTES_MIN;
+      return new Call.Bulk(
+          commit, part.routes().homes(), compresses ? part.block().compressed() : part.block());
     }
     // A repeated write takes no locks.
     var write = new RowCommand.Write(Optional.empty(), ImmutableList.copyOf(part.block()));

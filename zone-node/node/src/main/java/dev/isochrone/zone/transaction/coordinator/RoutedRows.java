@@ -2,9 +2,12 @@ package dev.isochrone.zone.transaction.coordinator;
 
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Home;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.RowPlace;
@@ -24,29 +27,48 @@ final class RoutedRows {
   /** A block ends with the row that reaches this size, so it fits into a log entry. */
   private static final int BLOCK_BYTES = 256 << 10;
 
+  /**
+   * Among many rows, such a gap between slots divides two buckets of an index. A block with both
+   * would span the blocks of other buckets, and so could not be appended.
+   */
+  private static final int SLOT_GAP = 256;
+
+  private static final int MANY_ROWS = 1_000;
+
   /** A block with its destination in a directory. */
   record Routed(Routes routes, Region home, OriginPartition partition, RowBlock block) {}
 
   private final Routes routes;
+  private final TableSpec table;
+  private final TuplePlaces places;
   private final RowVersion.WrittenBy writtenBy;
   private final Map<Home, List<RowBlock.Row>> byHome = new LinkedHashMap<>();
 
-  RoutedRows(Routes routes, RowVersion.WrittenBy writtenBy) {
+  RoutedRows(Routes routes, int tableId, Region writer, RowVersion.WrittenBy writtenBy)
+      throws RefusedException {
     this.routes = routes;
+    this.table = routes.table(tableId);
+    this.places = new TuplePlaces(routes, table, writer);
     this.writtenBy = writtenBy;
   }
 
   /** Divides a block by another directory. */
   static List<Routed> again(Routes routes, RowBlock block, Region writer) throws RefusedException {
-    RoutedRows rows = new RoutedRows(routes, block.writtenBy());
+    RoutedRows rows = new RoutedRows(routes, block.firstKey().tableId(), writer, block.writtenBy());
     for (Mutation row : block) {
-      rows.add(routes.locate(row.key(), writer).place(), row.document().orElse(Bytes.EMPTY));
+      rows.add(
+          rows.place(KeyTuple.withoutMark(row.key().tuple())), row.document().orElse(Bytes.EMPTY));
     }
     return rows.toBlocks();
   }
 
-  Routes routes() {
-    return routes;
+  /** The table as its directory has it. */
+  TableSpec table() {
+    return table;
+  }
+
+  RowPlace place(Bytes tuple) throws RefusedException {
+    return places.place(tuple);
   }
 
   void add(RowPlace place, Bytes payload) {
@@ -66,11 +88,16 @@ final class RoutedRows {
     RegionEntry region = routes.region(home.region());
     var routedBy = new Mutation.RoutedBy(home.ruleVersion(), home.epoch(), routes.homeVersion());
     for (int from = 0, to = 0; from < rows.size(); from = to) {
-      int partition = partitionOf(rows.get(from), region);
+      Slot last = slotOf(rows.get(from));
+      int partition = region.layout().owner(last).id();
       int end = Math.min(rows.size(), from + RowCommand.Write.MUTATIONS_MAX);
-      int bytes = 0;
-      while (to < end && bytes < BLOCK_BYTES && partitionOf(rows.get(to), region) == partition) {
-        bytes += rows.get(to++).bytes();
+      for (int bytes = 0; to < end && bytes < BLOCK_BYTES; bytes += rows.get(to++).bytes()) {
+        Slot slot = slotOf(rows.get(to));
+        boolean isFar = rows.size() >= MANY_ROWS && slot.number() - last.number() >= SLOT_GAP;
+        if (!slot.equals(last) && (isFar || region.layout().owner(slot).id() != partition)) {
+          break;
+        }
+        last = slot;
       }
       blocks.add(
           new Routed(
@@ -81,7 +108,7 @@ final class RoutedRows {
     }
   }
 
-  private static int partitionOf(RowBlock.Row row, RegionEntry region) {
-    return region.layout().owner(row.key().slot().orElseThrow()).id();
+  private static Slot slotOf(RowBlock.Row row) {
+    return row.key().slot().orElseThrow();
   }
 }

@@ -6,7 +6,6 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.row.ConflictCodec;
 import dev.isochrone.model.row.ConflictId;
 import dev.isochrone.model.row.ConflictRecord;
@@ -16,6 +15,7 @@ import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Digest;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredConflict;
@@ -29,11 +29,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows and conflict records of a partition, with their digest. Every change of a row passes
- * {@link #replace} or {@link #remove}, which tell the observers. A {@linkplain
+ * {@link #replace}, {@link #append} or {@link #remove}, which tell the observers. A {@linkplain
  * ActiveRule#isDetached detached} table looks empty, and ignores changes. Only the apply thread may
  * use it.
  */
 public final class PartitionRows {
+  /** From so many rows, one seek in their range is cheaper than a get of each. */
+  private static final int APPENDED_ROWS_MIN = 64;
+
   private static final Stamp BEFORE_ALL = new Stamp(HlcTimestamp.MIN, new Origin(1));
   private static final int PAGE = 16;
 
@@ -58,9 +61,9 @@ public final class PartitionRows {
     return isDetached(key) ? Optional.empty() : store.newestToReplace(key);
   }
 
-  /** See {@link PartitionStore#mayHaveRows}. */
-  boolean mayHaveRows(StoredKeyRange range) {
-    return store.mayHaveRows(range);
+  /** See {@link PartitionStore#areNew}. False for a few keys, which must be of one table. */
+  boolean areNew(List<StoredKey> keys) {
+    return keys.size() >= APPENDED_ROWS_MIN && !isDetached(keys.get(0)) && store.areNew(keys);
   }
 
   /** The conflict record of a version, if there is one. */
@@ -127,6 +130,17 @@ public final class PartitionRows {
       digest = digest.minus(replaced.get().digest(key));
     }
     notifyObservers(key, replaced.orElse(null), row, cause);
+  }
+
+  /** Adds rows whose keys have passed {@link #areNew}. */
+  void append(List<KeyedRow> fresh, RowObserver.Cause cause) {
+    if (!fresh.isEmpty()) {
+      store.appendRows(fresh);
+    }
+    for (KeyedRow each : fresh) {
+      digest = digest.plus(each.row().digest(each.key()));
+      notifyObservers(each.key(), null, each.row(), cause);
+    }
   }
 
   /**

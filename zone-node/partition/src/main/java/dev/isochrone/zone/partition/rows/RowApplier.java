@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition.rows;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.conflict.HomedVersionOrder;
 import dev.isochrone.conflict.NewVersion;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -30,6 +31,7 @@ import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,9 +42,6 @@ import java.util.Optional;
  */
 public record RowApplier(
     PartitionRows rows, OutboxAppender outbox, RowLocks locks, RowEvents events) {
-  /** From this size of a block, one seek in its range is cheaper than a get of each row. */
-  private static final int SEEK_BYTES_MIN = 16 << 10;
-
   private static final Refusal MORE_LATE_CHANGES =
       Refusal.later(
           RefusalCode.OVERLOADED,
@@ -68,37 +67,42 @@ public record RowApplier(
     return new ApplyResult.Written(rules.versionAt(mutations.get(0), at));
   }
 
-  /** Applies a block row by row, without a change set. */
+  /** Applies a block up to the first row that is refused. */
   ApplyResult bulk(RowCommand.Bulk bulk, RoutingRules rules, HlcTimestamp at) {
     if (rules.forRow(bulk.block().firstKey()).flatMap(ActiveRule::policy).isPresent()) {
       return fillMultiMaster(bulk.block(), rules, at);
     }
+    List<Mutation> block = Lists.newArrayList(bulk.block());
     boolean hasPeers = rules.hasPeers();
     boolean keepsHistory = hasPeers || !bulk.isHidden(); // A cut needs that of hidden tables too.
-    boolean isNew =
-        bulk.isHidden()
-            && bulk.block().rows().length() >= SEEK_BYTES_MIN
-            && !rows.mayHaveRows(bulk.block().range());
-    for (Mutation mutation : bulk.block()) {
+    boolean isNew = bulk.isHidden() && rows.areNew(Lists.transform(block, Mutation::key));
+    Version version = rules.versionAt(block.get(0), at);
+    List<KeyedRow> fresh = new ArrayList<>();
+    Optional<Refusal> refusal = Optional.empty();
+    for (Mutation mutation : block) {
       StoredKey key = mutation.key();
-      Version version = rules.versionAt(mutation, at);
       Optional<StoredRow> newest = isNew ? Optional.empty() : rows.newest(key);
-      Optional<Refusal> refusal = checkWritable(mutation, version, newest, rules, locks);
+      refusal = checkWritable(mutation, version, newest, rules, locks);
       if (refusal.isPresent()) {
-        return new ApplyResult.Refused(refusal.get());
+        break;
       }
       StoredRow row = newRow(mutation, version, bulk.cause(), newest, rules);
       if (keepsHistory) {
         rows.history().append(key, newest, row);
-      } else {
+      } else if (key.equals(block.get(0).key())) {
         rows.history().raiseFloor(key.tableId(), at);
       }
-      rows.replace(key, row, newest, RowObserver.Cause.WRITE);
+      if (isNew) {
+        fresh.add(new KeyedRow(key, row));
+      } else {
+        rows.replace(key, row, newest, RowObserver.Cause.WRITE);
+      }
       if (hasPeers) {
         outbox.append(sequence -> new Change(sequence, key, row.record()));
       }
     }
-    return new ApplyResult.At(at);
+    rows.append(fresh, RowObserver.Cause.WRITE);
+    return refusal.isPresent() ? new ApplyResult.Refused(refusal.get()) : new ApplyResult.At(at);
   }
 
   /** Skips the rows that exist, so that a repeated block adds nothing to their counters. */
@@ -369,6 +373,7 @@ public record RowApplier(
         isPartOfCopy
             && sender.compareTo(rules.identity().self().origin()) < 0
             && OriginFrontier.of(before, sender).frontier().equals(HlcTimestamp.MIN);
+    changes.findNewRows(Lists.transform(arrived, Change::key));
     for (Change change : arrived) {
       noteSkippedVersions(
           changes,

@@ -7,21 +7,33 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.row.RowVersion;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.DataFormatException;
+import java.util.zip.Deflater;
+import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Blind puts and deletions of rows that share their table and home, ascending by key. They stay
  * encoded until they are applied, so the collector has one array to copy while a block waits.
+ *
+ * @param deflated the same rows, for calls and logs; empty if these get them plain. The JDK's
+ *     compression needs no library that a replica could fail to load
  */
-public record RowBlock(Mutation.RoutedBy routedBy, RowVersion.WrittenBy writtenBy, Bytes rows)
+public record RowBlock(
+    Mutation.RoutedBy routedBy, RowVersion.WrittenBy writtenBy, Bytes rows, Bytes deflated)
     implements Iterable<Mutation> {
+  /** Precedes deflated rows. Plain ones begin with the length of a key. */
+  private static final int DEFLATED = 0;
+
+  /** Above the largest block: one that a row of the greatest size has ended. */
+  private static final int BYTES_MAX = 2 << 20;
 
   /** A row with its encoded document, which is empty for a deletion. */
   public record Row(StoredKey key, Bytes payload) {
@@ -44,24 +56,43 @@ public record RowBlock(Mutation.RoutedBy routedBy, RowVersion.WrittenBy writtenB
     }
     ByteWriter out = new ByteWriter(rows.stream().mapToInt(Row::bytes).sum());
     rows.forEach(row -> out.bytes(row.key().bytes()).bytes(row.payload()));
-    return new RowBlock(routedBy, writtenBy, out.toBytes());
+    return new RowBlock(routedBy, writtenBy, out.toBytes(), Bytes.EMPTY);
+  }
+
+  /** The same block, compressed if that saves half. It needs {@code COMPRESSED_BLOCKS}. */
+  public RowBlock compressed() {
+    Deflater deflater = new Deflater(Deflater.BEST_SPEED, /* nowrap= */ true);
+    try {
+      deflater.setInput(rows.shared());
+      deflater.finish();
+      byte[] out = new byte[rows.length() / 2];
+      int length = deflater.deflate(out);
+      return deflater.finished()
+          ? new RowBlock(routedBy, writtenBy, rows, Bytes.wrap(Arrays.copyOf(out, length)))
+          : this;
+    } finally {
+      deflater.end();
+    }
+  }
+
+  private static Bytes inflate(Bytes deflated, int length) throws FormatException {
+    Inflater inflater = new Inflater(/* nowrap= */ true);
+    try {
+      inflater.setInput(deflated.shared());
+      byte[] plain = new byte[Math.min(length, BYTES_MAX)];
+      if (inflater.inflate(plain) != length) {
+        throw FormatException.malformed("a compressed block lacks rows");
+      }
+      return Bytes.wrap(plain);
+    } catch (DataFormatException e) {
+      throw FormatException.malformed("a compressed block: " + e.getMessage());
+    } finally {
+      inflater.end();
+    }
   }
 
   public StoredKey firstKey() {
     return iterator().next().key();
-  }
-
-  /** The smallest range with all its keys. */
-  StoredKeyRange range() {
-    try {
-      Bytes last = Bytes.EMPTY;
-      for (ByteReader in = new ByteReader(rows); in.remaining() > 0; in.skip(in.count(1))) {
-        last = in.bytes();
-      }
-      return new StoredKeyRange(firstKey().bytes(), new ByteWriter().raw(last).u8(0).toBytes());
-    } catch (FormatException e) {
-      throw damaged(e);
-    }
   }
 
   @Override
@@ -97,20 +128,27 @@ public record RowBlock(Mutation.RoutedBy routedBy, RowVersion.WrittenBy writtenB
 
   public ByteWriter write(ByteWriter out) {
     out.u32(routedBy.ruleVersion()).u32(routedBy.homeEpoch()).u32(routedBy.homeVersion());
-    return out.u32(writtenBy.schemaVersion()).u32(writtenBy.policyVersion()).raw(rows);
+    out.u32(writtenBy.schemaVersion()).u32(writtenBy.policyVersion());
+    return deflated.isEmpty() ? out.raw(rows) : out.u8(DEFLATED).u32(rows.length()).raw(deflated);
   }
 
   /** Reads and checks all remaining bytes. */
   public static RowBlock read(ByteReader in) throws FormatException {
-    RowBlock block =
-        new RowBlock(
-            new Mutation.RoutedBy(
-                in.nonNegativeInt("rule version"),
-                in.nonNegativeInt("home epoch"),
-                in.nonNegativeInt("home version")),
-            new RowVersion.WrittenBy(
-                in.nonNegativeInt("schema version"), in.nonNegativeInt("policy version")),
-            in.rest());
+    var routedBy =
+        new Mutation.RoutedBy(
+            in.nonNegativeInt("rule version"),
+            in.nonNegativeInt("home epoch"),
+            in.nonNegativeInt("home version"));
+    var writtenBy =
+        new RowVersion.WrittenBy(
+            in.nonNegativeInt("schema version"), in.nonNegativeInt("policy version"));
+    RowBlock block = new RowBlock(routedBy, writtenBy, in.rest(), Bytes.EMPTY);
+    ByteReader form = new ByteReader(block.rows);
+    if (form.u8() == DEFLATED) {
+      int length = form.nonNegativeInt("length");
+      Bytes deflated = form.rest();
+      block = new RowBlock(routedBy, writtenBy, inflate(deflated, length), deflated);
+    }
     ByteReader check = new ByteReader(block.rows);
     do {
       StoredKey unused = StoredKey.decode(check.bytes());

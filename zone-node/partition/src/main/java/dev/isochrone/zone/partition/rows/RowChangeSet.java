@@ -12,10 +12,12 @@ import dev.isochrone.zone.store.history.OldVersion;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -31,6 +33,8 @@ public final class RowChangeSet {
   private final OutboxAppender outbox;
   private final boolean hasPeers;
   private final Map<StoredKey, RowChange> rowChanges = new LinkedHashMap<>(2);
+
+  private final Set<StoredKey> newRows = new HashSet<>();
 
   /** Empty for a record that is removed. */
   private final Map<ConflictId, Optional<ConflictRecord>> conflicts = new LinkedHashMap<>(2);
@@ -53,10 +57,29 @@ public final class RowChangeSet {
     this.hasPeers = hasPeers;
   }
 
+  /** Looks for sorted blocks of new rows. These need no lookups, and stay blocks in the store. */
+  void findNewRows(List<StoredKey> keys) {
+    for (int from = 0, to = 1; from < keys.size(); from = to++) {
+      while (to < keys.size() && continues(keys.get(to - 1), keys.get(to))) {
+        to++;
+      }
+      if (rows.areNew(keys.subList(from, to))) {
+        newRows.addAll(keys.subList(from, to));
+      }
+    }
+  }
+
+  private static boolean continues(StoredKey last, StoredKey next) {
+    return last.tableId() == next.tableId() && last.compareTo(next) < 0;
+  }
+
   /** The newest version of the row, including the collected changes. */
   public Optional<StoredRow> newest(StoredKey key) {
     RowChange rowChange = rowChanges.get(key);
-    return rowChange == null ? rows.newest(key) : Optional.of(rowChange.row());
+    if (rowChange != null) {
+      return Optional.of(rowChange.row());
+    }
+    return newRows.contains(key) ? Optional.empty() : rows.newest(key);
   }
 
   /** Adds a version that this partition created. Peers receive it. */
@@ -160,9 +183,7 @@ public final class RowChangeSet {
   /** Applies all collected changes. */
   public void apply() {
     historyChanges.forEach(change -> change.accept(rows.history()));
-    rowChanges.forEach(
-        (key, rowChange) ->
-            rows.replace(key, rowChange.row(), rowChange.replaced(), rowChange.cause()));
+    applyRows();
     conflicts.forEach(
         (id, conflict) ->
             conflict.ifPresentOrElse(rows::putConflict, () -> rows.removeConflict(id)));
@@ -171,6 +192,24 @@ public final class RowChangeSet {
     }
     outboxChanges.forEach(outbox::append);
     erasures.forEach(this::removeConflicts);
+  }
+
+  private void applyRows() {
+    List<KeyedRow> block = new ArrayList<>();
+    rowChanges.forEach(
+        (key, change) -> {
+          boolean isNew = change.cause() == RowObserver.Cause.REPLICATION && newRows.contains(key);
+          if (!block.isEmpty() && !(isNew && continues(block.get(block.size() - 1).key(), key))) {
+            rows.append(block, RowObserver.Cause.REPLICATION);
+            block.clear();
+          }
+          if (isNew) {
+            block.add(new KeyedRow(key, change.row()));
+          } else {
+            rows.replace(key, change.row(), change.replaced(), change.cause());
+          }
+        });
+    rows.append(block, RowObserver.Cause.REPLICATION);
   }
 
   private void removeConflicts(KeyedRow erasure) {

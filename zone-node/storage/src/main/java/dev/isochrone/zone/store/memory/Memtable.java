@@ -6,6 +6,7 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.zone.store.kv.SlotSet;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.Keyspaces;
 import dev.isochrone.zone.store.record.OutboxRecord;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -13,6 +14,7 @@ import dev.isochrone.zone.store.record.RecordKeyspace;
 import dev.isochrone.zone.store.record.StoredRecord;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.store.session.SessionChanges;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -80,6 +82,11 @@ public final class Memtable {
   public void put(
       StoredKey key, StoredRow row, Optional<StoredRow> replaced, SnapshotTracker.Entry entry) {
     rows.put(key, row, replaced, entry);
+  }
+
+  /** See {@link RowTable#append}. */
+  public void append(List<KeyedRow> fresh, SnapshotTracker.Entry entry) {
+    rows.append(fresh, entry);
   }
 
   /**

@@ -1,14 +1,17 @@
 package dev.isochrone.zone.store.memory;
 
+import com.google.common.collect.Iterators;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.RecordKeyspace;
 import dev.isochrone.zone.store.record.StoredRecord;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -65,12 +68,15 @@ public record MemtableView(
     return row;
   }
 
-  /** Whether a row of a range has a state in memory, which may be removed. */
-  public boolean hasRows(StoredKeyRange range) {
-    return oldestFirst().stream()
-        .anyMatch(
-            memtable ->
-                !memtable.rows().range(range, ScanDirection.ASCENDING, Long.MAX_VALUE).isEmpty());
+  /** The states of a range's rows in memory, also removed and replaced ones, in no order. Lazy. */
+  public Iterator<KeyedRow> rows(StoredKeyRange range) {
+    return Iterators.concat(
+        oldestFirst().stream()
+            .flatMap(
+                memtable ->
+                    memtable.rows().range(range, ScanDirection.ASCENDING, Long.MAX_VALUE).stream())
+            .toList()
+            .iterator());
   }
 
   /** The newest state of a record in memory, which may be removed. */

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.memory;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -27,26 +28,28 @@ import org.jspecify.annotations.Nullable;
  * it under a lock, which is held for one row at a time.
  *
  * <p>Keys are sorted when a scan or flush first needs them. That keeps the work off the apply
- * thread, and sorting many keys at once is cheaper.
+ * thread, and sorting many keys at once is cheaper. A block of new rows {@linkplain AppendedRows
+ * keeps its order}.
  */
 public final class RowTable {
-  /** The average size of a row's places in the hash index and the two lists of addresses. */
-  private static final int INDEX_BYTES = 64;
+  /** The average size of a row's places in the hash index and the lists of addresses. */
+  private static final int HASHED_ROW_BYTES = 64;
+
+  private static final int APPENDED_ROW_BYTES = 24;
 
   private final StampedLock lock = new StampedLock();
 
   // Guarded by the lock.
   private final PackedRows rows = new PackedRows();
   private final HashIndex index = new HashIndex(rows);
-
-  /** The addresses of all rows, in the order of their first writes. */
-  private long[] added = new long[16];
+  private final AppendedRows appended = new AppendedRows(rows);
 
   // Written under the lock, read by any thread.
-  private volatile int count;
   private volatile long bytes;
 
+  /** It lacks the appended rows. */
   private final Order bySlot = new Order(/* isByTuple= */ false);
+
   private final Order byTuple = new Order(/* isByTuple= */ true);
 
   /** A row as a flush needs it. */
@@ -58,32 +61,62 @@ public final class RowTable {
    * @param replaced the previous version, in this or an older memtable or in the engine
    * @param entry the log entry that writes it
    */
-  @SuppressWarnings("NonAtomicVolatileUpdate") // Under the lock.
   void put(
       StoredKey key, StoredRow stored, Optional<StoredRow> replaced, SnapshotTracker.Entry entry) {
     long stamp = lock.writeLock();
     try {
-      long row = index.find(key.bytes());
+      long row = find(key);
       if (row == PackedRows.NONE) {
         row = rows.add(key.bytes(), replaced.map(StoredRow::version), stored, entry);
         index.add(key.bytes(), row);
-        added = count < added.length ? added : Arrays.copyOf(added, 2 * count);
-        added[count++] = row;
+        bySlot.add(row);
+        byTuple.add(row);
       } else {
         // The replaced version never reaches the engine; the one to delete there is older.
         rows.replace(row, stored, entry);
       }
-      bytes = rows.bytes() + (long) count * INDEX_BYTES;
+      countBytes();
     } finally {
       lock.unlockWrite(stamp);
     }
+  }
+
+  /**
+   * Adds at least one row. The keys must ascend, and have no state in any memtable or the engine.
+   */
+  void append(List<KeyedRow> fresh, SnapshotTracker.Entry entry) {
+    long stamp = lock.writeLock();
+    try {
+      long[] addresses = new long[fresh.size()];
+      for (int i = 0; i < addresses.length; i++) {
+        addresses[i] =
+            rows.add(fresh.get(i).key().bytes(), Optional.empty(), fresh.get(i).row(), entry);
+        byTuple.add(addresses[i]);
+      }
+      appended.add(addresses);
+      countBytes();
+    } finally {
+      lock.unlockWrite(stamp);
+    }
+  }
+
+  private void countBytes() {
+    bytes =
+        rows.bytes()
+            + (long) bySlot.count * HASHED_ROW_BYTES
+            + (long) (byTuple.count - bySlot.count) * APPENDED_ROW_BYTES;
+  }
+
+  private long find(StoredKey key) {
+    long row = index.find(key.bytes());
+    return row == PackedRows.NONE ? appended.find(key.bytes()) : row;
   }
 
   /** The row's newest state, which may be removed; null if there is none. */
   public @Nullable StoredRow newest(StoredKey key) {
     long stamp = lock.readLock();
     try {
-      long row = index.find(key.bytes());
+      long row = find(key);
       return row == PackedRows.NONE ? null : rows.newest(row);
     } finally {
       lock.unlockRead(stamp);
@@ -103,17 +136,36 @@ public final class RowTable {
             read(direction == ScanDirection.ASCENDING ? part : Lists.reverse(part), entryNumber));
       }
     }
+    List<List<Long>> blocks = range.isByTuple() ? List.of() : appendedIn(range);
+    if (!blocks.isEmpty()) {
+      parts.add(
+          read(
+              Iterables.concat(
+                  direction == ScanDirection.ASCENDING
+                      ? blocks
+                      : Lists.reverse(Lists.transform(blocks, Lists::reverse))),
+              entryNumber));
+    }
     return parts;
   }
 
-  private Iterator<KeyedRow> read(List<Long> addresses, long entryNumber) {
+  private List<List<Long>> appendedIn(StoredKeyRange range) {
+    long stamp = lock.readLock();
+    try {
+      return appended.in(range);
+    } finally {
+      lock.unlockRead(stamp);
+    }
+  }
+
+  private Iterator<KeyedRow> read(Iterable<Long> addresses, long entryNumber) {
     return new AbstractIterator<>() {
-      private int next;
+      private final Iterator<Long> rest = addresses.iterator();
 
       @Override
       protected @Nullable KeyedRow computeNext() {
-        while (next < addresses.size()) {
-          KeyedRow row = asOf(addresses.get(next++), entryNumber);
+        while (rest.hasNext()) {
+          KeyedRow row = asOf(rest.next(), entryNumber);
           if (row != null) {
             return row;
           }
@@ -140,8 +192,12 @@ public final class RowTable {
    */
   List<ChangedRow> changedRows(Runnable step) {
     SortedIndex known = bySlot.sortedSoFar();
+    long[] single = known.all(bySlot.addedAfter(known.size()), bySlot, step);
     return Lists.transform(
-        Longs.asList(known.all(addedAfter(known.size()), bySlot, step)),
+        Longs.asList(
+            bySlot.count == byTuple.count
+                ? single
+                : SortedIndex.merge(appended.all(), single, bySlot, step)),
         row ->
             new ChangedRow(
                 new StoredKey(rows.key(row)), rows.newest(row), rows.versionBefore(row)));
@@ -152,23 +208,34 @@ public final class RowTable {
     return bytes;
   }
 
-  private long[] addedAfter(int first) {
-    long stamp = lock.readLock();
-    try {
-      return Arrays.copyOfRange(added, first, count);
-    } finally {
-      lock.unlockRead(stamp);
-    }
-  }
-
   /** The rows in one of the orders of {@link StoredKeyRange}. */
   private final class Order implements SortedIndex.Keys {
     private final boolean isByTuple;
+
+    /** The addresses in the order of their first writes. Guarded by the table's lock. */
+    private long[] added = new long[16];
+
+    private volatile int count;
 
     @GuardedBy("this") private SortedIndex sorted = SortedIndex.EMPTY;
 
     Order(boolean isByTuple) {
       this.isByTuple = isByTuple;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Under the lock.
+    void add(long row) {
+      added = count < added.length ? added : Arrays.copyOf(added, 2 * count);
+      added[count++] = row;
+    }
+
+    long[] addedAfter(int first) {
+      long stamp = lock.readLock();
+      try {
+        return Arrays.copyOfRange(added, first, count);
+      } finally {
+        lock.unlockRead(stamp);
+      }
     }
 
     /** All rows that were added before the call. */
@@ -205,17 +272,7 @@ public final class RowTable {
     public int firstAtOrAfter(long[] ascending, int from, Bytes key) {
       long stamp = lock.readLock();
       try {
-        int low = from;
-        int high = ascending.length;
-        while (low < high) {
-          int middle = (low + high) >>> 1;
-          if (compare(ascending[middle], key) < 0) {
-            low = middle + 1;
-          } else {
-            high = middle;
-          }
-        }
-        return low;
+        return SortedIndex.search(ascending, from, row -> compare(row, key) < 0);
       } finally {
         lock.unlockRead(stamp);
       }

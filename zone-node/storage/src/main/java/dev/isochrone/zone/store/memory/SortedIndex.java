@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import dev.isochrone.model.bytes.Bytes;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * The addresses of a memtable's first rows, ascending by key. Immutable.
@@ -61,7 +62,23 @@ final class SortedIndex {
     return merge(longRun, Longs.concat(shortRun, added), keys, step);
   }
 
-  private static long[] merge(long[] ascending, long[] added, Keys keys, Runnable step) {
+  /** The first position from this one on whose row is not below a key. */
+  static int search(long[] ascending, int from, LongPredicate isBelow) {
+    int low = from;
+    int high = ascending.length;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (isBelow.test(ascending[middle])) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  /** Joins ascending rows and further ones, given in any order. */
+  static long[] merge(long[] ascending, long[] added, Keys keys, Runnable step) {
     if (added.length == 0) {
       return ascending;
     }

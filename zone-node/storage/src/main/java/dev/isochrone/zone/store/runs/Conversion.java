@@ -54,8 +54,7 @@ final class Conversion {
     try (KvSnapshot snapshot = records.snapshot()) {
       rest = read(WithoutTables.of(snapshot, list.cleared()), from, editor, copied);
     }
-    return new RunList(
-        editor.add(list, RunKeys.entriesOf(copied.iterator())).stacks(), rest, list.cleared());
+    return editor.add(list, RunKeys.entriesOf(copied.iterator())).withUnconverted(rest);
   }
 
   /** Adds entries to a list, and returns the key at which it has stopped. */

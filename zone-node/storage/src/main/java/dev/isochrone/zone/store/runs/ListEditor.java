@@ -107,7 +107,7 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
               ? extend(list, stack, input, end)
               : List.of(stack));
     }
-    return new RunList(stacks, list.unconverted(), list.cleared());
+    return list.withStacks(stacks);
   }
 
   /**

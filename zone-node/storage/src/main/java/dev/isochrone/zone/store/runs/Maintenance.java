@@ -62,10 +62,10 @@ final class Maintenance {
   }
 
   /** Takes note of an entry that a flush adds to the committed list. */
-  void onAdding(KvEntry entry) {
+  void onAdding(KvEntry entry, Set<Integer> withoutTuples) {
     RunList list = commits.list();
     if (isScrubbing()) {
-      scrub = Optional.of(scrub.orElseThrow().follow(list, entry, config.digest()));
+      scrub = Optional.of(scrub.orElseThrow().follow(list, entry, withoutTuples, config.digest()));
     } else if (!list.isComplete() && entry.key().compareTo(list.unconverted().orElseThrow()) >= 0) {
       addedBytes += entry.key().length() + entry.value().length();
     }
@@ -194,8 +194,7 @@ final class Maintenance {
     }
     Optional<MergePolicy.Merge> next = TableRemoval.nextMerge(list);
     if (next.isEmpty()) {
-      commits.commit(
-          new RunList(list.stacks(), Optional.empty(), Set.of()), NO_RECORDS, editor.step());
+      commits.commit(list.withCleared(Set.of()), NO_RECORDS, editor.step());
     }
     return merge(next, editor);
   }
@@ -309,7 +308,7 @@ final class Maintenance {
     Scrub ended = Scrub.endedAt(budget.millis());
     if (isExpected(pass.sum())) {
       mismatchMillis = OptionalLong.empty();
-      commit(new RunList(list.stacks(), Optional.empty(), list.cleared()), ended);
+      commit(list.withUnconverted(Optional.empty()), ended);
     } else if (list.isComplete()) {
       // All replicas may have this fault, and a repair would make each give up its rows.
       LOG.error("{} does not match its digest, although its files are intact", files);
@@ -319,7 +318,7 @@ final class Maintenance {
       try (KvSnapshot former = commits.snapshot()) {
         StoreVerifier.verify(former, () -> true);
       }
-      commit(new RunList(List.of(), RunList.NONE.unconverted(), list.cleared()), ended);
+      commit(RunList.NONE.withCleared(list.cleared()), ended);
       throw new IOException("the converted rows differ from the former ones");
     }
   }

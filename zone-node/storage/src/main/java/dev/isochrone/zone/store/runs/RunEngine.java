@@ -2,6 +2,7 @@ package dev.isochrone.zone.store.runs;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
@@ -22,11 +23,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -39,6 +42,7 @@ final class RunEngine implements FileEngine {
   private final RunFiles files;
   private final MergePolicy policy;
   private final BooleanSupplier mayConvert;
+  private final IntPredicate isIndex;
   private final Commits commits;
   private final Maintenance maintenance;
 
@@ -51,10 +55,12 @@ final class RunEngine implements FileEngine {
    * What the engines of a node have in common.
    *
    * @param mayConvert whether a store of an earlier release may get runs
+   * @param isIndex whether a table has its rows in few slots, and may go without tuple entries
    */
   record Config(
       MergePolicy policy,
       BooleanSupplier mayConvert,
+      IntPredicate isIndex,
       MaintenanceBudget budget,
       ContentDigest digest) {}
 
@@ -64,6 +70,7 @@ final class RunEngine implements FileEngine {
     this.files = files;
     this.policy = config.policy();
     this.mayConvert = config.mayConvert();
+    this.isIndex = config.isIndex();
     this.commits = new Commits(records, files);
     this.maintenance = new Maintenance(records, files, commits, config);
   }
@@ -182,11 +189,22 @@ final class RunEngine implements FileEngine {
     maintenance.onClearing(clearedTables);
     Iterable<KvChange> kept =
         Iterables.filter(Iterables.concat(rows, forRuns), change -> !change.isOfAny(clearedTables));
+    Set<Integer> withoutTuples = new HashSet<>(list.withoutTuples());
+    IntPredicate needsTuples =
+        table -> {
+          if (!withoutTuples.contains(table)
+              && list.isComplete()
+              && isIndex.test(table)
+              && !list.hasRows(table)) {
+            withoutTuples.add(table);
+          }
+          return !withoutTuples.contains(table);
+        };
     Iterator<KvEntry> entries =
         Iterators.transform(
-            RunKeys.entriesOf(kept.iterator()),
+            RunKeys.entriesOf(kept.iterator(), needsTuples),
             entry -> {
-              maintenance.onAdding(entry);
+              maintenance.onAdding(entry, withoutTuples);
               return entry;
             });
     try {
@@ -194,7 +212,10 @@ final class RunEngine implements FileEngine {
       RunList next = editor.add(TableRemoval.apply(list, clearedTables, editor), entries);
       KvBatch forXodus =
           next.isComplete() ? new KvBatch(batch.emptied(), others) : batch.with(rows);
-      commits.commit(next, forXodus.with(maintenance.changes()), step);
+      commits.commit(
+          next.withoutTuplesOf(Sets.difference(withoutTuples, clearedTables)),
+          forXodus.with(maintenance.changes()),
+          step);
     } catch (IOException e) {
       commits.abort();
       throw new StoreException(Problem.IO, "could not write and sync a run", e);

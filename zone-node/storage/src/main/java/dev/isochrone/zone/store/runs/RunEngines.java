@@ -8,12 +8,14 @@ import dev.isochrone.zone.store.kv.FileEngine;
 import dev.isochrone.zone.store.kv.KvEngine;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 
 /**
  * Opens the engines of replicas: runs, and encrypted records in the same directory.
  *
  * @param records opens the engines for all other records, without encryption
  * @param mayConvert whether the format level allows runs. A store that has runs keeps them
+ * @param isIndex whether a table is an index, and the format level lets it go without tuple entries
  */
 public record RunEngines(
     EngineOpener records,
@@ -21,6 +23,7 @@ public record RunEngines(
     OpenFiles openFiles,
     Keyring keys,
     BooleanSupplier mayConvert,
+    IntPredicate isIndex,
     MaintenanceBudget budget)
     implements EngineOpener {
   @Override
@@ -40,7 +43,7 @@ public record RunEngines(
           new EncryptedEngine(plain, keys),
           files,
           new RunEngine.Config(
-              MergePolicy.DEFAULT, mayConvert, budget, ContentDigest.OF_PARTITION));
+              MergePolicy.DEFAULT, mayConvert, isIndex, budget, ContentDigest.OF_PARTITION));
     } catch (RuntimeException e) {
       files.close();
       plain.close();

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A row's key has no version, so an overwrite needs no deletion. Each row also has a tuple
  * entry, which orders a table by its primary key across slots. An overwrite does not change that
- * entry.
+ * entry. An index has its rows in a few slots, so it can do without: a reader merges these slots.
  */
 final class RunKeys {
   /** The families that runs keep, in the order of their keys. */
@@ -112,7 +113,12 @@ final class RunKeys {
    *     version is next to the deletion of that version
    */
   static Iterator<KvEntry> entriesOf(Iterator<KvChange> changes) {
-    return new Entries(changes);
+    return entriesOf(changes, table -> true);
+  }
+
+  /** The same with tuple entries for some tables. It asks once, before a table's first entry. */
+  static Iterator<KvEntry> entriesOf(Iterator<KvChange> changes, IntPredicate needsTuples) {
+    return new Entries(changes, needsTuples);
   }
 
   private static Bytes prefixed(int kind, Bytes key) {
@@ -125,12 +131,16 @@ final class RunKeys {
   /** Passes entries on at once, except those of tuples, which are sorted after the last row. */
   private static final class Entries extends AbstractIterator<KvEntry> {
     private final Iterator<KvChange> changes;
+    private final IntPredicate needsTuples;
     private final SortBuffer tuples = new SortBuffer();
     private @Nullable Iterator<KvEntry> sortedTuples;
     private @Nullable KvChange next;
+    private int table = -1;
+    private boolean hasTuples;
 
-    Entries(Iterator<KvChange> changes) {
+    Entries(Iterator<KvChange> changes, IntPredicate needsTuples) {
       this.changes = changes;
+      this.needsTuples = needsTuples;
       advance();
     }
 
@@ -161,6 +171,10 @@ final class RunKeys {
 
     private KvEntry row(KvChange first) {
       StoredKey row = RowKey.rowOf(first.key());
+      if (row.tableId() != table) {
+        table = row.tableId();
+        hasTuples = needsTuples.test(table);
+      }
       KvChange change = first;
       if (next != null && next.family() == ColumnFamily.ROWS && RowKey.belongsTo(row, next.key())) {
         if (next.getClass() == first.getClass()) {
@@ -168,7 +182,7 @@ final class RunKeys {
         }
         change = next instanceof KvChange.Put ? next : first;
         advance();
-      } else {
+      } else if (hasTuples) {
         Bytes slot = row.bytes().slice(Integer.BYTES, row.bytes().length() - row.tuple().length());
         tuples.add(ofTuple(row.withoutSlot()), first instanceof KvChange.Put ? slot : Bytes.EMPTY);
       }

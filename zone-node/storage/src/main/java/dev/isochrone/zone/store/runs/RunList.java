@@ -3,6 +3,8 @@ package dev.isochrone.zone.store.runs;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Range;
+import com.google.common.collect.Sets;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.ChecksummedFormat;
@@ -28,21 +30,48 @@ import java.util.stream.Stream;
  * @param unconverted present while Xodus still has all rows. The runs then have each change, but
  *     may lack the unchanged entries from this key on
  * @param cleared tables that readers skip, until neither Xodus nor a stack has their entries
+ * @param withoutTuples tables that have no {@linkplain RunKeys tuple entries}. None in a conversion
  */
-record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> cleared) {
+record RunList(
+    List<RunStack> stacks,
+    Optional<Bytes> unconverted,
+    Set<Integer> cleared,
+    Set<Integer> withoutTuples) {
   /** The list's key in {@link ColumnFamily#META}. Earlier releases refuse a store that has it. */
   static final Bytes KEY = Bytes.wrap(new byte[] {11});
 
-  static final RunList EMPTY = new RunList(List.of(), Optional.empty(), Set.of());
+  static final RunList EMPTY = new RunList(List.of(), Optional.empty(), Set.of(), Set.of());
 
   /** That of a store which earlier releases can read. It is not stored. */
-  static final RunList NONE = new RunList(List.of(), Optional.of(Bytes.EMPTY), Set.of());
+  static final RunList NONE = new RunList(List.of(), Optional.of(Bytes.EMPTY), Set.of(), Set.of());
 
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("list of runs", 1);
 
   RunList {
     stacks = List.copyOf(stacks);
     cleared = ImmutableSortedSet.copyOf(cleared);
+    withoutTuples = ImmutableSortedSet.copyOf(withoutTuples);
+  }
+
+  RunList withStacks(List<RunStack> others) {
+    return new RunList(others, unconverted, cleared, withoutTuples);
+  }
+
+  RunList withUnconverted(Optional<Bytes> rest) {
+    return new RunList(stacks, rest, cleared, withoutTuples);
+  }
+
+  RunList withCleared(Set<Integer> tables) {
+    return new RunList(stacks, unconverted, tables, Sets.difference(withoutTuples, tables));
+  }
+
+  RunList withoutTuplesOf(Set<Integer> tables) {
+    return new RunList(stacks, unconverted, cleared, Sets.union(withoutTuples, tables));
+  }
+
+  boolean hasRows(int table) {
+    Range<Bytes> rows = RunKeys.rangesOf(table).get(0);
+    return scan(rows.lowerEndpoint(), rows.upperEndpoint(), ScanDirection.ASCENDING).hasNext();
   }
 
   boolean isComplete() {
@@ -62,7 +91,7 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> 
     List<RunStack> next = new ArrayList<>(stacks);
     next.subList(first, first + count).clear();
     next.addAll(first, others);
-    return new RunList(next, unconverted, cleared);
+    return withStacks(next);
   }
 
   /** The position of the stack whose range has a key. */
@@ -133,10 +162,14 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> 
             out.bytes(stack.from()).varint(stack.runs().size());
             stack.runs().forEach(run -> run.description().write(out));
           }
-          if (!cleared.isEmpty() || unconverted.isPresent()) {
+          if (!cleared.isEmpty() || unconverted.isPresent() || !withoutTuples.isEmpty()) {
             out.varint(cleared.size());
             cleared.forEach(out::u32);
             unconverted.ifPresent(out::bytes);
+          }
+          if (!withoutTuples.isEmpty()) { // They follow an empty key, which then means nothing.
+            out.bytes(Bytes.EMPTY).varint(withoutTuples.size());
+            withoutTuples.forEach(out::u32);
           }
         });
   }
@@ -151,13 +184,18 @@ record RunList(List<RunStack> stacks, Optional<Bytes> unconverted, Set<Integer> 
               stack ->
                   new RunStack(
                       stack.bytes(), stack.list(1, run -> files.open(Run.Description.read(run)))));
-      Set<Integer> cleared =
-          in.remaining() == 0 ? Set.of() : Set.copyOf(in.list(Integer.BYTES, ByteReader::u32));
+      Set<Integer> cleared = readTables(in);
       Optional<Bytes> unconverted =
           in.remaining() == 0 ? Optional.empty() : Optional.of(in.bytes());
-      return new RunList(stacks, unconverted, cleared);
+      Set<Integer> withoutTuples = readTables(in);
+      return new RunList(
+          stacks, unconverted.filter(any -> withoutTuples.isEmpty()), cleared, withoutTuples);
     } catch (FormatException e) {
       throw StoreException.damaged(ColumnFamily.META, e);
     }
+  }
+
+  private static Set<Integer> readTables(ByteReader in) throws FormatException {
+    return in.remaining() == 0 ? Set.of() : Set.copyOf(in.list(Integer.BYTES, ByteReader::u32));
   }
 }

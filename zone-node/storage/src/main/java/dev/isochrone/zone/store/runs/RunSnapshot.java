@@ -138,6 +138,9 @@ final class RunSnapshot implements KvSnapshot {
 
   @Override
   public Iterator<KvEntry> rowsByTuple(StoredKeyRange range, ScanDirection direction) {
+    if (list.withoutTuples().contains(range.tableId())) {
+      return KvSnapshot.super.rowsByTuple(range, direction);
+    }
     return list.isComplete()
         ? Iterators.transform(
             list.scan(RunKeys.ofTuple(range.from()), RunKeys.ofTuple(range.to()), direction),

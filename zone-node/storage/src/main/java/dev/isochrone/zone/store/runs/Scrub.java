@@ -62,13 +62,13 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
     for (Iterator<KvEntry> entries = list.scan(next, end, ScanDirection.ASCENDING);
         entries.hasNext();
         step.run()) {
-      total = total.plus(contribution(entries.next(), digest));
+      total = total.plus(contribution(entries.next(), list.withoutTuples(), digest));
     }
     return new Scrub(endedMillis, end, total);
   }
 
   /** Follows an entry that a flush adds to a list. Costs a get if the pass has left it behind. */
-  Scrub follow(RunList list, KvEntry added, ContentDigest digest) {
+  Scrub follow(RunList list, KvEntry added, Set<Integer> withoutTuples, ContentDigest digest) {
     if (added.key().compareTo(next) >= 0) {
       return this;
     }
@@ -76,7 +76,8 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
     return new Scrub(
         endedMillis,
         next,
-        sum.plus(contribution(added, digest)).minus(contribution(replaced, digest)));
+        sum.plus(contribution(added, withoutTuples, digest))
+            .minus(contribution(replaced, withoutTuples, digest)));
   }
 
   /** Follows the removal of tables from a list. If they are large, the pass begins again. */
@@ -85,21 +86,25 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
     Digest rest = sum;
     for (long bytes = 0; bytes < CLEARED_BYTES_MAX && passed.hasNext(); ) {
       KvEntry entry = passed.next();
-      rest = rest.minus(contribution(entry, digest));
+      rest = rest.minus(contribution(entry, list.withoutTuples(), digest));
       bytes += entry.key().length() + entry.value().length();
     }
     return passed.hasNext() ? restarted() : new Scrub(endedMillis, next, rest);
   }
 
   /** A row also adds the hash of its key, which its tuple entry takes away again. */
-  private static Digest contribution(KvEntry entry, ContentDigest digest) {
+  private static Digest contribution(
+      KvEntry entry, Set<Integer> withoutTuples, ContentDigest digest) {
     Bytes key = entry.key();
     if (entry.value().isEmpty()) {
       return Digest.ZERO;
     } else if (key.at(0) == ColumnFamily.ROWS.number()) {
       return digest
           .of(ColumnFamily.ROWS, RunKeys.toEngine(key, entry.value()))
-          .plus(Digest.of(key, Bytes.EMPTY));
+          .plus(
+              withoutTuples.contains(RunKeys.tableIdOf(key))
+                  ? Digest.ZERO
+                  : Digest.of(key, Bytes.EMPTY));
     } else if (key.at(0) == ColumnFamily.CONFLICTS.number()) {
       return digest.of(ColumnFamily.CONFLICTS, RunKeys.toEngine(key, entry.value()));
     }

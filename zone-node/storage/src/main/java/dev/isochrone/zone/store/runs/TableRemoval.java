@@ -52,7 +52,7 @@ final class TableRemoval {
             going.hasNext() ? stack.stacks() : editor.add(stack, deletions.iterator()).stacks());
       }
     }
-    return new RunList(stacks, list.unconverted(), cleared);
+    return list.withStacks(stacks).withCleared(cleared);
   }
 
   /** The merge of a stack that still has entries of cleared tables. */

@@ -45,8 +45,19 @@ class RowTableTest {
       StoredKey key = Samples.key(random.nextInt(2_000));
       assertThat(table.newest(key)).isEqualTo(model.get(key));
       put(key, random.nextInt(200) == 0 ? random.nextInt(300_000) : random.nextInt(1, 300));
+      if (random.nextInt(50) == 0) {
+        appendNew(random);
+      }
       long entry = tracker.lastEntry().number();
       if (random.nextInt(10) == 0) {
+        StoredKeyRange below = new StoredKeyRange(Bytes.EMPTY, key.bytes());
+        var descending =
+            MergingIterator.of(
+                table.range(below, ScanDirection.DESCENDING, entry),
+                row -> row.key().bytes(),
+                ScanDirection.DESCENDING);
+        assertThat(ImmutableList.copyOf(Iterators.limit(descending, 20)))
+            .isEqualTo(rows(model.headMap(key, false).descendingMap(), 20));
         StoredKeyRange range = ALL.atOrAbove(key.bytes());
         assertThat(ImmutableList.copyOf(Iterators.limit(read(range, entry), 20)))
             .isEqualTo(rows(model.tailMap(key), 20));
@@ -88,6 +99,26 @@ class RowTableTest {
 
     assertThat(before)
         .isEqualTo(Map.of(key, Optional.of(inEngine.version()), Samples.key(2), Optional.empty()));
+  }
+
+  /** The blocks overlap each other and the single rows. Later puts replace some of their rows. */
+  private void appendNew(RandomGenerator random) {
+    List<KeyedRow> block =
+        random
+            .ints(200, 0, 4_000)
+            .mapToObj(Samples::key)
+            .filter(key -> !model.containsKey(key))
+            .distinct()
+            .sorted()
+            .skip(random.nextInt(60))
+            .limit(random.nextInt(1, 20))
+            .map(key -> new KeyedRow(key, Samples.row(key, Samples.version(++versions), 10)))
+            .toList();
+    if (!block.isEmpty()) {
+      table.append(block, tracker.beginEntry());
+      tracker.endEntry(() -> PartitionMetadata.EMPTY);
+      block.forEach(each -> model.put(each.key(), each.row()));
+    }
   }
 
   private Iterator<KeyedRow> read(StoredKeyRange range, long entry) {

@@ -91,7 +91,11 @@ class DeadRangesTest {
             new MemoryEngine(),
             files,
             new RunEngine.Config(
-                MergePolicy.DEFAULT, () -> true, MaintenanceBudget.offline(), new NoDigest()));
+                MergePolicy.DEFAULT,
+                () -> true,
+                table -> false,
+                MaintenanceBudget.offline(),
+                new NoDigest()));
     engine.write(KvBatch.of(List.of())); // The first write gives an empty store runs.
     store =
         PartitionStore.open(

@@ -91,7 +91,12 @@ final class DiskReplica implements EngineOpener, AutoCloseable {
       return new RunEngine(
           records,
           files,
-          new RunEngine.Config(policy, () -> mayConvert, budget, ContentDigest.OF_PARTITION));
+          new RunEngine.Config(
+              policy,
+              () -> mayConvert,
+              table -> table % 2 == 0,
+              budget,
+              ContentDigest.OF_PARTITION));
     } catch (RuntimeException e) {
       files.close();
       records.close();

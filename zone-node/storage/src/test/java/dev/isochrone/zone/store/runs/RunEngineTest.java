@@ -271,7 +271,11 @@ class RunEngineTest {
         records,
         files(),
         new RunEngine.Config(
-            new MergePolicy(32 << 10), () -> mayConvert, budget, new ModelDigest()));
+            new MergePolicy(32 << 10),
+            () -> mayConvert,
+            table -> table % 2 == 0,
+            budget,
+            new ModelDigest()));
   }
 
   /** The model knows what the runs must contain. */

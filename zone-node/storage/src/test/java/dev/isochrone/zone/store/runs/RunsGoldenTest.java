@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,22 @@ class RunsGoldenTest {
         .hasSize(3)
         .allSatisfy(entry -> assertThat(list.get(entry.key())).contains(entry.value()));
     files.close();
+  }
+
+  @Test
+  void list_withATableWithoutTuples_hasOneEntryForItsRow_andNamesTheTable() throws IOException {
+    RunFiles files = files();
+    RunList list =
+        new ListEditor(files, MergePolicy.DEFAULT, () -> {})
+            .add(RunList.EMPTY, RunKeys.entriesOf(CONTENT.subList(0, 1).iterator(), table -> false))
+            .withoutTuplesOf(Set.of(7));
+    RunList read = RunList.decode(golden("run-list-without-tuples-1.hex"), files);
+    files.close();
+
+    assertThat(list.runs().mapToLong(Run::entries).sum()).isEqualTo(1);
+    assertThat(list.withStacks(List.of()).encode())
+        .isEqualTo(golden("run-list-without-tuples-1.hex"));
+    assertThat(read).isEqualTo(RunList.EMPTY.withoutTuplesOf(Set.of(7)));
   }
 
   @Test

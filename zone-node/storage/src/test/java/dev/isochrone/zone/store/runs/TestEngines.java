@@ -17,7 +17,13 @@ public final class TestEngines {
 
   public static EngineOpener on(FileOperations disk) {
     return new RunEngines(
-        XODUS, disk, OpenFiles.OF_PROCESS, Keyring.of(), () -> true, MaintenanceBudget.offline());
+        XODUS,
+        disk,
+        OpenFiles.OF_PROCESS,
+        Keyring.of(),
+        () -> true,
+        table -> false,
+        MaintenanceBudget.offline());
   }
 
   public static FileEngine open(Path directory) {

@@ -1,0 +1,142 @@
+package dev.isochrone.chaos.application;
+
+import static dev.isochrone.chaos.application.Cluster.EU;
+import static dev.isochrone.chaos.application.Cluster.US;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Counts the work of loads, indexes, cascades, moves and verification, on real nodes. */
+@Tag("ci")
+class ManyRowsTest {
+  private static final int CUSTOMERS = 4_000;
+  private static final int LINES = 12 * CUSTOMERS;
+
+  private static final String TABLES =
+      """
+      CREATE TABLE customers (id bigserial PRIMARY KEY, email varchar(254) NOT NULL UNIQUE);
+      CREATE TABLE orders (id bigserial PRIMARY KEY, customer_id bigint NOT NULL REFERENCES customers ON DELETE CASCADE);
+      CREATE TABLE lines (id bigserial PRIMARY KEY, order_id bigint NOT NULL REFERENCES orders ON DELETE CASCADE, quantity int);
+      CREATE INDEX ON orders (customer_id); CREATE INDEX ON lines (order_id)""";
+
+  private static final String ROWS =
+      """
+      INSERT INTO customers SELECT g, 'user' || g || '@example.org' FROM generate_series(1, %1$s) g;
+      INSERT INTO orders SELECT g, g %% %1$s + 1 FROM generate_series(1, 6 * %1$s) g;
+      INSERT INTO lines SELECT g, (g + 1) / 2, g %% 7 FROM generate_series(1, 12 * %1$s) g""";
+
+  @Test
+  void shop_inOneRegion_keepsItsBudgets(@TempDir Path dir) throws Exception {
+    try (Cluster cluster = new Cluster(dir, Set.of(EU), 1);
+        Sql sql = cluster.connectSql(EU)) {
+      sql.run("BEGIN", TABLES, ROWS.formatted(CUSTOMERS), "COMMIT");
+      LongSupplier puts = sumOfReplicas(cluster, replica -> replica.store().rowPuts());
+
+      assertThat(count(puts, sql, "CREATE INDEX ON lines (id, quantity)")).isLessThan(LINES / 100);
+      assertThat(count(ManyRowsTest::allocatedBytes, sql, "CREATE INDEX ON lines (quantity, id)"))
+          .isLessThan(8_000L * LINES);
+      assertThat(count(puts, sql, "CREATE TABLE copied AS TABLE lines")).isLessThan(LINES / 100);
+      assertThat(
+              count(
+                  counter(cluster, "isochrone_transactions_row_gets"),
+                  sql,
+                  "SELECT verify_indexes('lines'), verify_foreign_keys('lines')"))
+          .isLessThan(LINES / 100);
+      assertThat(leastScans(cluster, sql, "DELETE FROM customers WHERE id <= %s * 500"))
+          .isLessThanOrEqualTo(20);
+
+      assertThat(sql.rows("SELECT count(*) FROM lines")).containsExactly(LINES - 12 * 2_000 + "");
+      assertThat(sql.rows("SELECT id FROM copied ORDER BY id DESC LIMIT 2"))
+          .containsExactly(LINES + "", LINES - 1 + "");
+      assertThat(
+              sql.state(
+                  "INSERT INTO lines SELECT -g, 3000 + g, 1 FROM generate_series(1, 21001) g"))
+          .isEqualTo("23503");
+    }
+  }
+
+  @Test
+  void move_ofCustomersToAnotherRegion_keepsItsBudgets(@TempDir Path dir) throws Exception {
+    try (Cluster cluster = new Cluster(dir, Set.of(EU, US), 1);
+        Sql sql = cluster.connectSql(EU)) {
+      sql.run("BEGIN", TABLES, ROWS.formatted(500), "COMMIT");
+      assertThat(
+              count(
+                  sumOfReplicas(cluster, replica -> replica.store().rowPuts()),
+                  sql,
+                  "CREATE TABLE copied AS SELECT generate_series(1, 50000) id"))
+          .isLessThan(2 * 50_000 / 100);
+      sql.run(
+          "ALTER TABLE customers SET (locality = 'by-row')",
+          "ALTER TABLE orders SET (home_of = 'customer_id')",
+          "ALTER TABLE lines SET (home_of = 'order_id')");
+
+      assertThat(
+              leastScans(
+                  cluster,
+                  sql,
+                  "UPDATE customers SET sql_home = 'us-east' WHERE id BETWEEN %1$s * 100 - 99 AND %1$s * 100"))
+          .isLessThanOrEqualTo(12);
+      assertThat(sql.rows("SELECT count(*) FROM lines WHERE sql_home = 'us-east'"))
+          .containsExactly("4800");
+
+      // Its DDL makes this move commit like a large one, by a patch.
+      assertThat(
+              count(
+                  sumOfReplicas(cluster, replica -> replica.metadata().outbox().last()),
+                  sql,
+                  "CREATE TABLE other (); UPDATE customers SET sql_home = 'us-east' WHERE id > 400"))
+          .isBetween(2L * 1_900, 7L * 1_900);
+      assertThat(sql.rows("SELECT DISTINCT sql_home FROM lines")).containsExactly("us-east");
+    }
+  }
+
+  private static long count(LongSupplier counter, Sql sql, String statement) throws SQLException {
+    long before = counter.getAsLong();
+    sql.run(statement);
+    return counter.getAsLong() - before;
+  }
+
+  /** A page of a fragment also ends after some time, so cold code needs more calls. */
+  private static long leastScans(Cluster cluster, Sql sql, String ofTurn) throws SQLException {
+    long least = Long.MAX_VALUE;
+    for (int turn = 1; turn <= 4; turn++) {
+      least =
+          Math.min(
+              least,
+              count(counter(cluster, "isochrone_transactions_scans"), sql, ofTurn.formatted(turn)));
+    }
+    return least;
+  }
+
+  private static LongSupplier sumOfReplicas(
+      Cluster cluster, ToLongFunction<PartitionReplica> count) {
+    return () ->
+        cluster.servers().nodes().stream()
+            .map(id -> cluster.servers().node(id).orElseThrow().replica(0).orElseThrow())
+            .mapToLong(count)
+            .sum();
+  }
+
+  /** By the living threads of all servers. */
+  private static long allocatedBytes() {
+    var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    return Arrays.stream(threads.getThreadAllocatedBytes(threads.getAllThreadIds())).sum();
+  }
+
+  private static LongSupplier counter(Cluster cluster, String name) {
+    return () -> cluster.sum(name);
+  }
+}

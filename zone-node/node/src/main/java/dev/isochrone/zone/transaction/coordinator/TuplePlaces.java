@@ -1,0 +1,70 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.Slot;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.HomeRule;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Home;
+import dev.isochrone.placement.RowPlace;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Places encoded keys of one table by one directory. Keys that begin alike have the same home, so
+ * it decodes and checks only the first of them. Not thread-safe.
+ */
+final class TuplePlaces {
+  private final Routes routes;
+  private final TableSpec table;
+  private final Region writer;
+
+  /** So many components of a key decide its home. */
+  private final int deciding;
+
+  private final Map<Bytes, Home> homes = new HashMap<>();
+
+  TuplePlaces(Routes routes, TableSpec table, Region writer) {
+    this.routes = routes;
+    this.table = table;
+    this.writer = writer;
+    HomeRule rule = table.placement().rule();
+    int ofRule =
+        rule.columns().stream().mapToInt(column -> table.key().indexOf(column) + 1).max().orElse(0);
+    boolean isByKey =
+        rule instanceof HomeRule.ByHash
+            || routes.directory().overrides().byTable().containsKey(table.id());
+    this.deciding = isByKey ? Math.max(ofRule, table.partitionKeyColumns()) : ofRule;
+  }
+
+  RowPlace place(Bytes tuple) throws RefusedException {
+    Bytes beginning = KeyTuple.prefix(tuple, deciding);
+    Home home = homes.get(beginning);
+    if (home == null || isUnusual(tuple)) {
+      RowPlace place = routes.place(table, decode(tuple), writer);
+      homes.put(beginning, place.home());
+      return place;
+    }
+    Slot slot = Slot.of(KeyTuple.prefix(tuple, table.partitionKeyColumns()));
+    return new RowPlace(home, slot, StoredKey.row(table.id(), slot, tuple));
+  }
+
+  /** A chunk has a mark in its stored key, and a key of empty components is refused. */
+  private static boolean isUnusual(Bytes tuple) {
+    return KeyTuple.mayBeChunk(tuple) || KeyTuple.beginsEmpty(tuple);
+  }
+
+  private static Key decode(Bytes tuple) {
+    try {
+      return KeyTuple.decode(tuple);
+    } catch (FormatException e) {
+      throw new IllegalArgumentException("the gateway has encoded this key itself", e);
+    }
+  }
+}
