@@ -180,7 +180,7 @@ Round trips between regions: 0, and 1 for each batch of rows""");
   @ValueSource(
       strings = {
         "SELECT array_agg(s) FROM %s",
-        "SELECT rank() OVER (), s FROM %s",
+        "SELECT 'x' EXCEPT SELECT s FROM %s",
         "WITH w AS (SELECT * FROM %s) SELECT count(*) FROM w, w v"
       })
   void rowsThatCannotSpill_beyondTheMemoryLimit_areRefused(String query) {
@@ -199,7 +199,7 @@ Round trips between regions: 0, and 1 for each batch of rows""");
   @Test
   void cursors_shareTheMemoryOfTheirNode() throws SQLException {
     String cursor =
-        "DECLARE c%s CURSOR FOR SELECT g, count(*) OVER (PARTITION BY 100 + g || repeat('x', 1000000)) FROM generate_series(1, 30) g";
+        "DECLARE c%s CURSOR FOR SELECT g FROM generate_series(1, 2) g WHERE g::text NOT IN (SELECT 100 + h || repeat('x', 1000000) FROM generate_series(1, 30) h)";
     long fitting = Math.max(Runtime.getRuntime().maxMemory() / 8, Memory.BYTES_MAX) / 30_000_000;
     String all =
         LongStream.rangeClosed(0, fitting)
