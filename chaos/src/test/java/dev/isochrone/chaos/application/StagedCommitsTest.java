@@ -237,7 +237,7 @@ class StagedCommitsTest {
         UPDATE spread SET sql_home = 'us-east' WHERE id % 3 = 0;
         DELETE FROM spread WHERE id % 3 = 1;
         UPDATE spread SET pad = repeat('y', 20000) WHERE id = 2""",
-        Point.APPLYING);
+        Point.DECIDED); // The gateway has applied no row yet.
 
     eu.run("UPDATE spread SET pad = pad WHERE id = 2"); // It waits for the recovery.
     assertThat(

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The join passes over the outer rows again. Each finds its answer next in its part's queue.
  * </ol>
  *
- * An answer has all rows of its hash, so it is right whoever takes it.
+ * An answer has all rows of its hash, so any search for that hash can use it.
  */
 final class PartitionedSearches {
   private static final int PART_BYTES_MIN = 256 << 10;

@@ -77,7 +77,7 @@ public record Windowing(Node input, List<WindowCall> calls, List<ValueSlot> resu
     };
   }
 
-  /** Takes the next row, and those that equal it. */
+  /** Takes the next row, and the following rows that are equal to it in this order. */
   private static Iterator<@Nullable Object[]> whileEqual(
       PeekingIterator<@Nullable Object[]> rows, Comparator<@Nullable Object[]> order) {
     @Nullable Object[] first = rows.peek();

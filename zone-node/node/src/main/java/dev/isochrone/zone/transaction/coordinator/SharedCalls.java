@@ -40,7 +40,7 @@ final class SharedCalls<Q, A> {
     WaitingThread.withhold(() -> await(question, call.apply(question), callers));
   }
 
-  /** A call that ends at once makes nobody wait, so no thread serves others without end. */
+  /** A call that has already ended gets no queue. Otherwise its thread could send calls forever. */
   private void await(Q question, CompletableFuture<A> sent, List<CompletableFuture<A>> callers) {
     boolean hasQueue = !sent.isDone() && waiting.putIfAbsent(question, new ArrayList<>()) == null;
     var unused =
