@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Sourced by scripts that set "dir". Starts a local region of three nodes there, and PostgreSQL with two synchronous standbys.
 # The array "layout" can have other options for "local up". All stop when the script ends, as do its jobs.
+# If "small_nodes" is set, the nodes keep the small heaps of a local cluster. "wal_level" sets that of PostgreSQL.
 # After find_leader, "servers" has their connection strings.
 chaos=$(cd "$(dirname "$0")/.." && pwd)
 isochrone=${ISOCHRONE:-$chaos/../isochrone}
@@ -29,7 +30,7 @@ trap stop EXIT
 
 "${owner[@]}" initdb -D postgres/1 -U postgres -A trust -E UTF8 --locale=C >log
 printf '%s\n' "listen_addresses = '127.0.0.1'" "unix_socket_directories = ''" 'shared_buffers = 512MB' 'max_wal_size = 4GB' \
-  "synchronous_standby_names = 'ANY 1 (walreceiver)'" >>postgres/1/postgresql.conf
+  "wal_level = ${wal_level:-replica}" "synchronous_standby_names = 'ANY 1 (walreceiver)'" >>postgres/1/postgresql.conf
 for i in 1 2 3; do
   [ $i = 1 ] || "${owner[@]}" pg_basebackup -h 127.0.0.1 -p 25431 -U postgres -D postgres/$i -R -c fast
   "${owner[@]}" pg_ctl -D postgres/$i -l postgres/$i.log -o "-p 2543$i" start >>log
@@ -43,9 +44,11 @@ options+=' -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:+
 # start_cluster OPTION...: starts one in the current directory. Later commands go to it.
 start_cluster() {
   "$isochrone" local up --dir cluster --timeout 300 "$@" >>log 2>&1
-  "$isochrone" local down --dir cluster >>log
-  sed -i '/^  cache:/d; /^store:/,/^  row-cache:/d' cluster/*-[a-c]/server.yaml
-  _JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --timeout 300 >>log 2>&1
+  if [ -z "${small_nodes:-}" ]; then
+    "$isochrone" local down --dir cluster >>log
+    sed -i '/^  cache:/d; /^store:/,/^  row-cache:/d' cluster/*-[a-c]/server.yaml
+    _JAVA_OPTIONS=$options "$isochrone" local up --dir cluster --timeout 300 >>log 2>&1
+  fi
   # shellcheck source=/dev/null
   . cluster/env
 }

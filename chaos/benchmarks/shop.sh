@@ -14,12 +14,17 @@ CREATE TABLE lines (id bigserial PRIMARY KEY, order_id bigint NOT NULL REFERENCE
 CREATE INDEX ON orders (customer_id); CREATE INDEX ON orders (created_at);
 CREATE INDEX ON lines (order_id); CREATE INDEX ON lines (product_id);
 SQL
-  [ "$1" = postgres ] || [ -z "${LOCALITIES:-}" ] || sql "$1" <<SQL
-ALTER TABLE products SET (locality = 'global'); ALTER TABLE customers SET (locality = 'by-row');
-ALTER TABLE orders SET (home_of = 'customer_id'); ALTER TABLE lines SET (home_of = 'order_id');
-SQL
+  [ "$1" = postgres ] || [ -z "${LOCALITIES:-}" ] || set_localities "$1"
   sql "$1" <<SQL
 INSERT INTO products (name, price) SELECT 'product ' || g, g % 90 + 0.99 FROM generate_series(1, 1000) g;
+SQL
+}
+
+# set_localities SERVER
+set_localities() {
+  sql "$1" <<SQL
+ALTER TABLE products SET (locality = 'global'); ALTER TABLE customers SET (locality = 'by-row');
+ALTER TABLE orders SET (home_of = 'customer_id'); ALTER TABLE lines SET (home_of = 'order_id');
 SQL
 }
 
