@@ -208,6 +208,9 @@ public enum FormatFeature {
   /** Blocks of rows are compressed in calls and logs. */
   COMPRESSED_BLOCKS(5),
 
+  /** A record of a store can hold many changes of the outbox. */
+  OUTBOX_BLOCKS(5),
+
   /** A row of a patch's hidden table can hold many changes. */
   PACKED_PATCHES(5);
 

@@ -338,6 +338,7 @@ class DiskCheckerTest {
                 Keyring.of(),
                 () -> false,
                 table -> false,
+                () -> false,
                 MaintenanceBudget.offline())
             .open(store);
     try {

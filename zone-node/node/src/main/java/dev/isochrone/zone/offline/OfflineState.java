@@ -85,6 +85,7 @@ public final class OfflineState implements AutoCloseable {
             keys,
             () -> mayHaveRuns,
             /* isIndex= */ table -> false,
+            /* hasOutboxBlocks= */ () -> false,
             MaintenanceBudget.offline()));
   }
 

@@ -144,6 +144,7 @@ public final class ReplicaStores {
             keys(),
             this::mayHaveRuns,
             this::isIndex,
+            () -> FormatFeature.OUTBOX_BLOCKS.isOn(context.data().formatLevel()),
             budget));
   }
 

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.Change;
 import dev.isochrone.replication.OutboxSlice;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.kv.StoreException;
+import dev.isochrone.zone.store.record.OutboxRecord;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.store.session.SessionChanges;
@@ -289,6 +292,32 @@ class PartitionStoreTest {
 
     endEntry();
     assertThat(store.outbox().slice(1, 100_000, /* withCopies= */ false).to()).isEqualTo(2);
+  }
+
+  @Test
+  void outbox_packedEntryTrimmedInItsMiddle_returnsTheRestBeforeAndAfterAFlush() {
+    List<Change> changes = new ArrayList<>();
+    for (int i = 1; i <= 70; i++) {
+      StoredKey key = Samples.key(i);
+      changes.add(new Change(++sequence, key, Samples.row(key, Samples.version(i), 1).record()));
+      store.appendOutbox(
+          new OutboxRecord(
+              changes.get(i - 1), new HlcTimestamp(9), new HlcTimestamp(8), i == 70, i == 50));
+    }
+    endEntry();
+    trim(30);
+    endEntry();
+
+    OutboxSlice inMemory = store.outbox().slice(30, 100_000, /* withCopies= */ false);
+    flush();
+
+    changes.remove(49);
+    assertThat(inMemory.changes()).isEqualTo(changes.subList(30, 69));
+    assertThat(inMemory.closed()).isEqualTo(new HlcTimestamp(9));
+    assertThat(store.outbox().slice(30, 100_000, /* withCopies= */ false)).isEqualTo(inMemory);
+    try (KvSnapshot stored = disk.snapshot()) {
+      assertThat(stored.from(ColumnFamily.OUTBOX, Bytes.EMPTY)).toIterable().hasSize(40);
+    }
   }
 
   @Test

@@ -76,8 +76,9 @@ public interface KvEngine extends AutoCloseable {
    * that it would write. No later batch may change these tables.
    */
   default void write(
-      KvBatch batch, Iterable<KvChange> rows, Set<Integer> clearedTables, Runnable step) {
-    List<KvChange> changes = Lists.newArrayList(Iterables.concat(rows, batch.changes()));
+      KvBatch batch, Iterable<RowUpdate> rows, Set<Integer> clearedTables, Runnable step) {
+    List<KvChange> changes =
+        Lists.newArrayList(Iterables.concat(RowUpdate.toChanges(rows), batch.changes()));
     changes.removeIf(change -> change.isOfAny(clearedTables));
     for (int table : clearedTables) {
       try (KvSnapshot stored = snapshot()) {

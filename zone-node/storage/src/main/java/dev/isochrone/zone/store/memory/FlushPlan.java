@@ -1,9 +1,5 @@
 package dev.isochrone.zone.store.memory;
 
-import com.google.common.collect.FluentIterable;
-import dev.isochrone.model.Version;
-import dev.isochrone.model.key.StoredKey;
-import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
@@ -17,7 +13,6 @@ import dev.isochrone.zone.store.record.PartitionMetadataCodec;
 import dev.isochrone.zone.store.record.RecordKeyspace;
 import dev.isochrone.zone.store.record.RecordsDigest;
 import dev.isochrone.zone.store.record.SessionCodec;
-import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -41,7 +36,9 @@ final class FlushPlan {
     for (long sequence = current.outbox().trimmed() + 1; sequence <= last; sequence++) {
       changes.add(new KvChange.Delete(ColumnFamily.OUTBOX, OutboxCodec.key(sequence)));
     }
-    frozen.outbox().values().forEach(change -> changes.add(OutboxCodec.put(change)));
+    frozen
+        .outboxAfter(target.outbox().trimmed())
+        .forEach(change -> changes.add(OutboxCodec.put(change)));
     changes.addAll(PartitionMetadataCodec.changes(current, target));
     SessionCodec.changes(frozen.sessions(), changes);
     changes.add(SessionCodec.digest(target.applied(), target.sessionDigest()));
@@ -66,27 +63,5 @@ final class FlushPlan {
         .filter(table -> !current.isCleared(table))
         .boxed()
         .collect(Collectors.toSet());
-  }
-
-  /** The changes of rows, which are made as they are read. */
-  static Iterable<KvChange> rows(Memtable frozen, Runnable step) {
-    return FluentIterable.from(frozen.rows().changedRows(step))
-        .transformAndConcat(FlushPlan::changesOf);
-  }
-
-  private static List<KvChange> changesOf(RowTable.ChangedRow changed) {
-    List<KvChange> changes = new ArrayList<>(2);
-    StoredKey key = changed.key();
-    StoredRow row = changed.newest();
-    if (!row.isRemoved()) {
-      changes.add(
-          new KvChange.Put(
-              ColumnFamily.ROWS, new RowKey(key, row.version()).encode(), row.record()));
-    }
-    Version before = changed.versionBefore().orElse(null);
-    if (before != null && (row.isRemoved() || before.compareTo(row.version()) != 0)) {
-      changes.add(new KvChange.Delete(ColumnFamily.ROWS, new RowKey(key, before).encode()));
-    }
-    return changes;
   }
 }

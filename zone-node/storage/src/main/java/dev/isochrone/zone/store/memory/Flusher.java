@@ -9,6 +9,7 @@ import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.Pace;
+import dev.isochrone.zone.store.kv.RowUpdate;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.kv.StoreException.Problem;
 import dev.isochrone.zone.store.record.PartitionMetadata;
@@ -307,9 +308,9 @@ public final class Flusher {
         listener.onMaintained(flushedMetadata);
       }
       KvBatch batch = FlushPlan.batch(flushedMetadata, frozen, engine);
-      Iterable<KvChange> rows = FlushPlan.rows(frozen, pace::step);
+      Iterable<RowUpdate> rows = frozen.rows().changedRows(pace::step);
       engine.write(batch, rows, FlushPlan.clearedTables(flushedMetadata, frozen), pace::step);
-      listener.onWritten(Iterables.concat(rows, batch.changes()));
+      listener.onWritten(Iterables.concat(RowUpdate.toChanges(rows), batch.changes()));
       removeFlushed(frozen);
       frozen.flushed().complete(frozen.metadata().applied());
       listener.onFlushed(frozen.metadata());

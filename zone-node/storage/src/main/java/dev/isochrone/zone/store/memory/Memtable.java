@@ -1,5 +1,7 @@
 package dev.isochrone.zone.store.memory;
 
+import com.google.common.collect.FluentIterable;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.isochrone.consensus.LogPosition;
@@ -14,6 +16,7 @@ import dev.isochrone.zone.store.record.RecordKeyspace;
 import dev.isochrone.zone.store.record.StoredRecord;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.store.session.SessionChanges;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -40,10 +43,19 @@ public final class Memtable {
   /** Estimated size of a {@link StoredRecord}'s objects, in addition to its key and body. */
   private static final int RECORD_OVERHEAD_BYTES = 296;
 
+  /** The changes of smaller entries are mostly trimmed before the collector meets them. */
+  private static final int PACKED_CHANGES_MIN = 64;
+
   private final long outboxBase;
 
   private final RowTable rows = new RowTable();
-  private final ConcurrentNavigableMap<Long, OutboxRecord> outbox = new ConcurrentSkipListMap<>();
+
+  /** The outbox records of each log entry, by the last of their sequences. */
+  private final ConcurrentNavigableMap<Long, List<OutboxRecord>> outbox =
+      new ConcurrentSkipListMap<>();
+
+  /** Those of the present entry. Only for the apply thread. */
+  private final List<OutboxRecord> appended = new ArrayList<>();
 
   private final Map<RecordKeyspace, NavigableMap<Bytes, StoredRecord>> records =
       Maps.toMap(Keyspaces.OF_RECORDS, keyspace -> new ConcurrentSkipListMap<>());
@@ -123,13 +135,16 @@ public final class Memtable {
   }
 
   void append(OutboxRecord change) {
-    outbox.put(change.change().sequence(), change);
-    addBytes(bytesOf(change));
+    appended.add(change);
   }
 
-  /** Removes changes up to this sequence, so that they are never written to the engine. */
+  /**
+   * Removes the entries whose changes end by this sequence, so that they are never written to the
+   * engine.
+   */
   void trim(long upTo) {
-    NavigableMap<Long, OutboxRecord> trimmed = outbox.headMap(upTo, true);
+    appended.removeIf(record -> record.change().sequence() <= upTo);
+    NavigableMap<Long, List<OutboxRecord>> trimmed = outbox.headMap(upTo, true);
     long freed = trimmed.values().stream().mapToLong(Memtable::bytesOf).sum();
     trimmed.clear();
     addBytes(-freed);
@@ -137,6 +152,15 @@ public final class Memtable {
 
   /** Ends an entry. Outbox readers may now see its changes, up to this sequence. */
   public void endEntry(long outboxLast) {
+    if (!appended.isEmpty()) {
+      List<OutboxRecord> ofEntry =
+          appended.size() < PACKED_CHANGES_MIN
+              ? List.copyOf(appended)
+              : new PackedChanges(appended);
+      outbox.put(Iterables.getLast(appended).change().sequence(), ofEntry);
+      addBytes(bytesOf(ofEntry));
+      appended.clear();
+    }
     outboxCompleteUpTo = outboxLast;
   }
 
@@ -158,8 +182,15 @@ public final class Memtable {
     return Objects.requireNonNull(records.get(keyspace), "the keyspace is not in Keyspaces.ALL");
   }
 
-  NavigableMap<Long, OutboxRecord> outbox() {
-    return outbox;
+  /** The outbox records after a sequence. They may include trimmed ones. Lazy. */
+  Iterable<OutboxRecord> outboxAfter(long sequence) {
+    return FluentIterable.from(outbox.tailMap(sequence, false).entrySet())
+        .transformAndConcat(
+            entry -> {
+              int size = entry.getValue().size();
+              int wanted = (int) Math.min(size, entry.getKey() - sequence);
+              return entry.getValue().subList(size - wanted, size);
+            });
   }
 
   long outboxBase() {
@@ -201,7 +232,9 @@ public final class Memtable {
     return 2L * record.key().length() + record.body().length() + RECORD_OVERHEAD_BYTES;
   }
 
-  private static long bytesOf(OutboxRecord change) {
-    return (long) change.change().bytesMax() + OVERHEAD_BYTES;
+  private static long bytesOf(List<OutboxRecord> ofEntry) {
+    return ofEntry instanceof PackedChanges packed
+        ? packed.memoryBytes() + OVERHEAD_BYTES
+        : ofEntry.stream().mapToLong(each -> each.change().bytesMax() + OVERHEAD_BYTES).sum();
   }
 }

@@ -82,7 +82,7 @@ final class OutboxReader {
   }
 
   private void readMemtable(Memtable memtable) {
-    for (OutboxRecord record : memtable.outbox().tailMap(lastRead, false).values()) {
+    for (OutboxRecord record : memtable.outboxAfter(lastRead)) {
       if (!add(record)) {
         return;
       }

@@ -5,6 +5,9 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.row.RowKey;
+import dev.isochrone.zone.store.kv.RowUpdate;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,14 +19,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * row:     newest version's address | version before the memtable | key length | key
- * version: previous version's address | log entry | version | capacity | record length | record
+ * version: previous version's address | log entry | capacity | record length | version | record
  * </pre>
+ *
+ * <p>Versions are encoded as in a {@link RowKey}, so a flush copies version and record as they are.
  */
 final class PackedRows {
   /** The address of no row and of no version. */
   static final long NONE = 0;
 
-  private static final int VERSION_BYTES = 16;
+  private static final int VERSION_BYTES = RowKey.VERSION_BYTES;
 
   private static final int NEWEST = 0;
   private static final int BEFORE = NEWEST + Long.BYTES;
@@ -32,19 +37,19 @@ final class PackedRows {
 
   private static final int PREVIOUS = 0;
   private static final int ENTRY = PREVIOUS + Long.BYTES;
-  private static final int VERSION = ENTRY + Long.BYTES;
-  private static final int CAPACITY = VERSION + VERSION_BYTES;
+  private static final int CAPACITY = ENTRY + Long.BYTES;
   private static final int RECORD_LENGTH = CAPACITY + Integer.BYTES;
-  private static final int RECORD = RECORD_LENGTH + Integer.BYTES;
+  private static final int VERSION = RECORD_LENGTH + Integer.BYTES;
+  private static final int RECORD = VERSION + VERSION_BYTES;
 
   private final Arena arena = new Arena();
 
   /**
    * Adds a row with one version and returns its address.
    *
-   * @param before the row's version in older memtables or the engine
+   * @param before the row in older memtables or the engine
    */
-  long add(Bytes key, Optional<Version> before, StoredRow stored, SnapshotTracker.Entry entry) {
+  long add(Bytes key, Optional<StoredRow> before, StoredRow stored, SnapshotTracker.Entry entry) {
     long row = arena.allocate(KEY + key.length());
     if (before.isPresent()) {
       putVersion(row + BEFORE, before.get());
@@ -91,7 +96,7 @@ final class PackedRows {
       long row, long version, long previous, StoredRow stored, SnapshotTracker.Entry entry) {
     arena.putLong(version + PREVIOUS, previous);
     arena.putLong(version + ENTRY, entry.number());
-    putVersion(version + VERSION, stored.version());
+    putVersion(version + VERSION, stored);
     arena.putInt(version + RECORD_LENGTH, stored.record().length());
     arena.putBytes(version + RECORD, stored.record());
     arena.putLong(row + NEWEST, version);
@@ -119,10 +124,16 @@ final class PackedRows {
     return version == NONE ? null : read(version);
   }
 
-  /** The row's version in older memtables or the engine. */
-  Optional<Version> versionBefore(long row) {
-    boolean isSet = arena.getInt(row + BEFORE) != 0; // No origin is 0.
-    return isSet ? Optional.of(getVersion(row + BEFORE)) : Optional.empty();
+  /** What a flush does to the row. */
+  RowUpdate update(long row) {
+    long newest = arena.getLong(row + NEWEST);
+    int length = arena.getInt(newest + RECORD_LENGTH);
+    boolean hasBefore =
+        arena.getLong(row + BEFORE + Integer.BYTES) != 0; // An inverted time is negative.
+    return new RowUpdate(
+        new StoredKey(key(row)),
+        length == 0 ? Bytes.EMPTY : arena.getBytes(newest + VERSION, VERSION_BYTES + length),
+        hasBefore ? arena.getBytes(row + BEFORE, VERSION_BYTES) : Bytes.EMPTY);
   }
 
   /** The size of all rows, including versions that are no longer in a chain. */
@@ -136,15 +147,15 @@ final class PackedRows {
         arena.getBytes(version + RECORD, arena.getInt(version + RECORD_LENGTH)));
   }
 
-  private void putVersion(long address, Version version) {
-    arena.putInt(address, version.stamp().origin().number());
-    arena.putInt(address + Integer.BYTES, version.homeEpoch());
-    arena.putLong(address + Long.BYTES, version.stamp().at().packed());
+  private void putVersion(long address, StoredRow row) {
+    arena.putInt(address, ~row.homeEpoch());
+    arena.putLong(address + Integer.BYTES, ~row.stampedAt().packed());
+    arena.putInt(address + Integer.BYTES + Long.BYTES, ~row.origin().number());
   }
 
   private Version getVersion(long address) {
-    HlcTimestamp at = new HlcTimestamp(arena.getLong(address + Long.BYTES));
-    return new Version(
-        arena.getInt(address + Integer.BYTES), new Stamp(at, new Origin(arena.getInt(address))));
+    HlcTimestamp at = new HlcTimestamp(~arena.getLong(address + Integer.BYTES));
+    Origin origin = new Origin(~arena.getInt(address + Integer.BYTES + Long.BYTES));
+    return new Version(~arena.getInt(address), new Stamp(at, origin));
   }
 }

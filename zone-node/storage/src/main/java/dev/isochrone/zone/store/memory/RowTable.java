@@ -5,11 +5,11 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.zone.store.kv.RowUpdate;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
@@ -52,9 +52,6 @@ public final class RowTable {
 
   private final Order byTuple = new Order(/* isByTuple= */ true);
 
-  /** A row as a flush needs it. */
-  record ChangedRow(StoredKey key, StoredRow newest, Optional<Version> versionBefore) {}
-
   /**
    * Sets the row's newest version.
    *
@@ -67,7 +64,7 @@ public final class RowTable {
     try {
       long row = find(key);
       if (row == PackedRows.NONE) {
-        row = rows.add(key.bytes(), replaced.map(StoredRow::version), stored, entry);
+        row = rows.add(key.bytes(), replaced, stored, entry);
         index.add(key.bytes(), row);
         bySlot.add(row);
         byTuple.add(row);
@@ -190,7 +187,7 @@ public final class RowTable {
    *
    * @param step called after each small piece of the sorting; scans don't wait while it blocks
    */
-  List<ChangedRow> changedRows(Runnable step) {
+  List<RowUpdate> changedRows(Runnable step) {
     SortedIndex known = bySlot.sortedSoFar();
     long[] single = known.all(bySlot.addedAfter(known.size()), bySlot, step);
     return Lists.transform(
@@ -198,9 +195,7 @@ public final class RowTable {
             bySlot.count == byTuple.count
                 ? single
                 : SortedIndex.merge(appended.all(), single, bySlot, step)),
-        row ->
-            new ChangedRow(
-                new StoredKey(rows.key(row)), rows.newest(row), rows.versionBefore(row)));
+        rows::update);
   }
 
   /** The size in memory. It never shrinks. */

@@ -24,6 +24,9 @@ public final class StoredRow {
   private static final VarHandle U32 = ByteReader.bigEndian(int[].class);
   private static final VarHandle U64 = ByteReader.bigEndian(long[].class);
 
+  /** Copying a shorter record is cheaper than hashing it as a stream. */
+  private static final int COPIED_BYTES_MAX = 256;
+
   private final long at;
   private final int origin;
   private final int homeEpoch;
@@ -81,6 +84,14 @@ public final class StoredRow {
     return new Version(homeEpoch, new Stamp(new HlcTimestamp(at), new Origin(origin)));
   }
 
+  public int homeEpoch() {
+    return homeEpoch;
+  }
+
+  public Origin origin() {
+    return new Origin(origin);
+  }
+
   public boolean isMultiMaster() {
     return homeEpoch == 0;
   }
@@ -124,17 +135,24 @@ public final class StoredRow {
 
   /** The row's contribution to its partition's digest. */
   public Digest digest(StoredKey key) {
-    return Digest.of(Murmur3.of(rowKey(key), array, from, to - from));
+    int length = to - from;
+    if (length > COPIED_BYTES_MAX) {
+      return Digest.of(Murmur3.of(rowKey(key, 0), array, from, length));
+    }
+    byte[] whole = rowKey(key, length);
+    System.arraycopy(array, from, whole, whole.length - length, length);
+    return Digest.of(Murmur3.of(whole, 0, whole.length));
   }
 
   /** The digest of its encoded {@link RowKey} alone. */
   public Digest versionDigest(StoredKey key) {
-    return Digest.of(Murmur3.of(Bytes.wrap(rowKey(key))));
+    return Digest.of(Murmur3.of(Bytes.wrap(rowKey(key, 0))));
   }
 
-  private byte[] rowKey(StoredKey key) {
+  private byte[] rowKey(StoredKey key, int spareBytes) {
     int version = key.bytes().length();
-    byte[] encoded = Arrays.copyOf(key.bytes().shared(), version + RowKey.VERSION_BYTES);
+    byte[] encoded =
+        Arrays.copyOf(key.bytes().shared(), version + RowKey.VERSION_BYTES + spareBytes);
     U32.set(encoded, version, ~homeEpoch);
     U64.set(encoded, version + Integer.BYTES, ~at);
     U32.set(encoded, version + Integer.BYTES + Long.BYTES, ~origin);

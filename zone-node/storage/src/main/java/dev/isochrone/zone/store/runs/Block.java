@@ -83,8 +83,14 @@ final class Block {
       Bytes first = entries.get(0).key();
       int shared =
           Math.max(0, Arrays.mismatch(first.shared(), entries.get(size() - 1).key().shared()));
-      ByteWriter out =
-          new ByteWriter(bytes + 4 * size() + 8).bytes(first.slice(0, shared)).varint(size());
+      int length = ByteWriter.varintBytes(shared) + shared + ByteWriter.varintBytes(size());
+      for (KvEntry entry : entries) {
+        length +=
+            ByteWriter.varintBytes(entry.key().length() - shared)
+                + ByteWriter.varintBytes(entry.value().length())
+                - shared;
+      }
+      ByteWriter out = new ByteWriter(length + bytes).bytes(first.slice(0, shared)).varint(size());
       for (KvEntry entry : entries) {
         int rest = entry.key().length() - shared;
         out.varint(rest).varint(entry.value().length());

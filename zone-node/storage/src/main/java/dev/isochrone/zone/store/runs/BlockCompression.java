@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.runs;
 
+import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
@@ -26,6 +27,10 @@ final class BlockCompression {
   private static final Queue<ZstdCompressCtx> COMPRESSORS = new ConcurrentLinkedQueue<>();
   private static final Queue<ZstdDecompressCtx> DECOMPRESSORS = new ConcurrentLinkedQueue<>();
 
+  private static final int FRAME_BYTES = 16 << 10;
+  private static final ThreadLocal<byte[]> FRAME =
+      ThreadLocal.withInitial(() -> new byte[FRAME_BYTES]);
+
   private BlockCompression() {}
 
   private static boolean loadLibrary() {
@@ -45,14 +50,16 @@ final class BlockCompression {
     ZstdCompressCtx context =
         Objects.requireNonNullElseGet(
             COMPRESSORS.poll(), () -> new ZstdCompressCtx().setLevel(LEVEL));
-    byte[] frame = context.compress(block.shared());
+    int bound = (int) Zstd.compressBound(block.length());
+    byte[] frame = bound <= FRAME_BYTES ? FRAME.get() : new byte[bound];
+    int length = context.compressByteArray(frame, 0, bound, block.shared(), 0, block.length());
     COMPRESSORS.add(context);
-    return frame.length > block.length() / 3 * 2
+    return length > block.length() / 3 * 2
         ? Optional.empty()
         : Optional.of(
-            new ByteWriter(Integer.BYTES + frame.length)
+            new ByteWriter(Integer.BYTES + length)
                 .u32(block.length())
-                .raw(Bytes.wrap(frame))
+                .raw(frame, 0, length)
                 .toBytes());
   }
 

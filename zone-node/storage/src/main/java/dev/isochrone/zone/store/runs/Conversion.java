@@ -54,7 +54,7 @@ final class Conversion {
     try (KvSnapshot snapshot = records.snapshot()) {
       rest = read(WithoutTables.of(snapshot, list.cleared()), from, editor, copied);
     }
-    return editor.add(list, RunKeys.entriesOf(copied.iterator())).withUnconverted(rest);
+    return editor.add(list, RunKeys.entriesOf(copied)).withUnconverted(rest);
   }
 
   /** Adds entries to a list, and returns the key at which it has stopped. */

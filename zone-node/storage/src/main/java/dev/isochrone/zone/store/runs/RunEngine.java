@@ -14,6 +14,7 @@ import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
+import dev.isochrone.zone.store.kv.RowUpdate;
 import dev.isochrone.zone.store.kv.RunStatus;
 import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.kv.StoreException;
@@ -43,6 +44,7 @@ final class RunEngine implements FileEngine {
   private final MergePolicy policy;
   private final BooleanSupplier mayConvert;
   private final IntPredicate isIndex;
+  private final BooleanSupplier hasOutboxBlocks;
   private final Commits commits;
   private final Maintenance maintenance;
 
@@ -56,11 +58,13 @@ final class RunEngine implements FileEngine {
    *
    * @param mayConvert whether a store of an earlier release may get runs
    * @param isIndex whether a table has its rows in few slots, and may go without tuple entries
+   * @param hasOutboxBlocks whether the format level allows {@link OutboxBlocks}
    */
   record Config(
       MergePolicy policy,
       BooleanSupplier mayConvert,
       IntPredicate isIndex,
+      BooleanSupplier hasOutboxBlocks,
       MaintenanceBudget budget,
       ContentDigest digest) {}
 
@@ -71,6 +75,7 @@ final class RunEngine implements FileEngine {
     this.policy = config.policy();
     this.mayConvert = config.mayConvert();
     this.isIndex = config.isIndex();
+    this.hasOutboxBlocks = config.hasOutboxBlocks();
     this.commits = new Commits(records, files);
     this.maintenance = new Maintenance(records, files, commits, config);
   }
@@ -108,17 +113,18 @@ final class RunEngine implements FileEngine {
 
   @Override
   public void write(KvBatch batch, Iterable<KvChange> rows, Runnable step) {
-    write(batch, rows, Set.of(), step);
+    write(batch, () -> RowUpdate.of(rows.iterator()), Set.of(), step);
   }
 
   @Override
   public synchronized void write(
-      KvBatch batch, Iterable<KvChange> rows, Set<Integer> clearedTables, Runnable step) {
-    boolean empties = batch.emptied().containsAll(RunKeys.FAMILIES);
-    if (!empties && !Collections.disjoint(batch.emptied(), RunKeys.FAMILIES)) {
+      KvBatch given, Iterable<RowUpdate> rows, Set<Integer> clearedTables, Runnable step) {
+    boolean empties = given.emptied().containsAll(RunKeys.FAMILIES);
+    if (!empties && !Collections.disjoint(given.emptied(), RunKeys.FAMILIES)) {
       throw new IllegalArgumentException("only all of " + RunKeys.FAMILIES + " can be emptied");
     }
     beginWrite();
+    KvBatch batch = OutboxBlocks.translate(given, records, hasOutboxBlocks.getAsBoolean());
     if (empties) {
       maintenance.reset();
     } else if (!batch.dropped().isEmpty()) {
@@ -133,7 +139,7 @@ final class RunEngine implements FileEngine {
     } else if (mayConvert.getAsBoolean() && (empties || !Conversion.hasEntries(records))) {
       add(RunList.EMPTY, batch, rows, clearedTables, step);
     } else {
-      records.write(batch, rows, step);
+      records.write(batch, RowUpdate.toChanges(rows), step);
     }
     refusesWrites = false;
   }
@@ -177,7 +183,7 @@ final class RunEngine implements FileEngine {
   private void add(
       RunList list,
       KvBatch batch,
-      Iterable<KvChange> rows,
+      Iterable<RowUpdate> rows,
       Set<Integer> clearedTables,
       Runnable step) {
     List<KvChange> forRuns = new ArrayList<>();
@@ -187,8 +193,11 @@ final class RunEngine implements FileEngine {
         .forEach(
             change -> (RunKeys.FAMILIES.contains(change.family()) ? forRuns : others).add(change));
     maintenance.onClearing(clearedTables);
-    Iterable<KvChange> kept =
-        Iterables.filter(Iterables.concat(rows, forRuns), change -> !change.isOfAny(clearedTables));
+    forRuns.removeIf(change -> change.isOfAny(clearedTables));
+    Iterable<RowUpdate> kept =
+        clearedTables.isEmpty()
+            ? rows
+            : Iterables.filter(rows, row -> !clearedTables.contains(row.key().tableId()));
     Set<Integer> withoutTuples = new HashSet<>(list.withoutTuples());
     IntPredicate needsTuples =
         table -> {
@@ -202,7 +211,7 @@ final class RunEngine implements FileEngine {
         };
     Iterator<KvEntry> entries =
         Iterators.transform(
-            RunKeys.entriesOf(kept.iterator(), needsTuples),
+            RunKeys.entriesOf(kept, forRuns, needsTuples),
             entry -> {
               maintenance.onAdding(entry, withoutTuples);
               return entry;
@@ -211,7 +220,9 @@ final class RunEngine implements FileEngine {
       ListEditor editor = new ListEditor(files, policy, step);
       RunList next = editor.add(TableRemoval.apply(list, clearedTables, editor), entries);
       KvBatch forXodus =
-          next.isComplete() ? new KvBatch(batch.emptied(), others) : batch.with(rows);
+          next.isComplete()
+              ? new KvBatch(batch.emptied(), others)
+              : batch.with(RowUpdate.toChanges(rows));
       commits.commit(
           next.withoutTuplesOf(Sets.difference(withoutTuples, clearedTables)),
           forXodus.with(maintenance.changes()),

@@ -16,6 +16,7 @@ import java.util.function.IntPredicate;
  * @param records opens the engines for all other records, without encryption
  * @param mayConvert whether the format level allows runs. A store that has runs keeps them
  * @param isIndex whether a table is an index, and the format level lets it go without tuple entries
+ * @param hasOutboxBlocks whether the format level allows {@link OutboxBlocks}
  */
 public record RunEngines(
     EngineOpener records,
@@ -24,6 +25,7 @@ public record RunEngines(
     Keyring keys,
     BooleanSupplier mayConvert,
     IntPredicate isIndex,
+    BooleanSupplier hasOutboxBlocks,
     MaintenanceBudget budget)
     implements EngineOpener {
   @Override
@@ -43,7 +45,12 @@ public record RunEngines(
           new EncryptedEngine(plain, keys),
           files,
           new RunEngine.Config(
-              MergePolicy.DEFAULT, mayConvert, isIndex, budget, ContentDigest.OF_PARTITION));
+              MergePolicy.DEFAULT,
+              mayConvert,
+              isIndex,
+              hasOutboxBlocks,
+              budget,
+              ContentDigest.OF_PARTITION));
     } catch (RuntimeException e) {
       files.close();
       plain.close();

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.runs;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Range;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -10,12 +11,14 @@ import dev.isochrone.model.row.RowKey;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvChange;
 import dev.isochrone.zone.store.kv.KvEntry;
+import dev.isochrone.zone.store.kv.RowUpdate;
 import dev.isochrone.zone.store.kv.SlotSet;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -109,16 +112,23 @@ final class RunKeys {
   /**
    * The entries that apply changes, ascending. Lazy.
    *
-   * @param changes of the {@link #FAMILIES}, ascending by family and row. A put that replaces a
-   *     version is next to the deletion of that version
+   * @param changes of the {@link #FAMILIES}, ascending
    */
-  static Iterator<KvEntry> entriesOf(Iterator<KvChange> changes) {
-    return entriesOf(changes, table -> true);
+  static Iterator<KvEntry> entriesOf(List<KvChange> changes) {
+    return entriesOf(List.of(), changes, table -> true);
   }
 
-  /** The same with tuple entries for some tables. It asks once, before a table's first entry. */
-  static Iterator<KvEntry> entriesOf(Iterator<KvChange> changes, IntPredicate needsTuples) {
-    return new Entries(changes, needsTuples);
+  /**
+   * The same for further rows, unless the changes have rows, too. It asks once whether a table
+   * needs tuple entries, before the table's first entry.
+   */
+  static Iterator<KvEntry> entriesOf(
+      Iterable<RowUpdate> rows, List<KvChange> changes, IntPredicate needsTuples) {
+    Predicate<KvChange> isRow = change -> change.family() == ColumnFamily.ROWS;
+    return new Entries(
+        Iterators.concat(rows.iterator(), RowUpdate.of(changes.stream().filter(isRow).iterator())),
+        changes.stream().filter(isRow.negate()).iterator(),
+        needsTuples);
   }
 
   private static Bytes prefixed(int kind, Bytes key) {
@@ -130,74 +140,56 @@ final class RunKeys {
 
   /** Passes entries on at once, except those of tuples, which are sorted after the last row. */
   private static final class Entries extends AbstractIterator<KvEntry> {
-    private final Iterator<KvChange> changes;
+    private final Iterator<RowUpdate> rows;
+    private final Iterator<KvChange> conflicts;
     private final IntPredicate needsTuples;
     private final SortBuffer tuples = new SortBuffer();
     private @Nullable Iterator<KvEntry> sortedTuples;
-    private @Nullable KvChange next;
     private int table = -1;
     private boolean hasTuples;
 
-    Entries(Iterator<KvChange> changes, IntPredicate needsTuples) {
-      this.changes = changes;
+    Entries(Iterator<RowUpdate> rows, Iterator<KvChange> conflicts, IntPredicate needsTuples) {
+      this.rows = rows;
+      this.conflicts = conflicts;
       this.needsTuples = needsTuples;
-      advance();
-    }
-
-    private void advance() {
-      next = changes.hasNext() ? changes.next() : null;
     }
 
     @Override
     protected @Nullable KvEntry computeNext() {
-      KvChange change = next;
-      if (change != null && change.family() == ColumnFamily.ROWS) {
-        advance();
-        return row(change);
+      while (rows.hasNext()) {
+        RowUpdate row = rows.next();
+        if (!row.value().isEmpty() || !row.before().isEmpty()) {
+          addTuple(row);
+          return new KvEntry(of(ColumnFamily.ROWS, row.key().bytes()), row.value());
+        }
       }
       if (sortedTuples == null) {
         sortedTuples = tuples.ascending((index, key, value) -> new KvEntry(key, value)).iterator();
       }
       if (sortedTuples.hasNext()) {
         return sortedTuples.next();
-      } else if (change == null) {
+      } else if (!conflicts.hasNext()) {
         return endOfData();
       }
-      advance();
+      KvChange change = conflicts.next();
       return new KvEntry(
           of(change.family(), change.key()),
           change instanceof KvChange.Put put ? put.value() : Bytes.EMPTY);
     }
 
-    private KvEntry row(KvChange first) {
-      StoredKey row = RowKey.rowOf(first.key());
-      if (row.tableId() != table) {
-        table = row.tableId();
+    private void addTuple(RowUpdate row) {
+      StoredKey key = row.key();
+      if (key.tableId() != table) {
+        table = key.tableId();
         hasTuples = needsTuples.test(table);
       }
-      KvChange change = first;
-      if (next != null && next.family() == ColumnFamily.ROWS && RowKey.belongsTo(row, next.key())) {
-        if (next.getClass() == first.getClass()) {
-          throw new IllegalArgumentException("a row can't have two versions");
-        }
-        change = next instanceof KvChange.Put ? next : first;
-        advance();
-      } else if (hasTuples) {
-        Bytes slot = row.bytes().slice(Integer.BYTES, row.bytes().length() - row.tuple().length());
-        tuples.add(ofTuple(row.withoutSlot()), first instanceof KvChange.Put ? slot : Bytes.EMPTY);
+      if (hasTuples && (row.value().isEmpty() || row.before().isEmpty())) {
+        tuples.add(
+            ofTuple(key.withoutSlot()),
+            row.value().isEmpty()
+                ? Bytes.EMPTY
+                : key.bytes().slice(Integer.BYTES, key.tupleOffset()));
       }
-      return new KvEntry(
-          of(ColumnFamily.ROWS, row.bytes()),
-          change instanceof KvChange.Put put ? valueOf(put) : Bytes.EMPTY);
-    }
-
-    private static Bytes valueOf(KvChange.Put row) {
-      int version = row.key().length() - RowKey.VERSION_BYTES;
-      byte[] value =
-          Arrays.copyOfRange(
-              row.key().shared(), version, row.key().length() + row.value().length());
-      System.arraycopy(row.value().shared(), 0, value, RowKey.VERSION_BYTES, row.value().length());
-      return Bytes.wrap(value);
     }
   }
 }

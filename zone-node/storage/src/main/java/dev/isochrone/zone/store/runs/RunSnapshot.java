@@ -36,7 +36,11 @@ final class RunSnapshot implements KvSnapshot {
 
   @Override
   public Optional<Bytes> get(ColumnFamily family, Bytes key) {
-    if (!isInRuns(family)) {
+    if (family == ColumnFamily.OUTBOX) {
+      return firstAtOrAfter(family, key)
+          .filter(entry -> entry.key().equals(key))
+          .map(KvEntry::value);
+    } else if (!isInRuns(family)) {
       return isList(family, key) ? Optional.empty() : records.get(family, key);
     }
     return family == ColumnFamily.ROWS
@@ -61,7 +65,9 @@ final class RunSnapshot implements KvSnapshot {
 
   @Override
   public Iterator<KvEntry> from(ColumnFamily family, Bytes key) {
-    if (!isInRuns(family)) {
+    if (family == ColumnFamily.OUTBOX) {
+      return OutboxBlocks.from(records, key);
+    } else if (!isInRuns(family)) {
       return Iterators.filter(records.from(family, key), entry -> !isList(family, entry.key()));
     }
     Bytes start = RunKeys.of(family, key);

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterators;
-import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.RowKey;
 import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.zone.store.Samples;
+import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.MergingIterator;
+import dev.isochrone.zone.store.kv.RowUpdate;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -72,7 +75,11 @@ class RowTableTest {
     snapshots.forEach(
         (entry, rows) -> assertThat(ImmutableList.copyOf(read(ALL, entry))).isEqualTo(rows));
     List<KeyedRow> flushed = new ArrayList<>();
-    table.changedRows(() -> {}).forEach(row -> flushed.add(new KeyedRow(row.key(), row.newest())));
+    for (KvChange change : RowUpdate.toChanges(table.changedRows(() -> {}))) {
+      if (change instanceof KvChange.Put put) {
+        flushed.add(KeyedRow.of(new KvEntry(put.key(), put.value())));
+      }
+    }
     assertThat(flushed).isEqualTo(rows(model, model.size()));
   }
 
@@ -94,11 +101,10 @@ class RowTableTest {
     put(key, 500);
     put(Samples.key(2), 10);
 
-    Map<StoredKey, Optional<Version>> before = new TreeMap<>();
-    table.changedRows(() -> {}).forEach(row -> before.put(row.key(), row.versionBefore()));
-
-    assertThat(before)
-        .isEqualTo(Map.of(key, Optional.of(inEngine.version()), Samples.key(2), Optional.empty()));
+    assertThat(RowUpdate.toChanges(table.changedRows(() -> {})))
+        .filteredOn(KvChange.Delete.class::isInstance)
+        .map(KvChange::key)
+        .containsExactly(new RowKey(key, inEngine.version()).encode());
   }
 
   /** The blocks overlap each other and the single rows. Later puts replace some of their rows. */

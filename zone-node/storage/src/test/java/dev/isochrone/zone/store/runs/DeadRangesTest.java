@@ -94,6 +94,7 @@ class DeadRangesTest {
                 MergePolicy.DEFAULT,
                 () -> true,
                 table -> false,
+                () -> true,
                 MaintenanceBudget.offline(),
                 new NoDigest()));
     engine.write(KvBatch.of(List.of())); // The first write gives an empty store runs.

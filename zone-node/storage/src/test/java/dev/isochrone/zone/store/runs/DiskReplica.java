@@ -95,6 +95,7 @@ final class DiskReplica implements EngineOpener, AutoCloseable {
               policy,
               () -> mayConvert,
               table -> table % 2 == 0,
+              () -> true,
               budget,
               ContentDigest.OF_PARTITION));
     } catch (RuntimeException e) {

@@ -274,6 +274,7 @@ class RunEngineTest {
             new MergePolicy(32 << 10),
             () -> mayConvert,
             table -> table % 2 == 0,
+            () -> true,
             budget,
             new ModelDigest()));
   }

@@ -39,7 +39,7 @@ class RunsGoldenTest {
     RunFiles files = files();
     RunList list =
         new ListEditor(files, MergePolicy.DEFAULT, () -> {})
-            .add(RunList.EMPTY, RunKeys.entriesOf(CONTENT.iterator()));
+            .add(RunList.EMPTY, RunKeys.entriesOf(CONTENT));
     files.close();
 
     assertThat(files.path(1)).hasBinaryContent(golden("run-1.hex").shared());
@@ -53,7 +53,7 @@ class RunsGoldenTest {
 
     RunList list = RunList.decode(golden("run-list-1.hex"), files);
 
-    assertThat(RunKeys.entriesOf(CONTENT.iterator()))
+    assertThat(RunKeys.entriesOf(CONTENT))
         .toIterable()
         .hasSize(3)
         .allSatisfy(entry -> assertThat(list.get(entry.key())).contains(entry.value()));
@@ -65,7 +65,7 @@ class RunsGoldenTest {
     RunFiles files = files();
     RunList list =
         new ListEditor(files, MergePolicy.DEFAULT, () -> {})
-            .add(RunList.EMPTY, RunKeys.entriesOf(CONTENT.subList(0, 1).iterator(), table -> false))
+            .add(RunList.EMPTY, RunKeys.entriesOf(List.of(), CONTENT.subList(0, 1), table -> false))
             .withoutTuplesOf(Set.of(7));
     RunList read = RunList.decode(golden("run-list-without-tuples-1.hex"), files);
     files.close();

@@ -23,6 +23,7 @@ public final class TestEngines {
         Keyring.of(),
         () -> true,
         table -> false,
+        () -> true,
         MaintenanceBudget.offline());
   }
 
