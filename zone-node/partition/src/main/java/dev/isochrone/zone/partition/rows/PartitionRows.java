@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionRows {
   /** From so many rows, one seek in their range is cheaper than a get of each. */
-  private static final int APPENDED_ROWS_MIN = 64;
+  static final int APPENDED_ROWS_MIN = 64;
 
   private static final Stamp BEFORE_ALL = new Stamp(HlcTimestamp.MIN, new Origin(1));
   private static final int PAGE = 16;

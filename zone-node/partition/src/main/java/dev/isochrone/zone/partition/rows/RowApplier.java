@@ -52,6 +52,7 @@ public record RowApplier(
   ApplyResult write(RowCommand.Write write, RoutingRules rules, HlcTimestamp at) {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     List<Mutation> mutations = write.mutations();
+    changes.findNewRows(Lists.transform(mutations, Mutation::key));
     for (int i = 0; i < mutations.size(); i++) {
       Optional<ApplyResult.Refused> refused =
           addMutation(changes, write, i, rules, at, mutations.get(i).cause());
@@ -166,7 +167,7 @@ public record RowApplier(
     StoredKey key = mutation.key();
     Version version = rules.versionAt(mutation, at);
     // Each mutation has its own row, so no earlier one changed it.
-    Optional<StoredRow> newest = rows.newest(key);
+    Optional<StoredRow> newest = changes.stored(key);
     Optional<Refusal> refusal = checkWritable(mutation, version, newest, rules, locks);
     if (refusal.isPresent()) {
       return Optional.of(new ApplyResult.Refused(refusal.get()));
@@ -237,6 +238,7 @@ public record RowApplier(
       RoutingRules rules,
       HlcTimestamp at) {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
+    changes.findNewRows(Lists.transform(mutations, Mutation::key));
     events.onWrites(mutations, at);
     for (Mutation mutation : mutations) {
       StoredKey key = mutation.key();
@@ -244,7 +246,7 @@ public record RowApplier(
       if (mutation.isCheck() || rules.forRow(key).orElseThrow().isDropped()) {
         continue;
       }
-      Optional<StoredRow> newest = rows.newest(key);
+      Optional<StoredRow> newest = changes.stored(key);
       StoredRow row = newRow(mutation, rules.versionAt(mutation, at), cause, newest, rules);
       if (newest.isPresent() && newest.get().version().homeEpoch() > row.version().homeEpoch()) {
         RowVersion late = RepeatedVersions.decode(key, row);

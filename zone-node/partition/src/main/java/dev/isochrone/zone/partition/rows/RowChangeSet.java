@@ -1,5 +1,6 @@
 package dev.isochrone.zone.partition.rows;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.conflict.merge.LostValues;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKey;
@@ -59,6 +60,9 @@ public final class RowChangeSet {
 
   /** Looks for sorted blocks of new rows. These need no lookups, and stay blocks in the store. */
   void findNewRows(List<StoredKey> keys) {
+    if (keys.size() < PartitionRows.APPENDED_ROWS_MIN) {
+      return;
+    }
     for (int from = 0, to = 1; from < keys.size(); from = to++) {
       while (to < keys.size() && continues(keys.get(to - 1), keys.get(to))) {
         to++;
@@ -76,9 +80,11 @@ public final class RowChangeSet {
   /** The newest version of the row, including the collected changes. */
   public Optional<StoredRow> newest(StoredKey key) {
     RowChange rowChange = rowChanges.get(key);
-    if (rowChange != null) {
-      return Optional.of(rowChange.row());
-    }
+    return rowChange == null ? stored(key) : Optional.of(rowChange.row());
+  }
+
+  /** The same without the collected changes. */
+  Optional<StoredRow> stored(StoredKey key) {
     return newRows.contains(key) ? Optional.empty() : rows.newest(key);
   }
 
@@ -196,20 +202,26 @@ public final class RowChangeSet {
 
   private void applyRows() {
     List<KeyedRow> block = new ArrayList<>();
-    rowChanges.forEach(
-        (key, change) -> {
-          boolean isNew = change.cause() == RowObserver.Cause.REPLICATION && newRows.contains(key);
-          if (!block.isEmpty() && !(isNew && continues(block.get(block.size() - 1).key(), key))) {
-            rows.append(block, RowObserver.Cause.REPLICATION);
-            block.clear();
-          }
-          if (isNew) {
-            block.add(new KeyedRow(key, change.row()));
-          } else {
-            rows.replace(key, change.row(), change.replaced(), change.cause());
-          }
-        });
-    rows.append(block, RowObserver.Cause.REPLICATION);
+    RowObserver.Cause ofBlock = RowObserver.Cause.WRITE;
+    for (Map.Entry<StoredKey, RowChange> each : rowChanges.entrySet()) {
+      StoredKey key = each.getKey();
+      RowChange change = each.getValue();
+      boolean isNew = newRows.contains(key);
+      if (!block.isEmpty()
+          && !(isNew
+              && change.cause() == ofBlock
+              && continues(Iterables.getLast(block).key(), key))) {
+        rows.append(block, ofBlock);
+        block.clear();
+      }
+      if (isNew) {
+        block.add(new KeyedRow(key, change.row()));
+        ofBlock = change.cause();
+      } else {
+        rows.replace(key, change.row(), change.replaced(), change.cause());
+      }
+    }
+    rows.append(block, ofBlock);
   }
 
   private void removeConflicts(KeyedRow erasure) {

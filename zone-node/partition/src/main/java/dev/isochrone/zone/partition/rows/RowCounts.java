@@ -58,8 +58,7 @@ public final class RowCounts implements RowObserver {
 
   private void add(StoredKey key, @Nullable StoredRow row, long change) {
     if (row != null && isLive(row)) {
-      changes.merge(
-          new RowCountKey(key.tableId(), row.version().stamp().origin()), change, Long::sum);
+      changes.merge(new RowCountKey(key.tableId(), row.origin()), change, Long::sum);
     }
   }
 
