@@ -204,7 +204,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     homeKey.filter(key -> key.parent().oid() != after.oid()).ifPresent(homes::scanParents);
     Iterator<@Nullable Object[]> old =
         Residencies.share(
-            before, after, new TableReader(transaction, context).scan(before, Guard.NONE));
+            before, after, new TableReader(transaction, context).scanToEnd(before, Guard.NONE));
     workspace.clear(after);
     RowBatches.forEach(
         context,

@@ -39,7 +39,7 @@ final class RowBatches {
     forEach(
         context,
         table,
-        reader.scan(table, StoreTransaction.Guard.NONE),
+        reader.scanToEnd(table, StoreTransaction.Guard.NONE),
         rows -> action.accept(rows, reader));
   }
 

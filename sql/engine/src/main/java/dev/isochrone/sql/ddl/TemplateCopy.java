@@ -53,7 +53,10 @@ final class TemplateCopy {
         authorize(edit, original);
         SqlObject target = context.schema().object(nameOfCopy(original.name())).orElseThrow();
         WriteBatcher copy = new WriteBatcher(transaction.table(target.spec()));
-        transaction.table(original).scan(RowScan.ALL, Guard.NONE).forEachRemaining(copy::put);
+        transaction
+            .table(original)
+            .scan(RowScan.ALL.toEnd(), Guard.NONE)
+            .forEachRemaining(copy::put);
         copy.flush();
       } else if (!context.authority().canSee(original)) {
         throw SqlState.INSUFFICIENT_PRIVILEGE.error(

@@ -38,7 +38,11 @@ public final class Outputs {
   }
 
   public Bytes toBytes() {
-    return new ByteWriter(rows.size() + 8).u8(ROWS).varint(count).raw(rows.toBytes()).toBytes();
+    return new ByteWriter(1 + ByteWriter.varintBytes(count) + rows.size())
+        .u8(ROWS)
+        .varint(count)
+        .raw(rows.toBytes())
+        .toBytes();
   }
 
   /** An error can quote values, so it travels like rows, and not as a refusal. */

@@ -72,6 +72,12 @@ public final class TableReader {
     return scan(table, homeRanges(table, homesOf(table).all()), guard);
   }
 
+  /** The same for a caller that takes all of them; see {@link RowScan#isToEnd}. */
+  public Iterator<@Nullable Object[]> scanToEnd(Table table, Guard guard) {
+    RowScan all = RowScan.of(homeRanges(table, homesOf(table).all())).toEnd();
+    return decode(table, cancellable(transaction.table(table.spec()).scan(all, guard)), guard);
+  }
+
   /** Reads at least the rows of the lookup, each once. The caller checks their values again. */
   public Iterator<@Nullable Object[]> find(Table table, Lookup lookup, Guard guard) {
     if (lookup.prefixes().isEmpty()) {

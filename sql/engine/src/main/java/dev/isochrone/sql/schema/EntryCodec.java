@@ -187,10 +187,11 @@ public final class EntryCodec {
       return Optional.of(new StoreTransaction.Row(uniqueKey(values), Document.of(fields)));
     }
     Bytes rowBytes = KeyTuple.encode(space == Space.BY_HOME ? HomeKeys.withoutHome(row) : row);
-    int bucket = (hasLeadingNulls && values.get(hashed) == null) ? hash(rowBytes) : bucket(values);
+    @Nullable Bytes[] encoded = encoding.encodeEach(values);
+    int bucket = bucket((hasLeadingNulls && encoded[hashed] == null) ? rowBytes : encoded[hashed]);
     return Optional.of(
         new StoreTransaction.Row(
-            key(values, bucket, encoding.encode(values).toBytes(), rowBytes),
+            key(values, bucket, encoding.join(encoded).toBytes(), rowBytes),
             fields.isEmpty() ? Document.EMPTY : Document.of(fields)));
   }
 
@@ -218,7 +219,8 @@ public final class EntryCodec {
 
   /** The key of the only entry that these values can have in a unique index. */
   public Key uniqueKey(List<? extends @Nullable Object> values) {
-    return key(values, bucket(values), encoding.encode(values).toBytes(), Bytes.EMPTY);
+    @Nullable Bytes[] encoded = encoding.encodeEach(values);
+    return key(values, bucket(encoded[hashed]), encoding.join(encoded).toBytes(), Bytes.EMPTY);
   }
 
   /**
@@ -312,10 +314,10 @@ public final class EntryCodec {
 
   private int bucket(List<? extends @Nullable Object> values) {
     Object value = values.get(hashed);
-    return value == null ? 0 : hash(encoding.bytes(hashed, value));
+    return bucket(value == null ? null : encoding.bytes(hashed, value));
   }
 
-  private static int hash(Bytes bytes) {
-    return Math.floorMod(Murmur3.of(bytes).low(), BUCKETS);
+  private static int bucket(@Nullable Bytes bytes) {
+    return bytes == null ? 0 : Math.floorMod(Murmur3.of(bytes).low(), BUCKETS);
   }
 }

@@ -71,7 +71,7 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
       return;
     }
     for (int i = 0; i < count; i++) {
-      append(out, first + i, values.get(i));
+      append(out, first + i, bytes(first + i, values.get(i)));
     }
     boolean isInclusive = count < values.size() || bound.orElseThrow().isInclusive();
     if (isInclusive == isEnd) {
@@ -80,22 +80,36 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
   }
 
   ByteWriter encode(List<? extends @Nullable Object> values) {
-    ByteWriter out = new ByteWriter();
-    for (int i = 0; i < values.size(); i++) {
-      append(out, i, values.get(i));
+    return join(encodeEach(values));
+  }
+
+  /** The {@link #bytes} of each value that is not null. */
+  @Nullable Bytes[] encodeEach(List<? extends @Nullable Object> values) {
+    @Nullable Bytes[] each = new Bytes[values.size()];
+    for (int i = 0; i < each.length; i++) {
+      Object value = values.get(i);
+      each[i] = value == null ? null : bytes(i, value);
+    }
+    return each;
+  }
+
+  ByteWriter join(@Nullable Bytes[] values) {
+    ByteWriter out = new ByteWriter(16 * values.length);
+    for (int i = 0; i < values.length; i++) {
+      append(out, i, values[i]);
     }
     return out;
   }
 
   /** No encoded value is a prefix of another, so inverting the bytes reverses their order. */
-  private void append(ByteWriter out, int position, @Nullable Object value) {
+  private void append(ByteWriter out, int position, @Nullable Bytes value) {
     Index.KeyPart key = keys.get().get(position);
     if (value == null) {
       out.u8(key.areNullsFirst() ? NULL_FIRST : NULL_LAST);
     } else if (key.isDescending()) {
-      out.u8(VALUE).raw(invert(bytes(position, value)));
+      out.u8(VALUE).raw(invert(value));
     } else {
-      out.u8(VALUE).raw(bytes(position, value));
+      out.u8(VALUE).raw(value);
     }
   }
 

@@ -4,15 +4,18 @@ import static dev.isochrone.model.key.ScanDirection.ASCENDING;
 
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Comparators;
+import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.sql.error.SqlException;
@@ -21,6 +24,7 @@ import dev.isochrone.sql.store.EncodedWrite;
 import dev.isochrone.sql.store.StoreTransaction.Write;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +47,9 @@ public final class PrivateRows {
    * A pass holds a block of each run. Runs of one size are merged before their blocks exceed this.
    */
   private static final int PASS_BYTES_MAX = 4 << 20;
+
+  /** Each group costs a seek in all runs. */
+  private static final int GROUPS_MAX = 256;
 
   private final Scratch scratch;
   private final SegmentFiles files;
@@ -139,6 +146,33 @@ public final class PrivateRows {
       sorted.append(cells.next().withSlot(partitionKeyColumns, scratch.nextSequence()));
     }
     return () -> Iterators.transform(sorted.allCells(), Cell::withoutSlot);
+  }
+
+  /**
+   * Orders the last write of each key by slot, without a copy. Empty if the rows have many
+   * partition keys; an index has only a few.
+   */
+  public Optional<Iterable<EncodedWrite>> groupBySlot(int partitionKeyColumns) {
+    List<Bytes> groups = new ArrayList<>();
+    for (Iterator<Cell> rest = newestCells(); rest.hasNext(); ) {
+      Bytes group = KeyTuple.prefix(rest.next().key(), partitionKeyColumns);
+      groups.add(group);
+      if (groups.size() > GROUPS_MAX) {
+        return Optional.empty();
+      }
+      rest = new Scan(endOf(group), endOf(Bytes.EMPTY), ASCENDING, lastWrite);
+    }
+    groups.sort(Comparator.comparingInt(group -> Slot.of(group).number()));
+    return Optional.of(
+        FluentIterable.from(groups)
+            .<Cell>transformAndConcat(
+                group -> () -> new Scan(group, endOf(group), ASCENDING, lastWrite))
+            .transform(Cell::encoded));
+  }
+
+  /** Above all keys that begin with these components. No component begins with this byte. */
+  private static Bytes endOf(Bytes components) {
+    return new ByteWriter().raw(components).u8(0xFF).toBytes();
   }
 
   /** The last write of each key, ascending. */

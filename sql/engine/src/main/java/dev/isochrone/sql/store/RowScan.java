@@ -17,8 +17,11 @@ import java.util.Optional;
  * @param ranges disjoint. Without an order, a range is cheap only within a partition key
  * @param order if it is empty, the rows have no useful order
  * @param filter for the indexes of a multi-master table, which each copy derives
+ * @param isToEnd whether the caller takes all rows. The store then reads ahead, in all homes at
+ *     once
  */
-public record RowScan(List<ScanRange> ranges, Optional<Order> order, Optional<IndexFilter> filter) {
+public record RowScan(
+    List<ScanRange> ranges, Optional<Order> order, Optional<IndexFilter> filter, boolean isToEnd) {
   public static final RowScan ALL = of(List.of(ScanRange.ALL));
 
   /**
@@ -40,14 +43,18 @@ public record RowScan(List<ScanRange> ranges, Optional<Order> order, Optional<In
   }
 
   public static RowScan of(List<ScanRange> ranges) {
-    return new RowScan(ranges, Optional.empty(), Optional.empty());
+    return new RowScan(ranges, Optional.empty(), Optional.empty(), /* isToEnd= */ false);
   }
 
   public static RowScan of(List<ScanRange> ranges, Order order) {
-    return new RowScan(ranges, Optional.of(order), Optional.empty());
+    return new RowScan(ranges, Optional.of(order), Optional.empty(), /* isToEnd= */ false);
   }
 
   public static RowScan of(IndexFilter filter) {
-    return new RowScan(ALL.ranges(), Optional.empty(), Optional.of(filter));
+    return new RowScan(ALL.ranges(), Optional.empty(), Optional.of(filter), /* isToEnd= */ false);
+  }
+
+  public RowScan toEnd() {
+    return new RowScan(ranges, order, filter, /* isToEnd= */ true);
   }
 }

@@ -271,7 +271,7 @@ public final class Verification {
   }
 
   private Iterator<Row> scan(TableSpec stored) {
-    return transaction.table(stored).scan(RowScan.ALL, Guard.NONE);
+    return transaction.table(stored).scan(RowScan.ALL.toEnd(), Guard.NONE);
   }
 
   /** Empty if a chunk is missing. */

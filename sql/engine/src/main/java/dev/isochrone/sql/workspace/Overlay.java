@@ -74,17 +74,21 @@ public record Overlay(PrivateRows rows, boolean isWhole) {
   /** What a commit must store, with the writes from before the table was closed. */
   Iterable<EncodedWrite> writes(
       TableSpec table, Supplier<List<Write>> earlier, Runnable checkCancelled) {
-    // The entries of an index begin with their few buckets, so they are grouped by slot already.
-    Iterable<EncodedWrite> own =
-        (rows.hasSpilled() && table.attributes().links().owner().isEmpty())
-            ? rows.sortBySlot(table.partitionKeyColumns(), checkCancelled)
-            : rows::encoded;
+    Iterable<EncodedWrite> own = rows.hasSpilled() ? bySlot(table, checkCancelled) : rows::encoded;
     if (isWhole) {
       return Iterables.filter(own, EncodedWrite::isPut);
     }
     Iterable<Write> kept =
         Iterables.filter(earlier.get(), write -> rows.find(write.key(), Scratch.NEWEST).isEmpty());
     return Iterables.concat(Iterables.transform(kept, EncodedWrite::of), own);
+  }
+
+  /** In the order of the stores, which then append the rows, and need not merge them. */
+  private Iterable<EncodedWrite> bySlot(TableSpec table, Runnable checkCancelled) {
+    int columns = table.partitionKeyColumns();
+    return table.attributes().links().owner().isEmpty()
+        ? rows.sortBySlot(columns, checkCancelled)
+        : rows.groupBySlot(columns).orElse(rows::encoded);
   }
 
   private static boolean isPut(Write write) {

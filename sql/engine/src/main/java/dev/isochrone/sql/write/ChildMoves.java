@@ -89,7 +89,7 @@ final class ChildMoves {
                 Guard unused = new ChildSearch(context, reference).begin(RowEdit.oldRows(batch));
               });
         } else if (context.workspace().nesting().canMoveRows()) {
-          ForeignKeys.closeChildrenOfMany(context.transaction(), reference, moves.size());
+          new ChildSearch(context, reference).closeIfLarge(moves, /* writesPerKey= */ 2);
           moves.forEachBatch(batch -> follow(reference, batch));
         } else {
           moves.forEachBatch(

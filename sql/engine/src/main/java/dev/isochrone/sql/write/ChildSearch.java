@@ -1,5 +1,6 @@
 package dev.isochrone.sql.write;
 
+import com.google.common.collect.Iterators;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.HomeKeys;
@@ -8,23 +9,85 @@ import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.transaction.SqlTransaction;
+import dev.isochrone.sql.transaction.UsedTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps other transactions from adding children to parents that this one has removed or moved. */
 record ChildSearch(Context context, Reference reference) {
+  /** The children of so many parents are too costly to validate, so their table is closed. */
+  static final int VALIDATED_PARENTS_MAX = 5_000;
+
+  /** Fewer parents are not worth a sample of both tables. */
+  private static final int ESTIMATED_PARENTS_MIN = 1_000;
+
+  /**
+   * Closes the children's table if the transaction would have to do that later. Then no child needs
+   * a lock, and the commit does not repeat the search.
+   *
+   * @param writesPerKey how many writes each key of a child causes: two in a move
+   */
+  void closeIfLarge(EditSpool parents, int writesPerKey) {
+    SqlTransaction transaction = context.transaction();
+    UsedTable children = transaction.table(reference.child().spec());
+    boolean hasClosedParents = transaction.table(reference.parent().spec()).isClosed();
+    if ((hasClosedParents && parents.size() > VALIDATED_PARENTS_MAX)
+        || (writesPerKey > 0 && haveTooManyChildren(parents, writesPerKey))) {
+      children.liftLimits();
+      transaction.statement().renew();
+    }
+  }
+
+  /** An estimate can be far too high, so only a count stops the writers of the table. */
+  private boolean haveTooManyChildren(EditSpool parents, int writesPerKey) {
+    UsedTable children = context.transaction().table(reference.child().spec());
+    if (parents.size() < ESTIMATED_PARENTS_MIN
+        || children.rowsLeft().isEmpty()
+        || !context.transaction().table(reference.parent().spec()).canUnlock()) {
+      return false;
+    }
+    long room = children.rowsLeft().getAsLong() / (writesPerKey * reference.child().keysPerRow());
+    long estimate =
+        parents.size()
+            * KnownParents.rowsOf(context, reference.child())
+            / Math.max(1, KnownParents.rowsOf(context, reference.parent()));
+    return 2 * estimate > room && countChildren(parents, room + 1) > room;
+  }
+
+  private long countChildren(EditSpool parents, long countMax) {
+    TableReader reader = new TableReader(context.transaction(), context);
+    AtomicLong count = new AtomicLong();
+    parents.forEachBatch(
+        batch -> {
+          if (count.get() < countMax) {
+            List<@Nullable Object[]> rows = RowEdit.oldRows(batch);
+            var found =
+                new ReferenceReader(reference).children(rows, reader, begin(rows, any -> false));
+            count.addAndGet(Iterators.advance(found, (int) (countMax - count.get())));
+          }
+        });
+    return count.get();
+  }
+
   /** Returns the guard with which reads find all children of these former parents. */
   Guard begin(List<@Nullable Object[]> parents) {
-    context.locks().lockTable(reference.child().spec(), LockMode.ROW_SHARE);
     TableReader reader = new TableReader(context.transaction(), context);
+    return begin(parents, guard -> isInForce() && hasMissedChildren(parents, reader, guard));
+  }
+
+  private Guard begin(List<@Nullable Object[]> parents, Predicate<Guard> failsCommit) {
+    context.locks().lockTable(reference.child().spec(), LockMode.ROW_SHARE);
     return context
         .transaction()
         .table(reference.parent().spec())
         .searchChildren(
             HomeKeys.replicas(reference.parent(), parents.stream().map(RowCodec::keyOf).toList()),
             reference.child().spec(),
-            guard -> isInForce() && hasMissedChildren(parents, reader, guard));
+            failsCommit);
   }
 
   /** Whether the commit would leave an orphan, or a child away from its parent. */

@@ -23,7 +23,6 @@ import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.transaction.PendingChecks;
-import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Casts;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayList;
@@ -49,9 +48,6 @@ final class ForeignKeys {
 
   /** Large, because each batch scans a child table that has no index. */
   static final int PARENT_BATCH_BYTES_MAX = 8 << 20;
-
-  /** The children of so many parents are too costly to validate, so their table is closed. */
-  private static final int VALIDATED_PARENTS_MAX = 5_000;
 
   /** Parents that were deleted, or else got other values, with the action of their key. */
   private record Removal(Reference reference, boolean isDeletion, Action action) {
@@ -314,7 +310,8 @@ final class ForeignKeys {
     }
     boolean acts = hasActions && !writer.triggers().ignores(reference.parent(), reference);
     Action action = acts ? removal.action() : Action.NO_ACTION;
-    closeChildrenOfMany(context.transaction(), reference, changes.size());
+    boolean writesChildren = action != Action.NO_ACTION && action != Action.RESTRICT;
+    new ChildSearch(context, reference).closeIfLarge(changes, writesChildren ? 1 : 0);
     PendingChecks.Check check = PendingChecks.Check.ofParents(reference);
     if (action == Action.NO_ACTION && writer.isDeferred(check)) {
       forParents(changes, parents -> writer.postpone(check, parents));
@@ -336,22 +333,14 @@ final class ForeignKeys {
     }
   }
 
-  /** Closes the child table if the search for the children of so many parents is too large. */
-  static void closeChildrenOfMany(SqlTransaction transaction, Reference reference, long parents) {
-    if (parents > VALIDATED_PARENTS_MAX
-        && transaction.table(reference.parent().spec()).isClosed()) {
-      transaction.table(reference.child().spec()).liftLimits();
-      transaction.statement().renew();
-    }
-  }
-
   /** Lets the commit fail if other residency domains have children. No action can reach those. */
   private void checkOtherDomains(Reference reference, EditSpool changes) {
     Table child = reference.child();
-    if (context.transaction().isBounded() || changes.size() > VALIDATED_PARENTS_MAX) {
+    if (context.transaction().isBounded() || changes.size() > ChildSearch.VALIDATED_PARENTS_MAX) {
       throw SqlException.notSupported(
           "removing keys of \"%s\" outside SQL, or more than %s at once, because \"%s\" refers to them from several residency domains"
-              .formatted(reference.parent().name(), VALIDATED_PARENTS_MAX, child.name()));
+              .formatted(
+                  reference.parent().name(), ChildSearch.VALIDATED_PARENTS_MAX, child.name()));
     }
     context.transaction().table(child.spec()).liftLimits();
     List<List<?>> keys = new ArrayList<>();

@@ -84,7 +84,7 @@ public final class KnownParents implements AutoCloseable {
     if (mayScan
         && context.store().canRead(parent.spec())
         && rowsOf(context, parent) <= ROWS_PER_LOOKUP * childrenExpected) {
-      for (Iterator<@Nullable Object[]> rows = reader.scan(parent, guard);
+      for (Iterator<@Nullable Object[]> rows = reader.scanToEnd(parent, guard);
           rows.hasNext() && !memory.isFull(); ) {
         add(rows.next(), reference.parentColumns());
       }

@@ -128,6 +128,19 @@ class PrivateRowsTest {
   }
 
   @Test
+  void groupBySlot_fewPartitionKeys_equalsTheSort() {
+    List<String> groups = List.of("", "a", "a\0", "a\0b", "ab", "b");
+    for (int n = 0; n < 3_000; n++) {
+      Key key = Key.of(groups.get(names.nextInt(groups.size())), names.nextInt(300));
+      rows.write(List.of(new Write(key, put(0, names.nextInt(50)).document())));
+    }
+
+    assertThat(rows.groupBySlot(1).orElseThrow())
+        .containsExactlyElementsOf(rows.sortBySlot(1, () -> {}));
+    assertThat(rows.groupBySlot(2)).isEmpty();
+  }
+
+  @Test
   void write_unreadRows_areFiledOnce_andTheirRepeatedKeyIsFound() {
     rows.write(IntStream.range(0, 1_000).mapToObj(n -> put(n * 7 % 1_000, 1_000)).toList());
     assertThat(rows.findRepeatedKey(() -> {})).isEmpty();

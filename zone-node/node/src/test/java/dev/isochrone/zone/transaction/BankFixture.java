@@ -6,13 +6,17 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Placement;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,6 +156,16 @@ abstract class BankFixture {
     List<Long> balances = done(get(reader, false, accounts));
     done(commit(reader));
     return balances;
+  }
+
+  PlacedKey place(String account) {
+    TableSpec table = banks.directory.table(TwoBanks.ACCOUNTS).orElseThrow();
+    Key key = new KeyForm.Text(account).in(table).toOptional().orElseThrow();
+    return new PlacedKey(
+        banks.directory,
+        table,
+        key,
+        Placement.place(banks.directory, table, key).toOptional().orElseThrow());
   }
 
   static Transaction.RowName name(String account) {

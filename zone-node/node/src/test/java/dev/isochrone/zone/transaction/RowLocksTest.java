@@ -4,16 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
-import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.WriteConcern;
-import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.placement.Placement;
 import dev.isochrone.server.WaitingThread;
 import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.transaction.coordinator.LockRequest;
@@ -21,7 +17,6 @@ import dev.isochrone.zone.transaction.coordinator.LockedRows;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.CallCodec;
-import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.time.Duration;
 import java.util.List;
@@ -221,15 +216,5 @@ class RowLocksTest extends BankFixture {
 
   private CompletableFuture<Outcome<Transaction.Committed>> tryCommit(Transaction transaction) {
     return transaction.tryCommit(WriteConcern.HOME, banks.deadline());
-  }
-
-  private PlacedKey place(String account) {
-    TableSpec table = banks.directory.table(TwoBanks.ACCOUNTS).orElseThrow();
-    Key key = new KeyForm.Text(account).in(table).toOptional().orElseThrow();
-    return new PlacedKey(
-        banks.directory,
-        table,
-        key,
-        Placement.place(banks.directory, table, key).toOptional().orElseThrow());
   }
 }

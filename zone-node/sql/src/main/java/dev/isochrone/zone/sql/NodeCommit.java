@@ -7,6 +7,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
@@ -124,7 +125,9 @@ final class NodeCommit implements StagedCommit {
   public void close(List<TableSpec> tables) {
     tables.forEach(table -> grants.close(stored(table)));
     tables.forEach(this::requireHomesPresent);
-    closed.repeat(() -> obstaclesAmong(tables), waiter, () -> steps().close(tables));
+    HlcTimestamp fencedAt =
+        closed.repeat(() -> obstaclesAmong(tables), waiter, () -> steps().close(tables));
+    closed.onFenced(steps().id(), fencedAt);
   }
 
   @Override

@@ -215,14 +215,21 @@ final class NodeStatement implements StoreStatement {
   }
 
   /** Reads rows that fit into one answer, without locks. */
-  Outcome<List<Transaction.Row>> get(TableSpec table, Transaction.View in, List<PlacedKey> keys) {
+  Outcome<List<Transaction.Row>> get(
+      TableSpec table, Transaction.View in, List<PlacedKey> keys, Guard guard) {
+    Optional<HlcTimestamp> closedAt =
+        guard == Guard.CLOSED ? owner.closed.closedAt(table) : Optional.empty();
     return awaitRead(
         table,
         in,
-        deadline ->
-            readsKeysOnly
-                ? transaction().locate(in, keys, deadline)
-                : transaction().get(in, keys, deadline));
+        deadline -> {
+          if (readsKeysOnly) {
+            return transaction().locate(in, keys, deadline);
+          }
+          return closedAt.isPresent()
+              ? transaction().staging().getClosed(in, keys, closedAt.get(), deadline)
+              : transaction().get(in, keys, deadline);
+        });
   }
 
   @Override

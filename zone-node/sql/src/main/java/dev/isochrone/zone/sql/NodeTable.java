@@ -116,7 +116,9 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
     List<ScanRange> ranges = scan.ranges();
     Order order = scan.order().orElse(null);
     if (order == null) {
-      return ranges.size() > 1 ? scanMany(ranges, guard) : scanInTurn(ranges, guard);
+      return (ranges.size() > 1 || (scan.isToEnd() && canScanAtOnce(guard)))
+          ? scanMany(ranges, guard)
+          : scanInTurn(ranges, guard);
     } else if (!FormatFeature.ORDERED_READS.isOn(owner.context.node().formatLevel())) {
       return Streams.stream(scanInTurn(ranges, guard)).sorted(order.comparator()).iterator();
     }
@@ -131,8 +133,7 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
           Iterators.transform(
               Lists.partition(ranges, RANGES_PER_SCAN_MAX).iterator(),
               some -> scanMany(some, guard)));
-    } else if ((guard == Guard.NONE || guard == Guard.CLOSED || guard == Guard.CHILDREN)
-        && canCompute()) {
+    } else if (canScanAtOnce(guard)) {
       return scanAtOnce(ranges, guard);
     }
     // Fragments see no writes of the transaction. An ordered scan does, and also takes many ranges.
@@ -152,6 +153,11 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
                 ranges, new Order(0, ScanDirection.ASCENDING, ROWS_PER_RANGE * ranges.size())),
             guard)
         : scanInTurn(ranges, guard);
+  }
+
+  private boolean canScanAtOnce(Guard guard) {
+    return (guard == Guard.NONE || guard == Guard.CLOSED || guard == Guard.CHILDREN)
+        && canCompute();
   }
 
   private Iterator<Row> scanInTurn(List<ScanRange> ranges, Guard guard) {

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.sql;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
@@ -8,6 +9,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.zone.transaction.protocol.Refusals;
@@ -31,9 +33,13 @@ final class TableWaits {
   /** The pause after a refusal that this node's directory does not explain. */
   private static final Duration RETRY = Duration.ofMillis(50);
 
+  /** A time after all writes to the tables that a commit has closed so far. */
+  private record Fence(String commit, HlcTimestamp at) {}
+
   private final StoreContext context;
   private final OwnerLocks locks;
   private Duration timeout = Duration.ZERO;
+  private Optional<Fence> lastFence = Optional.empty();
 
   TableWaits(StoreContext context, OwnerLocks locks) {
     this.context = context;
@@ -49,6 +55,21 @@ final class TableWaits {
     Bytes id =
         locks.id().write(new ByteWriter()).u64(context.node().random().getAsLong()).toBytes();
     return Base64.getUrlEncoder().withoutPadding().encodeToString(id.shared());
+  }
+
+  void onFenced(String commit, HlcTimestamp at) {
+    lastFence = Optional.of(new Fence(commit, at));
+  }
+
+  /** A time after all writes to a table, if the connection's last commit keeps it closed. */
+  Optional<HlcTimestamp> closedAt(TableSpec table) {
+    Optional<String> commit =
+        context
+            .directory()
+            .table(table.id())
+            .flatMap(now -> now.load().open())
+            .map(LoadState.Open::id);
+    return lastFence.filter(fence -> commit.equals(Optional.of(fence.commit()))).map(Fence::at);
   }
 
   /** The connection whose commit has closed or hidden a table. A load has none. */

@@ -85,7 +85,7 @@ final class TransactionalTable extends NodeTable {
   private List<Transaction.Row> rows(List<PlacedKey> keys, Guard guard) {
     NodeStatement statement = owner.statement();
     Transaction.View view = statement.view(table, guard);
-    return NodeLocks.inParts(keys, some -> statement.get(table, view, some)).stream()
+    return NodeLocks.inParts(keys, some -> statement.get(table, view, some, guard)).stream()
         .flatMap(List::stream)
         .toList();
   }

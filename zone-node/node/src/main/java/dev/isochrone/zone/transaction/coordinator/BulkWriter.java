@@ -168,14 +168,24 @@ public final class BulkWriter implements AutoCloseable {
 
   private void flush(int unansweredMax) throws RefusedException {
     if (chunk != null) {
-      TimeLimit deadline = calls.in(ATTEMPTS_MAX);
-      unanswered.add(all(chunk.toBlocks().stream().map(block -> deliver(block, deadline))));
+      unanswered.add(deliver(chunk));
       chunk = null;
     }
     while (unanswered.size() > unansweredMax) {
       Step.Ok unused = patience.await(unanswered.element().future()).orThrow();
       unanswered.remove();
     }
+  }
+
+  /** Another thread sorts and compresses the chunk, while the caller fills the next one. */
+  private Step<Step.Ok> deliver(RoutedRows rows) {
+    TimeLimit deadline = calls.in(ATTEMPTS_MAX);
+    return calls
+        .repeat(
+            Refusals::isTransient,
+            deadline,
+            () -> Step.on(node.spills(), () -> Step.done(rows.toBlocks())))
+        .then(blocks -> all(blocks.stream().map(block -> deliver(block, deadline))));
   }
 
   private Step<Step.Ok> deliver(Routed block, TimeLimit deadline) {

@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.SessionSequence;
@@ -100,6 +101,7 @@ record CommitPlan(
         partition ->
             shares.computeIfAbsent(
                 partition, any -> new Share(new ArrayList<>(), new ArrayList<>()));
+    Map<BufferedWrite, Bytes> spilled = writes.readSpilled();
     for (StoredKey key :
         Sets.union(writes.keys(), Sets.union(reads.rows().keySet(), reads.needed().keySet()))) {
       BufferedWrite write = writes.find(key, WriteBuffer.NEWEST);
@@ -112,7 +114,7 @@ record CommitPlan(
                   ? Mutation.check(key, reads.condition(key), Routes.routedBy(row))
                   : new Mutation(
                       key,
-                      writes.payloads().read(write),
+                      Optional.ofNullable(spilled.getOrDefault(write, write.payload)),
                       reads.condition(key),
                       Routes.routedBy(row),
                       write.target.writtenBy(),

@@ -138,6 +138,10 @@ public final class Coordinator {
     return new BulkWriter(this, commit, patience);
   }
 
+  Executor spills() {
+    return spills;
+  }
+
   Outcome<TransactionId> newId() {
     TickResult tick = clock.tick();
     return tick instanceof TickResult.Stalled stalled

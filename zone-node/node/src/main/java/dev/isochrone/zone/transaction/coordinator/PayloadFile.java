@@ -7,7 +7,11 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Step;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * file. Any thread may close it at any time.
  */
 final class PayloadFile {
+  private static final int WINDOW_BYTES = 64 << 10;
+
   private final TemporaryFile.Factory files;
   private final Executor disk;
 
@@ -39,6 +45,35 @@ final class PayloadFile {
   /** Empty for a deletion. It blocks if the write is spilled. */
   Optional<Bytes> read(BufferedWrite write) throws RefusedException {
     return write.isSpilled() ? Optional.of(readSpilled(write)) : Optional.ofNullable(write.payload);
+  }
+
+  /** Reads the spilled ones among these writes in one pass over the file. It blocks. */
+  Map<BufferedWrite, Bytes> readAll(Collection<BufferedWrite> writes) throws RefusedException {
+    return isUsed
+        ? readInOrder(
+            writes.stream()
+                .filter(BufferedWrite::isSpilled)
+                .sorted(Comparator.comparingLong(each -> each.position))
+                .toList())
+        : Map.of();
+  }
+
+  private synchronized Map<BufferedWrite, Bytes> readInOrder(List<BufferedWrite> writes)
+      throws RefusedException {
+    Map<BufferedWrite, Bytes> payloads = new IdentityHashMap<>();
+    Bytes window = Bytes.EMPTY;
+    long start = 0;
+    for (BufferedWrite write : writes) {
+      if (write.position + write.payloadBytes() > start + window.length()) {
+        requireOpen();
+        start = write.position;
+        int length = (int) Math.min(WINDOW_BYTES, requireNonNull(file).size() - start);
+        window = file.read(start, Math.max(length, write.payloadBytes()));
+      }
+      int from = (int) (write.position - start);
+      payloads.put(write, window.slice(from, from + write.payloadBytes()));
+    }
+    return payloads;
   }
 
   private synchronized Bytes readSpilled(BufferedWrite write) throws RefusedException {

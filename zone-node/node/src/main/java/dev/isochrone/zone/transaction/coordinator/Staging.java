@@ -1,6 +1,7 @@
 package dev.isochrone.zone.transaction.coordinator;
 
 import com.google.common.collect.Iterables;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
@@ -8,13 +9,16 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import dev.isochrone.zone.transaction.protocol.Calls;
+import dev.isochrone.zone.transaction.protocol.OwnReplicas;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,8 +36,11 @@ public final class Staging {
   private final Statements statements;
   private final RoundTrips trips;
   private final Calls calls;
+  private final OwnReplicas ownReplicas;
 
-  Staging(Transaction transaction, Statements statements, RoundTrips trips) {
+  Staging(
+      Transaction transaction, Statements statements, RoundTrips trips, OwnReplicas ownReplicas) {
+    this.ownReplicas = ownReplicas;
     this.transaction = transaction;
     this.statements = statements;
     this.trips = trips;
@@ -43,6 +50,26 @@ public final class Staging {
   /** The present of closed tables, with the transaction's writes. Its reads count for no limit. */
   public Transaction.View closedView() {
     return new Transaction.View(statements.with(Reads.untracked(calls, trips)));
+  }
+
+  /**
+   * Reads rows in the {@link #closedView}, from this node's copies if it can. Blocks on the disk.
+   *
+   * @param closedAt a time after all writes to their table
+   */
+  public CompletableFuture<Outcome<List<Transaction.Row>>> getClosed(
+      Transaction.View view, List<PlacedKey> keys, HlcTimestamp closedAt, TimeLimit deadline) {
+    List<KeyedRow> copies = ownReplicas.getCopies(keys, closedAt).orElse(null);
+    if (copies == null) {
+      return transaction.get(view, keys, deadline);
+    }
+    Map<StoredKey, StoredRow> found = new HashMap<>();
+    copies.forEach(each -> found.put(each.key(), each.row()));
+    return transaction.statement(
+        () -> {
+          view.statements.admit(keys);
+          return view.statements.rows(keys, found);
+        });
   }
 
   /** The last write of each row of a table. */

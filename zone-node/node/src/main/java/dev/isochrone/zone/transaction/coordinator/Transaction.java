@@ -717,7 +717,7 @@ public final class Transaction {
   }
 
   public Staging staging() {
-    return new Staging(this, statements, trips);
+    return new Staging(this, statements, trips, node.ownReplicas());
   }
 
   Reads reads() {

@@ -94,6 +94,11 @@ final class WriteBuffer {
     return payloads;
   }
 
+  /** The payloads of the last writes that are not on the heap. It blocks if there are any. */
+  Map<BufferedWrite, Bytes> readSpilled() throws RefusedException {
+    return payloads.readAll(newest.values());
+  }
+
   /** The keys from which updates may have moved rows away. */
   Set<StoredKey> formerKeys() {
     return formerKeys;

@@ -14,9 +14,11 @@ import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.scan.RowCursor;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Confirmed;
 import dev.isochrone.zone.transaction.protocol.OwnReplicas;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import java.time.Duration;
@@ -114,6 +116,15 @@ public final class DirectReads implements OwnReplicas {
                     new RowCursor(source, keys, scan.direction(), key -> true), scan));
           }
         });
+  }
+
+  @Override
+  public Optional<List<KeyedRow>> getCopies(List<PlacedKey> keys, HlcTimestamp upTo) {
+    try {
+      return new OwnCopies(reads, upTo).get(keys);
+    } catch (RefusedException | StoreException e) {
+      return Optional.empty();
+    }
   }
 
   @FunctionalInterface

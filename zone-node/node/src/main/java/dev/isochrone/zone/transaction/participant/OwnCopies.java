@@ -1,0 +1,64 @@
+package dev.isochrone.zone.transaction.participant;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Layout;
+import dev.isochrone.zone.partition.DroppedTable;
+import dev.isochrone.zone.partition.OwnSlots;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.routing.Moments;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads the newest versions of rows from this node's replicas, also if their homes are far away.
+ * For a table that has been closed since {@code upTo}, these are the versions that its homes have.
+ * Blocks on the disk.
+ */
+record OwnCopies(SnapshotReads reads, HlcTimestamp upTo) {
+  /** Empty if a replica is missing or behind, or if rows of the table may have changed homes. */
+  Optional<List<KeyedRow>> get(List<PlacedKey> keys) throws RefusedException {
+    Routes routes = reads.homes().routes();
+    Region here = reads.homes().gateway().localRegion();
+    TableSpec table = routes.table(keys.get(0).table().id());
+    if (routes.hasMoves(table.id()) || !routes.directory().holdsDomain(table, here)) {
+      return Optional.empty();
+    }
+    Layout layout = routes.region(here).layout();
+    Set<Region> homes = new HashSet<>();
+    ListMultimap<Integer, StoredKey> byPartition = ArrayListMultimap.create();
+    for (PlacedKey key : keys) {
+      homes.add(key.place().home().region());
+      byPartition.put(layout.owner(key.place().slot()).id(), key.stored());
+    }
+    var wanted = Moments.Rows.in(routes.directory(), table, homes);
+    List<KeyedRow> found = new ArrayList<>();
+    for (int partition : byPartition.keySet()) {
+      PartitionReplica replica = reads.replicas().findReadable(partition).orElse(null);
+      if (replica == null || !hasAllVersions(replica, wanted, byPartition.get(partition))) {
+        return Optional.empty();
+      }
+      found.addAll(reads.rows(replica, byPartition.get(partition), any -> HlcTimestamp.MAX));
+    }
+    return Optional.of(found);
+  }
+
+  /** The slots come first, so that the safe time covers them. */
+  private boolean hasAllVersions(
+      PartitionReplica replica, Moments.Rows rows, List<StoredKey> keys) {
+    return keys.stream().allMatch(key -> OwnSlots.checkCopied(replica, key).isEmpty())
+        && DroppedTable.check(replica.metadata(), rows.table().id()).isEmpty()
+        && !upTo.isAfter(reads.homes().gateway().moments().span(rows, replica).safe());
+  }
+}
