@@ -8,6 +8,7 @@ import dev.isochrone.hlc.HybridClock;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.feed.FeedOrder;
@@ -25,7 +26,9 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.AnswerHeader;
+import dev.isochrone.model.row.Cause;
 import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
@@ -390,6 +393,9 @@ public record Feeds(
     } else if (rows.table().attributes().links().isInternal()
         && RecordCodec.isErasure(change.after().record())) {
       return Optional.empty();
+    } else if (rows.table().attributes().links().kind() == Links.Kind.INDEX
+        && deletesNothing(change)) {
+      return Optional.empty();
     }
     return Optional.of(
         new RowChange(
@@ -404,6 +410,18 @@ public record Feeds(
                 .regionName(change.origin())
                 .orElseThrow(ReplicaFeed.UNSETTLED::asException),
             after.siblings()));
+  }
+
+  /**
+   * Whether a transaction has deleted an entry that it wrote itself. No version of a row has the
+   * values in that key, so no erasure finds them. An heir's deletion is different: a consumer may
+   * have got the lost entry from another region.
+   */
+  private static boolean deletesNothing(StoredChange change) throws FormatException {
+    Bytes after = change.after().record();
+    return RecordCodec.isTombstone(after)
+        && change.before().stream().allMatch(row -> RecordCodec.isTombstone(row.record()))
+        && RecordCodec.decode(change.key(), after).cause().cause() != Cause.RE_HOME;
   }
 
   private static Optional<Document> newestDocument(LocalRowReader.RowContent row) {
