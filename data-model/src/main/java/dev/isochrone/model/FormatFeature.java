@@ -212,7 +212,10 @@ public enum FormatFeature {
   OUTBOX_BLOCKS(5),
 
   /** A row of a patch's hidden table can hold many changes. */
-  PACKED_PATCHES(5);
+  PACKED_PATCHES(5),
+
+  /** An erasure asks leaders only for the ranges that concern its rows. */
+  NARROW_ERASURES(5);
 
   private final int level;
 

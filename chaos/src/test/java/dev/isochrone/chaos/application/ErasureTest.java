@@ -5,11 +5,16 @@ import static dev.isochrone.chaos.application.Cluster.US;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import dev.isochrone.api.internal.v1.EraseDeletedRequest;
+import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.Backups;
 import dev.isochrone.client.Feed;
 import dev.isochrone.client.SubjectAdmin;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
@@ -22,12 +27,19 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
+import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.server.encryption.WrappingKeys;
+import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.wire.grpc.Address;
+import dev.isochrone.wire.grpc.ChannelConfig;
+import dev.isochrone.wire.grpc.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -46,6 +58,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ErasureTest {
+  private static final String TABLES =
+      """
+      CREATE TABLE customers (id serial PRIMARY KEY, email text UNIQUE, friend int REFERENCES customers);
+      CREATE TABLE orders (id serial PRIMARY KEY, customer int NOT NULL REFERENCES customers, note text);
+      CREATE TABLE lines (id serial PRIMARY KEY, of_order int NOT NULL REFERENCES orders, item text);
+      CREATE INDEX ON lines USING gin (to_tsvector('simple', item));
+      CREATE INDEX ON lines (item)""";
+  private static final String FOREIGN_KEY_INDEXES =
+      "CREATE INDEX ON orders (customer); CREATE INDEX ON lines (of_order)";
   private static final String VALUES =
       "SELECT email FROM customers UNION ALL SELECT left(note, 9) FROM orders UNION ALL SELECT item FROM lines ORDER BY 1";
   private static final List<String> OTHERS = List.of("bob", "bob-line", "bob-order");
@@ -71,12 +92,7 @@ class ErasureTest {
     sql.run(
         "CREATE SCHEMA " + schema,
         "SET search_path = " + schema,
-        """
-        CREATE TABLE customers (id serial PRIMARY KEY, email text UNIQUE, friend int REFERENCES customers);
-        CREATE TABLE orders (id serial PRIMARY KEY, customer int NOT NULL REFERENCES customers, note text);
-        CREATE TABLE lines (id serial PRIMARY KEY, of_order int NOT NULL REFERENCES orders, item text);
-        CREATE INDEX ON lines USING gin (to_tsvector('simple', item));
-        CREATE INDEX ON lines (item)""");
+        TABLES + ";" + FOREIGN_KEY_INDEXES);
   }
 
   @AfterEach
@@ -127,6 +143,110 @@ class ErasureTest {
     assertThat(feedsWithSecrets(start)).isEmpty();
     sql.run("INSERT INTO lines VALUES (9, 2, 'bob-line')");
     Cluster.patiently().until(() -> sql.rows("SELECT count FROM items"), List.of("2")::equals);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void erase_amongManyCustomers_examinesOnlyItsOwnRows(boolean isSpread) throws Exception {
+    sql.run(
+        "DROP TABLE customers, orders, lines",
+        "BEGIN",
+        TABLES,
+        FOREIGN_KEY_INDEXES,
+        "CREATE TABLE profiles (id int PRIMARY KEY, customer int NOT NULL UNIQUE REFERENCES customers)",
+        "CREATE TABLE tags (customer int REFERENCES customers, tag text, PRIMARY KEY (customer, tag))",
+        "INSERT INTO customers SELECT n, 'c' || n FROM generate_series(10, 1009) n",
+        "INSERT INTO orders SELECT n, n, 'o' FROM generate_series(10, 1009) n",
+        "INSERT INTO lines SELECT n, n, 'l' FROM generate_series(10, 1009) n",
+        "INSERT INTO profiles SELECT n, n FROM generate_series(10, 1009) n",
+        "INSERT INTO tags SELECT n, 't' FROM generate_series(10, 1009) n",
+        "COMMIT");
+    if (isSpread) {
+      spread();
+    }
+    HlcTimestamp start = Cluster.now();
+    fill();
+    sql.run("INSERT INTO profiles VALUES (1, 1)", "INSERT INTO tags VALUES (1, 'secret')");
+    HlcTimestamp before = Cluster.now();
+    sql.run(
+        "UPDATE customers SET email = 'secret2' WHERE id = 1",
+        "BEGIN; UPDATE lines SET item = 'secret2' WHERE id = 1; UPDATE lines SET item = 'secret3' WHERE id = 1; COMMIT",
+        "DELETE FROM lines WHERE id = 3; DELETE FROM orders WHERE id = 3",
+        "DELETE FROM profiles WHERE id = 1; INSERT INTO profiles VALUES (3, 1)");
+    if (isSpread) {
+      sql.run("UPDATE customers SET sql_home = 'us-east' WHERE id = 1 OR id > 800");
+    }
+
+    assertThat(examinedByErasure()).isBetween(10L, 100L);
+
+    assertThat(asOf(before, "SELECT * FROM (" + VALUES + ") v WHERE email ~ 'secret|bob'"))
+        .isEqualTo(OTHERS);
+    assertThat(asOf(before, "SELECT id FROM profiles WHERE id < 10")).isEmpty();
+    assertThat(asOf(before, "SELECT tag FROM tags WHERE customer = 1")).isEmpty();
+    assertThat(feedsWithSecrets(start)).isEmpty();
+  }
+
+  @Test
+  void erase_indexIsYoungerThanADeletion_scansTheChildren() throws Exception {
+    sql.run("DROP INDEX orders_customer_idx, lines_of_order_idx");
+    fill();
+    HlcTimestamp before = Cluster.now();
+    sql.run("DELETE FROM lines WHERE id = 3; DELETE FROM orders WHERE id = 3", FOREIGN_KEY_INDEXES);
+
+    sql.run("SELECT erase('customers', 1)");
+
+    assertThat(asOf(before, VALUES)).isEqualTo(OTHERS);
+  }
+
+  /** Each change leaves an entry that the row's known versions don't show. */
+  @ParameterizedTest
+  @ValueSource(strings = {"large value", "many versions", "lost history"})
+  void erase_versionsDoNotShowAllEntries_scansTheIndex(String reason) throws Exception {
+    sql.run("CREATE INDEX ON orders (left(note, 9))");
+    HlcTimestamp start = Cluster.now();
+    fill();
+    String update = "UPDATE orders SET note = %s WHERE id = 1";
+    switch (reason) {
+      case "large value" -> sql.run(update.formatted("repeat('secret', 200000)"));
+      case "many versions" -> {
+        for (int i = 0; i < 100; i++) {
+          sql.run(update.formatted("repeat('secret" + i + "', 2000)"));
+        }
+      }
+      default -> {
+        sql.run(update.formatted("'secret2'"));
+        loseHistory("orders");
+      }
+    }
+
+    sql.run("SELECT erase('customers', 1)");
+
+    assertThat(feedsWithSecrets(start, Set.of(Links.Kind.INDEX))).isEmpty();
+  }
+
+  @Test
+  @Tag("full")
+  void erase_versionFailsAnExpression_scansTheIndex() throws Exception {
+    fill();
+    sql.run(
+        "UPDATE orders SET note = '1'", "CREATE INDEX ON orders (('secret' || note::int::text))");
+    HlcTimestamp start = Cluster.now();
+
+    sql.run("SELECT erase('customers', 1)");
+
+    assertThat(feedsWithSecrets(start)).isEmpty();
+  }
+
+  @Test
+  void erase_attemptHasErasedOnlyTheEntries_findsTheirRows() throws Exception {
+    fill();
+    HlcTimestamp before = Cluster.now();
+    sql.run("DELETE FROM lines WHERE id = 3");
+    eraseEntriesDeletedSince(before);
+
+    sql.run("SELECT erase('customers', 1)");
+
+    assertThat(asOf(before, VALUES)).isEqualTo(OTHERS);
   }
 
   @Test
@@ -426,6 +546,7 @@ class ErasureTest {
   void erase_childThatAFailoverLost_removesItsConflictRecords() throws Exception {
     fill();
     sql.run(
+        "INSERT INTO lines SELECT n, 2, 'other' FROM generate_series(10, 209) n",
         "SET isochrone.write_concern = 'all'",
         "UPDATE lines SET item = item",
         "RESET isochrone.write_concern");
@@ -450,7 +571,8 @@ class ErasureTest {
     sql = operator.cluster.connectSql(EU);
     assertThat(run("conflicts list %s.lines -o json").output()).contains("secret");
 
-    run("erase %s.customers 1 --yes").requireDone();
+    sql.run("SET search_path = " + schema);
+    assertThat(examinedByErasure()).as("rows of the scans").isGreaterThan(200);
     assertThat(run("conflicts list %s.lines -o json").output())
         .contains("bob-line")
         .doesNotContain("secret");
@@ -547,35 +669,84 @@ class ErasureTest {
     }
   }
 
-  /** Reads the feeds of the three tables and their indexes, with chunks. */
+  /** How many rows and entries the leaders read to find the deleted ones of customer 1. */
+  private long examinedByErasure() throws SQLException {
+    long before = operator.cluster.sum("isochrone_erasures_examined_rows");
+    sql.run("SELECT erase('customers', 1)");
+    return operator.cluster.sum("isochrone_erasures_examined_rows") - before;
+  }
+
+  /** Drops the history of a table in its home, as a full disk would. Its indexes keep theirs. */
+  private void loseHistory(String table) throws Exception {
+    Directory directory = operator.client(EU).refreshDirectory();
+    int id = directory.table(new TableName(schema, table)).orElseThrow().id();
+    var node = operator.cluster.servers().node(operator.cluster.node(EU).id()).orElseThrow();
+    for (var partition : directory.region(EU).orElseThrow().layout().partitions()) {
+      node.replica(partition.id()).orElseThrow().store().history().purge(id);
+    }
+  }
+
+  /** Does what an attempt does before it erases the rows. */
+  private void eraseEntriesDeletedSince(HlcTimestamp since) throws Exception {
+    var changes = readFeeds(since, Set.of(Links.Kind.INDEX));
+    assertThat(changes.entries()).isNotEmpty();
+    try (var channels = Channels.open(ChannelConfig.DEFAULT, Ticker.system(), Optional.empty())) {
+      var leader =
+          new ControllerClient(channels, List.of(Address.of(operator.cluster.node(EU).internal())));
+      for (var change : changes.entries()) {
+        var request =
+            EraseDeletedRequest.newBuilder()
+                .setTableId(change.getKey().id())
+                .addKey(ProtoBytes.toProto(KeyTuple.encode(change.getValue().key())));
+        var unused =
+            leader
+                .callAny(ErasureStepsGrpc.getEraseDeletedMethod(), request.build())
+                .join()
+                .orThrow();
+      }
+    }
+  }
+
   private Set<TableName> feedsWithSecrets(HlcTimestamp since) throws Exception {
+    return feedsWithSecrets(since, Set.of(Links.Kind.TABLE, Links.Kind.INDEX));
+  }
+
+  private Set<TableName> feedsWithSecrets(HlcTimestamp since, Set<Links.Kind> kinds)
+      throws Exception {
     Set<TableName> found = new HashSet<>();
+    for (var each : readFeeds(since, kinds).entries()) {
+      RowChange change = each.getValue();
+      Bytes bytes =
+          new ByteWriter()
+              .raw(KeyTuple.encode(change.key()))
+              .raw(DocumentCodec.encode(change.after().or(change::before).orElse(Document.EMPTY)))
+              .toBytes();
+      if (new String(bytes.shared(), StandardCharsets.ISO_8859_1).contains("secret")) {
+        found.add(each.getKey().name());
+      }
+    }
+    return found;
+  }
+
+  /** Reads the feeds of the three tables or their indexes, with chunks. */
+  private ListMultimap<TableSpec, RowChange> readFeeds(HlcTimestamp since, Set<Links.Kind> kinds)
+      throws Exception {
+    ListMultimap<TableSpec, RowChange> changes = ArrayListMultimap.create();
     Backups backups = operator.client(US).backups();
     var catalog = backups.catalog();
     HlcTimestamp end = Cluster.now();
     for (TableSpec table : catalog.directory().sqlTables().inUse().toList()) {
       if (table.visibleName().toString().matches(schema + ".(customers|orders|lines)")
-          && table.attributes().links().kind() != Links.Kind.SEQUENCE) {
+          && kinds.contains(table.attributes().links().kind())) {
         Feed feed = backups.feed(table.name(), FeedScope.ALL, FeedStart.after(since));
         FeedPage page;
         do {
           page = feed.poll();
-          for (RowChange change : page.changes()) {
-            Bytes bytes =
-                new ByteWriter()
-                    .raw(KeyTuple.encode(change.key()))
-                    .raw(
-                        DocumentCodec.encode(
-                            change.after().or(change::before).orElse(Document.EMPTY)))
-                    .toBytes();
-            if (new String(bytes.shared(), StandardCharsets.ISO_8859_1).contains("secret")) {
-              found.add(table.name());
-            }
-          }
+          changes.putAll(table, page.changes());
         } while (!page.upTo().isAfter(end));
       }
     }
-    return found;
+    return changes;
   }
 
   private Cluster.Result run(String command) {

@@ -82,6 +82,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /** Creates the features of a node, and takes them through the steps of {@link NodeFeature}. */
@@ -153,7 +154,8 @@ final class NodeFeatures {
             new HistoryFeature(gateway, replicas, historyReads, requestIds, views),
             feeds,
             new ErasureFeature(node, eraser),
-            new DeletedRowsFeature(node, new DeletedRows(eraser, localNode.sealer())),
+            new DeletedRowsFeature(
+                node, new DeletedRows(eraser, localNode.sealer(), new LongAdder())),
             new MembershipFeature(node, security.audit()),
             new ClusterService(
                 view, new LoadSamples(view, node.stats(), sql::requests), requestIds),

@@ -1,17 +1,16 @@
 package dev.isochrone.zone.transaction.participant;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.collect.Maps;
+import com.google.common.collect.Iterators;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
-import dev.isochrone.model.document.Document;
-import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.Outcome;
@@ -20,7 +19,6 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.WriteConcern;
-import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.scan.ResumeToken;
 import dev.isochrone.model.scan.ScanRange;
@@ -30,15 +28,14 @@ import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.placement.SlotRange;
 import dev.isochrone.zone.erasure.RowEraser;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
-import dev.isochrone.zone.partition.rows.PartitionRows;
 import dev.isochrone.zone.routing.Answers;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.routing.Moments;
 import dev.isochrone.zone.routing.RowSealer;
-import dev.isochrone.zone.scan.Scan;
 import dev.isochrone.zone.scan.ScanSegment;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -46,27 +43,28 @@ import dev.isochrone.zone.transaction.protocol.HomesVersion;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lists and erases deleted rows of transactional tables at their leader: docs/adr/0167. A row
  * counts as deleted, too, if it has only conflict records. Thread-safe; never blocks.
+ *
+ * @param examinedRows counts the stored rows that lists read
  */
-public record DeletedRows(RowEraser eraser, RowSealer sealer) {
+public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examinedRows) {
   /** These bound how long a page holds its thread, and the size of its message. */
   private static final int READ_BYTES_MAX = 16 << 20;
 
@@ -83,23 +81,25 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
   /**
    * What to list.
    *
+   * @param parts if there are any, only these are read. They are disjoint, and each lies within one
+   *     partition key of this home
    * @param upTo the list has the deletions up to this time
    * @param homes no rows may have moved since then
    * @param versionsMax how many of a row's last versions to return
+   * @param wantsPast whether to list living and erased rows too, and to return all former versions
    */
   public record Query(
       int tableId,
       ScanRange range,
+      List<ScanRange> parts,
       HlcTimestamp upTo,
       HomesVersion homes,
       int versionsMax,
+      boolean wantsPast,
       Set<String> fields) {}
 
-  /**
-   * Has the encoded fields of each row's versions, as far as history and conflict records know
-   * them.
-   */
-  public record Page(Map<StoredKey, Set<Bytes>> rows, Optional<ResumeToken> next) {}
+  /** The listed rows with their versions, as far as history and conflict records know them. */
+  public record Page(Map<StoredKey, FormerVersions.OfRow> rows, Optional<ResumeToken> next) {}
 
   /** Lists the next rows of this home whose content may still be read. */
   public CompletableFuture<Outcome<Page>> list(
@@ -121,6 +121,8 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
     final Query query;
     final TableSpec table;
     final RangeLocation place;
+    final List<StoredKeyRange> parts = new ArrayList<>();
+    final NavigableSet<Slot> slotsOfParts = new TreeSet<>();
     final ScanSegment segment;
     final PartitionEntry partition;
     final PartitionReplica leader;
@@ -133,9 +135,44 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
           RangePlacement.place(routes.directory(), table, query.range, gateway.localRegion())
               .orThrow();
       Layout layout = routes.region(gateway.localRegion()).layout();
-      segment = ScanSegment.first(layout, place, resume);
+      for (ScanRange part : query.parts) {
+        addPart(part);
+      }
+      parts.sort(Comparator.comparing(StoredKeyRange::from));
+      segment =
+          ScanSegment.first(
+              layout, place, resume.or(() -> slotsOfParts.stream().findFirst().map(this::tokenAt)));
       partition = layout.partition(segment.partition());
       leader = eraser.leaderOf(partition);
+    }
+
+    void addPart(ScanRange part) throws RefusedException {
+      RangeLocation location = RangePlacement.place(routes.directory(), table, part).orThrow();
+      RangeLocation.PartitionKey key =
+          location
+              .partitionKey()
+              .filter(own -> own.home().region().equals(gateway.localRegion()))
+              .orElseThrow(MOVING::asException);
+      parts.add(location.keys());
+      slotsOfParts.add(key.slot());
+    }
+
+    ResumeToken tokenAt(Slot slot) {
+      return new ResumeToken(table.id(), query.range, slot);
+    }
+
+    /** What to read in this segment, ascending. */
+    List<StoredKeyRange> ranges() {
+      return parts.isEmpty()
+          ? List.of(segment.keys())
+          : parts.stream().map(segment.keys()::intersect).filter(keys -> !keys.isEmpty()).toList();
+    }
+
+    Optional<ResumeToken> nextSegment() {
+      return segment
+          .next()
+          .map(slot -> parts.isEmpty() ? slot : slotsOfParts.ceiling(slot))
+          .map(this::tokenAt);
     }
 
     Moments.Span span() {
@@ -153,10 +190,14 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
       }
       try (StoreSnapshot snapshot = leader.store().snapshot()) {
         eraser.requireAllRows(routes.directory(), table, partition, leader, snapshot.metadata());
-        Set<StoredKey> withConflicts =
-            leader.store().conflicts().keys(segment.keys(), PAGE_ROWS_MAX);
+        List<StoredKeyRange> ranges = ranges();
+        Set<StoredKey> withConflicts = new HashSet<>();
+        ranges.forEach(
+            range -> withConflicts.addAll(leader.store().conflicts().keys(range, PAGE_ROWS_MAX)));
         NavigableSet<StoredKey> keys = new TreeSet<>(withConflicts);
-        Optional<StoredKey> last = addDeleted(snapshot.rows(segment.keys()), keys);
+        Optional<StoredKey> last =
+            addListed(
+                Iterators.concat(Iterators.transform(ranges.iterator(), snapshot::rows)), keys);
         List<StoredKey> examined =
             last.map(end -> keys.headSet(end, true)).orElse(keys).stream()
                 .limit(PAGE_ROWS_MAX)
@@ -169,12 +210,16 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
     }
 
     /** Returns the last key that it has read, unless it has read all. */
-    Optional<StoredKey> addDeleted(Iterator<KeyedRow> rows, Set<StoredKey> keys) {
+    Optional<StoredKey> addListed(Iterator<KeyedRow> rows, Set<StoredKey> keys) {
       long windowStart = query.upTo.millis() - table.attributes().history().toMillis();
       long bytes = 0;
       while (rows.hasNext()) {
         KeyedRow row = rows.next();
         Bytes record = row.row().record();
+        examinedRows.increment();
+        if (query.wantsPast) {
+          keys.add(row.key());
+        }
         if (RecordCodec.isErasure(record)) {
           if (lastErasure == null || row.row().stampedAt().isAfter(lastErasure.row().stampedAt())) {
             lastErasure = row;
@@ -192,7 +237,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
     }
 
     /**
-     * Lists the examined rows that are deleted, and have this home.
+     * Lists the examined rows that the query wants, and that have this home.
      *
      * @param withConflicts has each examined key with a conflict record
      * @param last the end of the examined keys; empty if they reach the end of the segment
@@ -204,75 +249,29 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
         if (!key.isChunk()
             && place.contains(key)
             && routes.locate(key).home().region().equals(gateway.localRegion())
-            && isDeleted(leader, key)) {
+            && (query.wantsPast || isDeleted(leader, key))) {
           own.add(key);
         }
       }
-      var former = formerVersions(own);
-      Map<StoredKey, Set<Bytes>> rows = new LinkedHashMap<>();
+      FormerVersions reader = new FormerVersions(leader, sealer, table, query.fields);
+      Map<StoredKey, FormerVersions.OfRow> former =
+          query.wantsPast ? reader.all(own, eraser.clock()) : reader.last(own, query.versionsMax);
+      Map<StoredKey, FormerVersions.OfRow> rows = new LinkedHashMap<>();
       long bytes = 0;
       for (StoredKey key : own) {
-        Set<Bytes> documents = new HashSet<>();
-        for (var fields : former.getOrDefault(key, new TreeMap<>()).values()) {
-          fields.orThrow().ifPresent(documents::add);
-        }
+        FormerVersions.OfRow row = requireNonNull(former.get(key));
         if (withConflicts.contains(key)) {
-          for (ConflictRecord lost : PartitionRows.conflicts(leader.store(), key)) {
-            fieldsOf(key, RecordCodec.encode(key, lost.loser()))
-                .orThrow()
-                .ifPresent(documents::add);
-          }
+          reader.addLost(key, row);
         }
-        rows.put(key, documents);
-        bytes += key.bytes().length() + documents.stream().mapToInt(Bytes::length).sum();
+        rows.put(key, row);
+        bytes += key.bytes().length() + row.bytes();
         if (bytes >= PAGE_BYTES_MAX) {
           return new Page(rows, Optional.of(new ResumeToken(table.id(), query.range, key)));
         }
       }
       return new Page(
           rows,
-          last.map(key -> new ResumeToken(table.id(), query.range, key))
-              .or(
-                  () ->
-                      segment.next().map(slot -> new ResumeToken(table.id(), query.range, slot))));
-    }
-
-    /** Keeps only the wanted fields, because rows can be large. */
-    Map<StoredKey, NavigableMap<Version, Outcome<Optional<Bytes>>>> formerVersions(
-        Set<StoredKey> keys) throws RefusedException {
-      Map<StoredKey, NavigableMap<Version, Outcome<Optional<Bytes>>>> all = new HashMap<>();
-      leader
-          .store()
-          .history()
-          .forEachFormer(
-              table.id(),
-              query.versionsMax == 0 ? Set.of() : keys,
-              (key, old) -> {
-                var versions = all.computeIfAbsent(key, any -> new TreeMap<>());
-                if (!RecordCodec.isTombstone(old.record())) {
-                  versions.put(old.version(), fieldsOf(key, old.record()));
-                }
-                if (versions.size() > query.versionsMax) {
-                  versions.pollFirstEntry();
-                }
-              });
-      return all;
-    }
-
-    Outcome<Optional<Bytes>> fieldsOf(StoredKey key, Bytes record) {
-      try {
-        Document whole = sealer.document(key, RecordCodec.decode(key, record)).orElse(null);
-        return Outcome.done(
-            whole == null
-                ? Optional.empty()
-                : Optional.of(
-                    DocumentCodec.encode(
-                        new Document(Maps.filterKeys(whole.fields(), query.fields::contains)))));
-      } catch (RefusedException e) {
-        return Outcome.refused(e.refusal());
-      } catch (FormatException e) {
-        return Outcome.refused(Scan.corrupt());
-      }
+          last.map(key -> new ResumeToken(table.id(), query.range, key)).or(this::nextSegment));
     }
 
     /** An attempt that failed may have left erasures that other regions still lack. */
@@ -354,6 +353,34 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer) {
       }
     }
     return count;
+  }
+
+  /**
+   * Those of these tables that have conflict records in a partition. It names all of them if the
+   * partition has other slots than the caller thinks.
+   */
+  public CompletableFuture<Outcome<List<Integer>>> findConflicts(
+      List<Integer> tableIds, Slot first, int slots) throws RefusedException {
+    Routes routes = new Routes(eraser.gateway().directory());
+    PartitionEntry partition = routes.region(eraser.gateway().localRegion()).layout().owner(first);
+    if (partition.slots().stream().mapToInt(SlotRange::size).sum() != slots) {
+      return completedFuture(Outcome.done(tableIds));
+    }
+    PartitionReplica leader = eraser.leaderOf(partition);
+    return eraser
+        .threads()
+        .run(
+            () -> {
+              List<Integer> found = new ArrayList<>();
+              for (int id : tableIds) {
+                eraser.requireAllRows(
+                    routes.directory(), routes.table(id), partition, leader, leader.metadata());
+                if (!leader.store().conflicts().list(id, Optional.empty(), 1).isEmpty()) {
+                  found.add(id);
+                }
+              }
+              return found;
+            });
   }
 
   private static boolean isDeleted(PartitionReplica leader, StoredKey key) {

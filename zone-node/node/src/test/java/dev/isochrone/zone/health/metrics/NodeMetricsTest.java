@@ -51,7 +51,7 @@ class NodeMetricsTest {
   private static final Path TABLE = Path.of("../../docs/metrics.md");
   private static final Pattern DOCUMENTED =
       Pattern.compile(
-          "^\\| `(isochrone_(?!controller_|certificate_|confirmations|crl_|connections|audit_|backup_|expired_|feed_|history_|sql_|store_|transactions_)[a-z_]+)` \\| ([a-z]+) \\|",
+          "^\\| `(isochrone_(?!controller_|certificate_|confirmations|crl_|connections|audit_|backup_|erasures_|expired_|feed_|history_|sql_|store_|transactions_)[a-z_]+)` \\| ([a-z]+) \\|",
           Pattern.MULTILINE);
   private static final Pattern EXPORTED =
       Pattern.compile("^# TYPE (\\S+) (\\S+)$", Pattern.MULTILINE);

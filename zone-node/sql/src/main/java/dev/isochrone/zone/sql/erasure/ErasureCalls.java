@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * What one erasure needs of the cluster beyond transactions, within this node's residency domain.
@@ -32,14 +33,40 @@ public interface ErasureCalls {
   void markDropped(TableSpec table);
 
   /**
-   * The deleted rows of a range that are not erased, lazily. Each comes with some fields of its
-   * last versions and of its lost ones, as far as they are known.
+   * A stored row with some fields of its former and lost versions, as far as they are known.
+   *
+   * @param isComplete whether it has each version that was replaced within the window of history;
+   *     only {@link #listPast} tells
    */
-  Iterator<Map.Entry<Key, List<Document>>> listDeleted(
-      TableSpec table, ScanRange range, int versionsMax, Collection<String> fields);
+  record Listed(Key key, List<Document> versions, boolean isComplete) {}
 
-  /** Erases these rows, except for those that exist. */
-  void eraseDeleted(TableSpec table, Collection<Key> keys);
+  /**
+   * The deleted rows of disjoint ranges that are not erased, lazily, with their last versions. Only
+   * a range within one partition key may have bounds, and only with {@code NARROW_ERASURES}.
+   */
+  Iterator<Listed> listDeleted(
+      TableSpec table, Collection<ScanRange> ranges, int versionsMax, Collection<String> fields);
+
+  /**
+   * The same for all rows, also living and erased ones, with all their former versions. It needs
+   * {@code NARROW_ERASURES}.
+   */
+  Iterator<Listed> listPast(
+      TableSpec table, Collection<ScanRange> ranges, Collection<String> fields);
+
+  /** The ids of those tables that may have conflict records. It needs {@code NARROW_ERASURES}. */
+  Set<Integer> findConflicts(List<TableSpec> tables);
+
+  /** When the last failover has ended; MIN if there was none. */
+  HlcTimestamp lastFailover();
+
+  /**
+   * When a region last lost writes and the others kept parts of its transactions; MIN if none has.
+   */
+  HlcTimestamp lastTornTransactions();
+
+  /** Erases these rows of several tables, except for those that exist. */
+  void eraseDeleted(Map<TableSpec, ? extends Collection<Key>> rows);
 
   /** Erases rows of a table that is not transactional, and returns their number. */
   long erasePrefix(TableSpec table, Key prefix);

@@ -12,6 +12,7 @@ import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -71,6 +72,11 @@ public record NamedRows(Table table, Optional<Key> prefix, Predicate<@Nullable O
   /** The part of a stored key that a row keeps when it moves. */
   public static Key identity(Table table, Key stored) {
     return table.locality().isPresent() ? HomeKeys.withoutHome(stored) : stored;
+  }
+
+  /** The keys under which rows with these identities can be stored. */
+  static List<Key> storedKeys(Table table, Collection<Key> rows) {
+    return rows.stream().flatMap(row -> HomeKeys.underEach(table.homes(), row).stream()).toList();
   }
 
   List<ScanRange> ranges(List<String> homes) {

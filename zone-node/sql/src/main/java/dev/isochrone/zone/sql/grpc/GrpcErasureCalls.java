@@ -1,16 +1,11 @@
 package dev.isochrone.zone.sql.grpc;
 
-import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.graph.Traverser;
-import com.google.protobuf.ByteString;
 import dev.isochrone.api.internal.v1.CreateTableRequest;
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
-import dev.isochrone.api.internal.v1.EraseDeletedRequest;
 import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
-import dev.isochrone.api.internal.v1.ListDeletedAnswer;
 import dev.isochrone.api.internal.v1.ListDeletedRequest;
 import dev.isochrone.api.internal.v1.TableAnswer;
 import dev.isochrone.api.v1.EraseAnswer;
@@ -20,18 +15,12 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.backup.BackupTables;
 import dev.isochrone.model.backup.ErasureScope;
-import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
-import dev.isochrone.model.document.DocumentCodec;
 import dev.isochrone.model.key.Key;
-import dev.isochrone.model.key.KeyTuple;
-import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
-import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.KeyForm;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteAnswer;
@@ -39,19 +28,16 @@ import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.Ancestry;
+import dev.isochrone.model.table.Cut;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.ViewState;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.NodeEntry;
-import dev.isochrone.placement.Placement;
-import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Border;
-import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.ScanWire;
 import dev.isochrone.wire.cluster.TableWire;
-import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.home.ScopePaths;
 import dev.isochrone.zone.erasure.grpc.ErasureFeature;
 import dev.isochrone.zone.feature.NodeParts;
@@ -62,29 +48,17 @@ import dev.isochrone.zone.sql.erasure.ErasureCalls;
 import dev.isochrone.zone.transaction.protocol.HomesVersion;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** The calls of one erasure. They fail if rows have moved since it began. Not thread-safe. */
 final class GrpcErasureCalls implements ErasureCalls {
-  /**
-   * A page of deleted rows may have to read the table's whole history. Pings find a silent node
-   * sooner, and a node bounds its own waits.
-   */
-  private static final Duration ATTEMPT_MAX = Duration.ofMinutes(5);
-
   private static final Duration ATTEMPTS_MAX = Duration.ofSeconds(30);
   private static final int RECORDS_IN_FLIGHT_MAX = 500;
 
@@ -93,9 +67,8 @@ final class GrpcErasureCalls implements ErasureCalls {
   private final Waiter waiter;
   private final HomesVersion homes;
 
-  /** Chooses the node of a region. It moves on after each refusal, and so finds the leader. */
-  private final AtomicInteger turn = new AtomicInteger();
-
+  private final ErasureLeaders leaders;
+  private final DeletedRowsClient deleted;
   private HlcTimestamp lastErased = HlcTimestamp.MIN;
 
   GrpcErasureCalls(StoreContext context, Waiter waiter) {
@@ -103,6 +76,8 @@ final class GrpcErasureCalls implements ErasureCalls {
     this.node = context.node();
     this.waiter = waiter;
     this.homes = new Routes(directory()).homes();
+    this.leaders = new ErasureLeaders(context, waiter);
+    this.deleted = new DeletedRowsClient(context, leaders);
   }
 
   @Override
@@ -125,7 +100,7 @@ final class GrpcErasureCalls implements ErasureCalls {
     boolean isInOneDomain =
         prefix.parts().size() >= table.partitionKeyColumns()
             || new ScopePaths(directory(), table).findDomains(prefix).size() == 1;
-    if (!isInOneDomain || homesOf(table, ScanRange.of(prefix)).isEmpty()) {
+    if (!isInOneDomain || leaders.homesOf(table, ScanRange.of(prefix)).isEmpty()) {
       throw SqlState.INSUFFICIENT_PRIVILEGE.error(
           "these rows of %s can be in another residency domain; give their whole partition key, and erase them in a region of their domain",
           table.label());
@@ -162,72 +137,53 @@ final class GrpcErasureCalls implements ErasureCalls {
   }
 
   @Override
-  public Iterator<Map.Entry<Key, List<Document>>> listDeleted(
-      TableSpec table, ScanRange range, int versionsMax, Collection<String> fields) {
-    var request =
-        ListDeletedRequest.newBuilder()
-            .setTableId(table.id())
-            .setPrefix(ProtoBytes.toProto(range.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY)))
-            .setHlc(now().packed())
-            .setHomeVersion(homes.homeVersion())
-            .setRemovals(homes.removals())
-            .setVersionsMax(versionsMax)
-            .addAllField(fields);
-    Deque<Region> regions = new ArrayDeque<>(homesOf(table, range));
-    return Iterators.concat(
-        new Iterator<Iterator<Map.Entry<Key, List<Document>>>>() {
-          @Override
-          public boolean hasNext() {
-            return !regions.isEmpty();
-          }
-
-          @Override
-          public Iterator<Map.Entry<Key, List<Document>>> next() {
-            ListDeletedAnswer page =
-                ask(regions.element(), ErasureStepsGrpc.getListDeletedMethod(), request.build());
-            request.setResumeToken(page.getNext());
-            if (page.getNext().isEmpty()) {
-              regions.remove();
-            }
-            return Iterators.transform(page.getRowList().iterator(), GrpcErasureCalls::decode);
-          }
-        });
-  }
-
-  private static Map.Entry<Key, List<Document>> decode(ListDeletedAnswer.Row row) {
-    try {
-      List<Document> documents = new ArrayList<>();
-      for (ByteString each : row.getDocumentList()) {
-        documents.add(DocumentCodec.fromVerifiedRecord(ProtoBytes.fromProto(each)));
-      }
-      return Map.entry(KeyTuple.decode(ProtoBytes.fromProto(row.getKey())), documents);
-    } catch (FormatException e) {
-      throw SqlState.DATA_CORRUPTED.error("a deleted row is damaged; run 'isochrone verify'");
-    }
+  public Iterator<Listed> listDeleted(
+      TableSpec table, Collection<ScanRange> ranges, int versionsMax, Collection<String> fields) {
+    return deleted.list(table, ranges, query(fields).setVersionsMax(versionsMax));
   }
 
   @Override
-  public void eraseDeleted(TableSpec table, Collection<Key> keys) {
-    Routes routes = new Routes(directory());
-    try {
-      NavigableSet<StoredKey> stored = new TreeSet<>();
-      for (Key key : keys) {
-        stored.add(
-            Placement.place(routes.directory(), routes.table(table.id()), key).orThrow().key());
-      }
-      for (Routes.Batch batch : routes.batches(stored)) {
-        Region home = routes.locate(batch.keys().get(0)).home().region();
-        for (int done = 0; done < batch.keys().size(); ) {
-          var request = EraseDeletedRequest.newBuilder().setTableId(table.id());
-          batch.keys().stream()
-              .skip(done)
-              .forEach(key -> request.addKey(ProtoBytes.toProto(key.tuple())));
-          done += ask(home, ErasureStepsGrpc.getEraseDeletedMethod(), request.build()).getKeys();
-        }
-      }
-    } catch (RefusedException e) {
-      throw SqlErrors.of(e.refusal());
-    }
+  public Iterator<Listed> listPast(
+      TableSpec table, Collection<ScanRange> ranges, Collection<String> fields) {
+    return deleted.list(table, ranges, query(fields).setWantsPast(true));
+  }
+
+  private ListDeletedRequest.Builder query(Collection<String> fields) {
+    return ListDeletedRequest.newBuilder()
+        .setHlc(now().packed())
+        .setHomeVersion(homes.homeVersion())
+        .setRemovals(homes.removals())
+        .addAllField(fields);
+  }
+
+  @Override
+  public Set<Integer> findConflicts(List<TableSpec> tables) {
+    return deleted.findConflicts(tables);
+  }
+
+  @Override
+  public HlcTimestamp lastFailover() {
+    return lastEnd(cut -> true);
+  }
+
+  @Override
+  public HlcTimestamp lastTornTransactions() {
+    return directory().departures().stream()
+        .map(Departure::sharedUpTo)
+        .filter(HlcTimestamp.MAX::isAfter)
+        .reduce(lastEnd(cut -> cut.at().equals(Optional.of(HlcTimestamp.MAX))), HlcTimestamp::max);
+  }
+
+  private HlcTimestamp lastEnd(Predicate<Cut> isWanted) {
+    return directory().overrides().versions().cuts().stream()
+        .filter(isWanted)
+        .map(cut -> cut.endedAt().orElse(HlcTimestamp.MAX))
+        .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+  }
+
+  @Override
+  public void eraseDeleted(Map<TableSpec, ? extends Collection<Key>> rows) {
+    deleted.erase(rows);
   }
 
   @Override
@@ -237,7 +193,7 @@ final class GrpcErasureCalls implements ErasureCalls {
             .setTable(table.name().toString())
             .setTableId(table.id())
             .setPrefix(ScanWire.components(prefix));
-    List<Region> regions = homesOf(table, ScanRange.of(prefix));
+    List<Region> regions = leaders.homesOf(table, ScanRange.of(prefix));
     if (regions.isEmpty()) {
       throw SqlState.INSUFFICIENT_PRIVILEGE.error(
           "no home of this residency domain can have these rows; erase them in their own");
@@ -247,7 +203,8 @@ final class GrpcErasureCalls implements ErasureCalls {
     for (Region home :
         table.placement().locality().isHomed() ? regions : Iterables.concat(regions, regions)) {
       do {
-        EraseAnswer answer = ask(home, ErasureStepsGrpc.getErasePrefixMethod(), request.build());
+        EraseAnswer answer =
+            leaders.ask(home, ErasureStepsGrpc.getErasePrefixMethod(), request.build());
         if (mayHaveMoved(table, answer.getHomeVersion())) {
           throw SqlState.SERIALIZATION_FAILURE.error("rows may have moved; erase again");
         }
@@ -342,35 +299,6 @@ final class GrpcErasureCalls implements ErasureCalls {
   @Override
   public HlcTimestamp now() {
     return node.clock().now().max(lastErased);
-  }
-
-  private List<Region> homesOf(TableSpec table, ScanRange range) {
-    return context.homes(table, range).stream()
-        .filter(home -> directory().mayHold(table, home, node.config().region()))
-        .toList();
-  }
-
-  private <Q, A> A ask(Region region, MethodDescriptor<Q, A> method, Q request) {
-    List<NodeEntry> nodes = List.copyOf(new Routes(directory()).region(region).nodes().values());
-    // The time for repetitions begins at the first refusal, which can come after minutes.
-    Supplier<TimeLimit> repetitions =
-        Suppliers.memoize(() -> TimeLimit.in(ATTEMPTS_MAX, node.ticker()));
-    return SqlErrors.valueOf(
-        waiter.repeat(
-            TimeLimit.in(ATTEMPT_MAX.plus(ATTEMPTS_MAX), node.ticker()),
-            refusal -> {
-              int leader =
-                  Iterables.indexOf(
-                      nodes, each -> refusal.endpoint().equals(Optional.of(each.client())));
-              turn.set(leader < 0 ? turn.get() + 1 : leader);
-              return refusal.kind() != RefusalKind.NEVER && !repetitions.get().isExpired();
-            },
-            deadline ->
-                new ControllerClient(
-                        node.channels(),
-                        List.of(Address.of(nodes.get(turn.get() % nodes.size()).internal())),
-                        ATTEMPT_MAX)
-                    .callAny(method, request)));
   }
 
   private Directory directory() {

@@ -1,0 +1,122 @@
+package dev.isochrone.zone.sql.erasure;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Chunks;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.sql.read.Lookup;
+import dev.isochrone.sql.read.LookupRanges;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.write.ReferenceReader;
+import dev.isochrone.zone.sql.erasure.ErasureCalls.Listed;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds deleted rows that are not erased, lazily. It returns their last and lost versions, with the
+ * columns of unique indexes and foreign keys.
+ */
+record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
+  private static final List<ScanRange> ALL = List.of(ScanRange.ALL);
+  private static final int ENTRIES_PER_STEP = 10_000;
+
+  Iterator<@Nullable Object[]> in(Table table, Collection<ScanRange> ranges) {
+    return Iterators.concat(
+        Iterators.transform(
+            cascade.calls().listDeleted(table.spec(), ranges, 1, fieldsOf(table)),
+            row -> decode(table, row).iterator()));
+  }
+
+  /** At least the children of these parents, which have no null in the key's columns. */
+  Iterator<@Nullable Object[]> childrenOf(Reference reference, List<@Nullable Object[]> parents) {
+    Index index =
+        new ReferenceReader(reference).childIndex().filter(trust::showsDeletedRows).orElse(null);
+    if (index == null) {
+      return in(reference.child(), ALL);
+    }
+    List<ScanRange> ranges = LookupRanges.of(lookup(reference, index, parents));
+    return (index.isKey() || ranges.equals(ALL))
+        ? in(reference.child(), ranges)
+        : byEntries(index, ranges);
+  }
+
+  private static Lookup lookup(Reference reference, Index index, List<@Nullable Object[]> parents) {
+    List<Integer> ofChild = reference.childColumns();
+    List<Integer> ofParent =
+        index.columns().stream()
+            .takeWhile(ofChild::contains)
+            .map(at -> reference.parentColumns().get(ofChild.indexOf(at)))
+            .toList();
+    return Lookup.of(
+        index,
+        parents.stream()
+            .map(row -> ofParent.stream().<Object>map(at -> requireNonNull(row[at])).toList())
+            .distinct()
+            .toList());
+  }
+
+  /**
+   * It takes erased entries too, because a failed attempt may have left their rows. It takes living
+   * ones, because a unique entry may have gone to another row. If the former rows of such an entry
+   * are not all known, a scan follows.
+   */
+  private Iterator<@Nullable Object[]> byEntries(Index index, List<ScanRange> ranges) {
+    List<String> fields = index.isUnique() ? List.of(EntryCodec.ROW_FIELD) : List.of();
+    AtomicBoolean needsScan = new AtomicBoolean();
+    Iterator<List<ScanRange>> named =
+        Iterators.transform(
+            Iterators.partition(
+                cascade.calls().listPast(index.entries().spec(), ranges, fields), ENTRIES_PER_STEP),
+            entries -> {
+              needsScan.compareAndSet(false, !entries.stream().allMatch(Listed::isComplete));
+              return entries.stream()
+                  .flatMap(entry -> rowsOf(entry).stream())
+                  .distinct()
+                  .map(ScanRange::of)
+                  .toList();
+            });
+    Iterator<List<ScanRange>> scan =
+        Iterators.filter(Iterators.singletonIterator(ALL), any -> needsScan.get());
+    return Iterators.concat(
+        Iterators.transform(Iterators.concat(named, scan), some -> in(index.table(), some)));
+  }
+
+  /** The stored keys of the rows that have had an entry. */
+  static List<Key> rowsOf(Listed entry) {
+    return Lists.transform(
+        EntryCodec.isUnique(entry.key()) ? entry.versions() : List.of(Document.EMPTY),
+        version -> EntryCodec.rowOf(new Row(entry.key(), version)));
+  }
+
+  private Set<String> fieldsOf(Table table) {
+    return Stream.concat(
+            table.allIndexes().stream().filter(Index::isUnique).map(Index::inputs),
+            cascade.reach().schema().referencesFrom(table).stream().map(Reference::childColumns))
+        .flatMap(List::stream)
+        .map(at -> table.columns().get(at).field())
+        .collect(Collectors.toSet());
+  }
+
+  /** A row without known versions has nulls outside its key. */
+  private static List<@Nullable Object[]> decode(Table table, Listed row) {
+    return row.versions().isEmpty()
+        ? Collections.singletonList(table.codec().decodeKey(row.key()))
+        : Lists.transform(
+            row.versions(), each -> table.codec().decode(row.key(), Chunks.withNulls(each)));
+  }
+}

@@ -1,0 +1,189 @@
+package dev.isochrone.zone.sql.erasure;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.SetMultimap;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.key.Chunks;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.schema.EntryCodec;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.write.IndexWriter;
+import dev.isochrone.zone.sql.erasure.ErasureCalls.Listed;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Erases the deleted index entries of a batch of rows. It computes their keys from all versions of
+ * the rows, and scans each index for which that might miss one. Used once.
+ */
+final class EntrySweep {
+  private static final int ENTRIES_PER_STEP = 10_000;
+
+  /** How many former versions of a unique entry are searched for its rows. */
+  private static final int HOLDERS_MAX = 256;
+
+  private final Cascade cascade;
+  private final ErasureCalls calls;
+  private final Table table;
+  private final ListMultimap<Key, @Nullable Object[]> batch;
+  private final List<Index> indexes;
+
+  /** The indexes that need no scan so far. */
+  private final Set<Index> computable;
+
+  /** The entries that are computed, and not yet erased. */
+  private final SetMultimap<Index, ScanRange> computed = HashMultimap.create();
+
+  /** The batch has the last versions of the rows, by their identities. */
+  EntrySweep(
+      Cascade cascade, IndexTrust trust, Table table, ListMultimap<Key, @Nullable Object[]> batch) {
+    this.cascade = cascade;
+    this.calls = cascade.calls();
+    this.table = table;
+    this.batch = batch;
+    this.indexes = table.allIndexes().stream().filter(Index::hasEntries).toList();
+    // A column without a field is the whole document, which leaders don't return.
+    this.computable =
+        indexes.stream()
+            .filter(index -> !fieldsOf(index).contains("") && trust.followsFromVersions(index))
+            .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  void run() {
+    for (Index index : indexes) {
+      Index claims = index.claims().orElse(index);
+      if (IndexWriter.mayLeaveBehind(claims)) {
+        Iterables.partition(batch.values(), Sweep.KEYS_PER_TRANSACTION)
+            .forEach(some -> deleteClaims(claims, some));
+      }
+    }
+    if (!computable.isEmpty()) {
+      computeAndErase();
+    }
+    indexes.stream().filter(index -> !computable.contains(index)).forEach(this::scanAndErase);
+  }
+
+  /** Deletes the claims that deletions have left behind. */
+  private void deleteClaims(Index claims, List<@Nullable Object[]> rows) {
+    TableSpec spec = claims.entries().spec();
+    List<Row> entries = rows.stream().flatMap(row -> claims.entry(row).stream()).toList();
+    cascade.transact(
+        (context, transaction) -> {
+          var holders =
+              transaction
+                  .table(claims.spec())
+                  .get(Lists.transform(entries, EntryCodec::rowOf), Guard.LOCK);
+          var present = transaction.table(spec).get(Lists.transform(entries, Row::key), Guard.LOCK);
+          for (int i = 0; i < entries.size(); i++) {
+            if (holders.get(i).isEmpty()
+                && present.get(i).equals(Optional.of(entries.get(i).document()))) {
+              transaction.table(spec).delete(entries.get(i).key());
+            }
+          }
+          transaction.commit();
+        });
+  }
+
+  private void computeAndErase() {
+    List<ScanRange> rows =
+        Lists.transform(NamedRows.storedKeys(table, batch.keySet()), ScanRange::of);
+    Set<String> fields =
+        computable.stream().flatMap(index -> fieldsOf(index).stream()).collect(Collectors.toSet());
+    fields.add(table.spec().key().get(0).name()); // Without a field, leaders read no versions.
+    for (var past = calls.listPast(table.spec(), rows, fields); past.hasNext(); ) {
+      Listed row = past.next();
+      for (Document version : row.versions()) {
+        computable.removeIf(index -> !addEntries(index, row.key(), version));
+      }
+      if (!row.isComplete()) {
+        computable.clear();
+        return;
+      } else if (computed.size() >= ENTRIES_PER_STEP) {
+        eraseComputed();
+      }
+    }
+    eraseComputed();
+  }
+
+  /** Returns false if the version has a large value for the index, or fails its expression. */
+  private boolean addEntries(Index index, Key key, Document version) {
+    if (Chunks.references(version).stream()
+        .anyMatch(large -> fieldsOf(index).contains(large.field()))) {
+      return false;
+    }
+    try {
+      @Nullable Object[] row = table.codec().decode(key, Chunks.withNulls(version));
+      index.withClaims().stream()
+          .flatMap(each -> each.allEntries(row, cascade.checkCancelled()))
+          .map(Row::key)
+          .filter(KeyValues::fits)
+          .forEach(entry -> computed.put(index, ScanRange.of(entry)));
+      return true;
+    } catch (SqlException e) {
+      cascade.checkCancelled().run();
+      return false;
+    }
+  }
+
+  private List<String> fieldsOf(Index index) {
+    return Lists.transform(index.inputs(), at -> table.columns().get(at).field());
+  }
+
+  /** Erases in all indexes at once, because each erasure waits for all regions. */
+  private void eraseComputed() {
+    Map<TableSpec, List<Key>> own = new HashMap<>();
+    for (Index index : computed.keySet()) {
+      own.put(index.entries().spec(), Lists.newArrayList(listOwn(index, computed.get(index))));
+    }
+    calls.eraseDeleted(own);
+    computed.clear();
+  }
+
+  private void scanAndErase(Index index) {
+    Iterators.partition(listOwn(index, List.of(ScanRange.ALL)), ENTRIES_PER_STEP)
+        .forEachRemaining(keys -> calls.eraseDeleted(Map.of(index.entries().spec(), keys)));
+  }
+
+  private Iterator<Key> listOwn(Index index, Collection<ScanRange> ranges) {
+    var deleted =
+        calls.listDeleted(
+            index.entries().spec(),
+            ranges,
+            index.isUnique() ? HOLDERS_MAX : 0,
+            List.of(EntryCodec.ROW_FIELD));
+    return Iterators.transform(Iterators.filter(deleted, this::isOnlyOfBatch), Listed::key);
+  }
+
+  /** Whether only erased rows have had an entry. Otherwise reads of the past still need it. */
+  private boolean isOnlyOfBatch(Listed entry) {
+    List<Key> others = new ArrayList<>(DeletedRowSearch.rowsOf(entry));
+    if (!others.removeIf(holder -> batch.containsKey(NamedRows.identity(table, holder)))) {
+      return false;
+    } else if (!others.isEmpty()) {
+      cascade.transact(
+          (context, transaction) ->
+              others.retainAll(transaction.table(table.spec()).lockUnerased(others)));
+    }
+    return others.isEmpty();
+  }
+}

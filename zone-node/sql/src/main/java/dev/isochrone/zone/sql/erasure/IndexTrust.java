@@ -1,0 +1,76 @@
+package dev.isochrone.zone.sql.erasure;
+
+import com.google.common.base.Suppliers;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.ObjectDefinition;
+import dev.isochrone.zone.transaction.participant.FormerVersions;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Decides whether the past of an index matches the past of its table, so that an erasure can find
+ * each by the other: docs/adr/0210. In doubt it says no, and the erasure scans.
+ */
+final class IndexTrust {
+  private final ErasureCalls calls;
+  private final boolean isOn;
+  private final Supplier<Set<Integer>> withConflicts;
+
+  IndexTrust(Cascade cascade) {
+    this.calls = cascade.calls();
+    this.isOn = cascade.store().isOn(FormatFeature.NARROW_ERASURES);
+    this.withConflicts =
+        Suppliers.memoize(
+            () ->
+                cascade
+                    .calls()
+                    .findConflicts(
+                        cascade.reach().erased().stream()
+                            .flatMap(table -> table.specs().stream())
+                            .toList()));
+  }
+
+  /** Whether each row whose deletion is still readable has left an entry in the index. */
+  boolean showsDeletedRows(Index index) {
+    if (index.isKey()) {
+      return isOn;
+    } else if (!index.hasEntries()) {
+      return false;
+    }
+    HlcTimestamp now = calls.now();
+    HlcTimestamp start = FormerVersions.windowStart(index.spec(), now);
+    return filledAt(index).filter(at -> !at.isAfter(start)).isPresent()
+        && !FormerVersions.windowStart(index.entries().spec(), now).isAfter(start)
+        && isUndisturbed(index, start);
+  }
+
+  /** Whether each readable deletion of an entry has replaced a readable version of its row. */
+  boolean followsFromVersions(Index index) {
+    HlcTimestamp now = calls.now();
+    HlcTimestamp start = FormerVersions.windowStart(index.entries().spec(), now);
+    return !FormerVersions.windowStart(index.spec(), now).isAfter(start)
+        && isUndisturbed(index, start);
+  }
+
+  /**
+   * A failover can revert an entry whose row has never arrived, and conflict records outlast the
+   * window. Torn transactions leave wrong entries, which a repair can delete at any later time.
+   */
+  private boolean isUndisturbed(Index index, HlcTimestamp start) {
+    TableSpec entries = index.entries().spec();
+    HlcTimestamp builtAt = filledAt(index).orElse(HlcTimestamp.MIN).max(entries.load().loadedAt());
+    return isOn
+        && !calls.lastFailover().isAfter(start)
+        && !calls.lastTornTransactions().isAfter(builtAt)
+        && !withConflicts.get().contains(index.spec().id())
+        && !withConflicts.get().contains(entries.id());
+  }
+
+  private static Optional<HlcTimestamp> filledAt(Index index) {
+    return ObjectDefinition.Entries.fillOf(index.entries().spec());
+  }
+}

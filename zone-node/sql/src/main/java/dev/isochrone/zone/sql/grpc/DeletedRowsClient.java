@@ -1,0 +1,191 @@
+package dev.isochrone.zone.sql.grpc;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import dev.isochrone.api.internal.v1.EraseDeletedRequest;
+import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
+import dev.isochrone.api.internal.v1.FindConflictsRequest;
+import dev.isochrone.api.internal.v1.ListDeletedAnswer;
+import dev.isochrone.api.internal.v1.ListDeletedRequest;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.document.DocumentCodec;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.PartitionEntry;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.placement.SlotRange;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.wire.ProtoBytes;
+import dev.isochrone.zone.sql.SqlErrors;
+import dev.isochrone.zone.sql.StoreContext;
+import dev.isochrone.zone.sql.erasure.ErasureCalls.Listed;
+import dev.isochrone.zone.sql.grpc.ErasureLeaders.Request;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Divides the calls for deleted rows among the partitions that have them. Not thread-safe. */
+record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
+  /** A range has three keys. */
+  private static final int RANGES_PER_CALL = Routes.KEYS_PER_CALL / 3;
+
+  private record Partition(Region region, int id) {}
+
+  /** Lists rows lazily. The query lacks only the table and the ranges. */
+  Iterator<Listed> list(
+      TableSpec table, Collection<ScanRange> ranges, ListDeletedRequest.Builder query) {
+    var pages =
+        leaders.askAll(
+            ErasureStepsGrpc.getListDeletedMethod(),
+            divide(table, ranges, query.setTableId(table.id()).build()),
+            (request, page) ->
+                Optional.of(page.getNext())
+                    .filter(next -> !next.isEmpty())
+                    .map(next -> request.toBuilder().setResumeToken(next).build()));
+    return Iterators.concat(
+        Iterators.transform(
+            pages,
+            page -> Iterators.transform(page.getRowList().iterator(), DeletedRowsClient::decode)));
+  }
+
+  /** The ranges within partition keys share the calls to their partition. */
+  private List<Request<ListDeletedRequest>> divide(
+      TableSpec table, Collection<ScanRange> ranges, ListDeletedRequest query) {
+    Routes routes = routes();
+    boolean canShare = FormatFeature.NARROW_ERASURES.isOn(context.node().formatLevel());
+    List<Request<ListDeletedRequest>> requests = new ArrayList<>();
+    ListMultimap<Partition, ListDeletedRequest.Range> shared = ArrayListMultimap.create();
+    for (ScanRange range : ranges) {
+      for (Region home : leaders.homesOf(table, range)) {
+        var key =
+            SqlErrors.valueOf(RangePlacement.place(routes.directory(), table, range))
+                .partitionKey();
+        if (canShare && key.isPresent()) {
+          shared.put(
+              new Partition(home, routes.region(home).layout().owner(key.get().slot()).id()),
+              encode(range));
+        } else {
+          requests.add(
+              new Request<>(home, query.toBuilder().setPrefix(encode(range.prefix())).build()));
+        }
+      }
+    }
+    for (Partition partition : shared.keySet()) {
+      for (var some : Lists.partition(shared.get(partition), RANGES_PER_CALL)) {
+        requests.add(new Request<>(partition.region, query.toBuilder().addAllRange(some).build()));
+      }
+    }
+    return requests;
+  }
+
+  private static ListDeletedRequest.Range encode(ScanRange range) {
+    return ListDeletedRequest.Range.newBuilder()
+        .setPrefix(encode(range.prefix()))
+        .setFrom(encode(range.from()))
+        .setTo(encode(range.to()))
+        .build();
+  }
+
+  private static ByteString encode(Optional<Key> bound) {
+    return ProtoBytes.toProto(bound.map(KeyTuple::encode).orElse(Bytes.EMPTY));
+  }
+
+  private static Listed decode(ListDeletedAnswer.Row row) {
+    try {
+      List<Document> documents = new ArrayList<>();
+      for (ByteString each : row.getDocumentList()) {
+        documents.add(DocumentCodec.fromVerifiedRecord(ProtoBytes.fromProto(each)));
+      }
+      return new Listed(
+          KeyTuple.decode(ProtoBytes.fromProto(row.getKey())), documents, row.getIsComplete());
+    } catch (FormatException e) {
+      throw SqlState.DATA_CORRUPTED.error("a deleted row is damaged; run 'isochrone verify'");
+    }
+  }
+
+  /** Asks each partition of the tables' homes once. */
+  Set<Integer> findConflicts(List<TableSpec> tables) {
+    ListMultimap<Region, Integer> byHome = ArrayListMultimap.create();
+    for (TableSpec table : tables) {
+      leaders.homesOf(table, ScanRange.ALL).forEach(home -> byHome.put(home, table.id()));
+    }
+    List<Request<FindConflictsRequest>> requests = new ArrayList<>();
+    for (Region home : byHome.keySet()) {
+      for (PartitionEntry partition : routes().region(home).layout().partitions()) {
+        var request =
+            FindConflictsRequest.newBuilder()
+                .addAllTableId(byHome.get(home))
+                .setFirstSlot(partition.slots().get(0).first())
+                .setSlots(partition.slots().stream().mapToInt(SlotRange::size).sum());
+        requests.add(new Request<>(home, request.build()));
+      }
+    }
+    Set<Integer> found = new HashSet<>();
+    leaders
+        .askAll(
+            ErasureStepsGrpc.getFindConflictsMethod(),
+            requests,
+            (request, answer) -> Optional.empty())
+        .forEachRemaining(answer -> found.addAll(answer.getTableIdList()));
+    return found;
+  }
+
+  void erase(Map<TableSpec, ? extends Collection<Key>> rows) {
+    List<Request<EraseDeletedRequest>> requests = new ArrayList<>();
+    rows.forEach((table, keys) -> requests.addAll(divide(table, keys)));
+    leaders
+        .askAll(
+            ErasureStepsGrpc.getEraseDeletedMethod(),
+            requests,
+            (request, answer) ->
+                Optional.of(request.getKeyList().subList(answer.getKeys(), request.getKeyCount()))
+                    .filter(rest -> !rest.isEmpty())
+                    .map(rest -> request.toBuilder().clearKey().addAllKey(rest).build()))
+        .forEachRemaining(answer -> {});
+  }
+
+  private List<Request<EraseDeletedRequest>> divide(TableSpec table, Collection<Key> keys) {
+    Routes routes = routes();
+    try {
+      NavigableSet<StoredKey> stored = new TreeSet<>();
+      for (Key key : keys) {
+        stored.add(
+            Placement.place(routes.directory(), routes.table(table.id()), key).orThrow().key());
+      }
+      List<Request<EraseDeletedRequest>> requests = new ArrayList<>();
+      for (Routes.Batch batch : routes.batches(stored)) {
+        var request = EraseDeletedRequest.newBuilder().setTableId(table.id());
+        batch.keys().forEach(key -> request.addKey(ProtoBytes.toProto(key.tuple())));
+        requests.add(
+            new Request<>(routes.locate(batch.keys().get(0)).home().region(), request.build()));
+      }
+      return requests;
+    } catch (RefusedException e) {
+      throw SqlErrors.of(e.refusal());
+    }
+  }
+
+  private Routes routes() {
+    return new Routes(context.gateway().directory());
+  }
+}
