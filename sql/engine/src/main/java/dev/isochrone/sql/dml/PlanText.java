@@ -6,6 +6,7 @@ import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.fragment.Colocation;
 import dev.isochrone.sql.fragment.Remote;
 import dev.isochrone.sql.operator.CommonTable;
+import dev.isochrone.sql.operator.Fallback;
 import dev.isochrone.sql.operator.KeyLookup;
 import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.OrderedRead;
@@ -133,6 +134,8 @@ final class PlanText {
       add(remote.input(), place.below().in(Optional.of(remote.input())));
     } else if (node instanceof Shortcut shortcut) {
       shortcut(shortcut, place);
+    } else if (node instanceof Fallback fallback) {
+      add(fallback.search(), place);
     } else if (node instanceof KeyLookup lookup) {
       lookup(lookup, place);
     } else if (node instanceof Lock lock && lock.lockingGet().isPresent()) {

@@ -1,7 +1,5 @@
 package dev.isochrone.sql.operator;
 
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Quantified;
@@ -14,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The conditions on the rows of an inner node, divided for a hash table.
@@ -24,7 +21,8 @@ import java.util.stream.Stream;
  */
 public record JoinConditions(
     List<Scalar> local, List<Scalar> keys, List<Scalar> values, List<Scalar> rest) {
-  private static final int BRANCHES_MAX = 8;
+  /** Each branch may need a hash table, and names all earlier branches. */
+  private static final int BRANCHES_MAX = 100;
 
   public static JoinConditions of(List<Scalar> conditions, Collection<ValueSlot> outputs) {
     Set<ValueSlot> own = Set.copyOf(outputs);
@@ -65,22 +63,21 @@ public record JoinConditions(
     JoinConditions divided = of(conditions, own);
     for (Scalar or : divided.keys.isEmpty() ? divided.rest : List.<Scalar>of()) {
       List<Scalar> parts = flatten(Form.OR, or);
+      List<JoinConditions> all =
+          parts.stream().map(part -> of(flatten(Form.AND, part), own)).toList();
       if (parts.size() > 1
           && parts.size() <= BRANCHES_MAX
           && conditions.stream().noneMatch(each -> each.isVolatile() || Scalars.hasSubquery(each))
-          && parts.stream()
-              .map(part -> of(flatten(Form.AND, part), own))
-              .allMatch(part -> part.canStandAlone(/* hasGuards= */ divided.rest.size() > 1))) {
+          && all.stream().anyMatch(part -> !part.keys.isEmpty())
+          && all.stream().noneMatch(part -> part.testsAllPairs(own))) {
         List<List<Scalar>> branches = new ArrayList<>();
-        List<Scalar> common = new ArrayList<>(conditions);
-        common.remove(or);
-        List<Scalar> unmet = new ArrayList<>();
+        List<Scalar> before = new ArrayList<>(conditions);
+        before.remove(or);
         for (Scalar part : parts) {
-          branches.add(
-              ImmutableList.copyOf(Iterables.concat(common, flatten(Form.AND, part), unmet)));
+          branches.add(Cursors.concat(before, flatten(Form.AND, part)));
           Scalar isMet =
               Form.COALESCE.of(Types.BOOL, List.of(part, new Scalar.Constant(Types.BOOL, false)));
-          unmet.add(Form.NOT.of(Types.BOOL, List.of(isMet)));
+          before.add(Form.NOT.of(Types.BOOL, List.of(isMet)));
         }
         return branches;
       }
@@ -88,18 +85,8 @@ public record JoinConditions(
     return List.of();
   }
 
-  /**
-   * Whether a branch can find its rows. It computes its keys and values first, so none may need
-   * another condition to protect it, as in {@code a.kind = 'id' AND b.id = a.target::int}.
-   */
-  private boolean canStandAlone(boolean hasGuards) {
-    if (keys.isEmpty()) {
-      return rest.isEmpty();
-    }
-    return (!hasGuards && rest.isEmpty() && keys.size() == 1)
-        || Stream.concat(keys.stream(), values.stream())
-            .map(Scalars::withoutRelabels)
-            .allMatch(ValueSlot.class::isInstance);
+  private boolean testsAllPairs(Collection<ValueSlot> own) {
+    return keys.isEmpty() && rest.stream().anyMatch(each -> Scalars.readsAny(each, own));
   }
 
   private static List<Scalar> flatten(Form junction, Scalar condition) {

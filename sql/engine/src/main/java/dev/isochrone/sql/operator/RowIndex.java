@@ -58,7 +58,7 @@ public abstract class RowIndex {
     private final Memory.Account memory;
     private final long bytesMax;
     private ImmutableIntArray.Builder hashes = ImmutableIntArray.builder();
-    private List<Bytes> rows = new PackedBytes();
+    private PackedBytes rows = new PackedBytes();
     private @Nullable Sorter overflow;
 
     /** It spills beyond so many bytes, or earlier if its memory is full. */
@@ -92,7 +92,7 @@ public abstract class RowIndex {
         add(earlier.get(i), rows.get(i));
       }
       hashes = ImmutableIntArray.builder();
-      rows = List.of();
+      rows = new PackedBytes();
     }
 
     RowIndex build() {
@@ -111,14 +111,17 @@ public abstract class RowIndex {
     /** In a place of the table: whether its first row has a link. */
     private static final long HAS_MORE = 1L << 31;
 
-    private final List<Bytes> rows;
+    private final PackedBytes rows;
 
-    /** Each has a hash in its high half, and the link to its first row. 0 if it is empty. */
+    /**
+     * Each has a hash in its high half, and then the link to its first row, or the address of its
+     * only row plus one. 0 if it is empty.
+     */
     private final long[] places;
 
     private final int[] links;
 
-    InMemory(int[] hashes, List<Bytes> rows) {
+    InMemory(int[] hashes, PackedBytes rows) {
       this.rows = rows;
       this.places = new long[hashes.length + hashes.length / 2 + 1];
       this.links = new int[hashes.length];
@@ -126,6 +129,12 @@ public abstract class RowIndex {
         int at = placeOf(hashes[i]);
         links[i] = linkIn(places[at]);
         places[at] = ((long) hashes[i] << Integer.SIZE) + (links[i] == 0 ? 0 : HAS_MORE) + i + 1;
+      }
+      for (int at = 0; at < places.length; at++) {
+        if (places[at] != 0 && (places[at] & HAS_MORE) == 0) {
+          int row = linkIn(places[at]) - 1;
+          places[at] += rows.addressOf(row) - row;
+        }
       }
     }
 
@@ -172,8 +181,9 @@ public abstract class RowIndex {
         @Override
         public Bytes next() {
           int row = link - 1;
-          link = (place & HAS_MORE) == 0 ? 0 : links[row];
-          return rows.get(row);
+          boolean isOnly = (place & HAS_MORE) == 0;
+          link = isOnly ? 0 : links[row];
+          return isOnly ? rows.at(row) : rows.get(row);
         }
       };
     }

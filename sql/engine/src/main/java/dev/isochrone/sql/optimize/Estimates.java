@@ -6,6 +6,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.Streams;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.operator.Aggregate;
+import dev.isochrone.sql.operator.Fallback;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.Limit;
@@ -97,6 +98,8 @@ final class Estimates {
   private double compute(Node node) {
     if (node instanceof Shortcut shortcut) {
       return rows(shortcut.fallback());
+    } else if (node instanceof Fallback fallback) {
+      return rows(fallback.search());
     }
     List<Double> inputs = node.inputs().stream().map(this::rows).toList();
     if (node instanceof TableScan scan) {
@@ -272,6 +275,33 @@ final class Estimates {
     return values.stream().mapToDouble(this::distinct).reduce(1, (first, next) -> first * next);
   }
 
+  /**
+   * How many rows of its sample have the same value as an average row, in a column of a node.
+   * Infinite without a sample. It does not depend on the estimated size of the table.
+   */
+  double repeats(Node node, Scalar column) {
+    double unused = rows(node);
+    Origin origin = origin(column).filter(any -> column.type().isOrdered()).orElse(null);
+    if (origin == null || sample(origin.scan().table()).rows().isEmpty()) {
+      return Double.POSITIVE_INFINITY;
+    }
+    Multiset<Optional<Object>> values = sampledValues(origin);
+    return values.stream()
+        .mapToInt(value -> value.isPresent() ? values.count(value) : 0)
+        .average()
+        .orElseThrow();
+  }
+
+  private Multiset<Optional<Object>> sampledValues(Origin origin) {
+    Table table = origin.scan().table();
+    Type type = table.columns().get(origin.position()).type();
+    Multiset<Optional<Object>> values = HashMultiset.create();
+    for (@Nullable Object[] row : sample(table).rows()) {
+      values.add(Optional.ofNullable(row[origin.position()]).map(type::hashKey));
+    }
+    return values;
+  }
+
   private double distinct(Scalar value) {
     return origin(value)
         .map(
@@ -293,9 +323,7 @@ final class Estimates {
     } else if (sampled.isEmpty() || !type.isOrdered()) {
       return Math.min(tableRows(table), UNKNOWN_ROWS);
     }
-    Multiset<Optional<Object>> values = HashMultiset.create();
-    sampled.forEach(
-        row -> values.add(Optional.ofNullable(row[origin.position()]).map(type::hashKey)));
+    Multiset<Optional<Object>> values = sampledValues(origin);
     double seen = values.elementSet().size();
     double share = Math.min(1, sampled.size() / tableRows(table));
     // A sample has whole partition keys, so it has all rows of each value of their last column.

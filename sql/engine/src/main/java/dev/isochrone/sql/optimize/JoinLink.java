@@ -56,7 +56,8 @@ enum JoinLink {
         conditions.stream().filter(each -> Scalars.readsAny(each, joined)).toList();
     if (joining.stream()
             .anyMatch(each -> isKey(each, own) || JoinConditions.isInOuterArray(each, own))
-        || isOneRow(input, conditions, indexes)) {
+        || isOneRow(input, conditions, indexes)
+        || (input instanceof TableScan && !JoinConditions.branches(conditions, own).isEmpty())) {
       return DIRECT;
     }
     Node read = input instanceof TableScan scan ? indexes.apply(scan, conditions) : input;

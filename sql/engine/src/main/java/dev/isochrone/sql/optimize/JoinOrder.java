@@ -61,8 +61,12 @@ final class JoinOrder {
 
   /** If the best first input leads to a penalty, it tries the next best ones. */
   static List<Step> best(
-      IndexChoice indexes, Environment environment, List<Node> nodes, List<Scalar> scalars) {
-    JoinWidth width = JoinWidth.of(nodes, scalars, indexes);
+      IndexChoice indexes,
+      Estimates estimates,
+      Environment environment,
+      List<Node> nodes,
+      List<Scalar> scalars) {
+    JoinWidth width = JoinWidth.of(nodes, scalars, indexes, estimates);
     List<Step> best = List.of();
     int least = Integer.MAX_VALUE;
     int starts = nodes.size() > 2 ? Math.min(nodes.size(), STARTS_MAX) : 1;

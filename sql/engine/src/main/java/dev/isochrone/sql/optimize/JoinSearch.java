@@ -92,7 +92,7 @@ final class JoinSearch {
     this.indexes = indexes;
     this.estimates = estimates;
     this.graph = new JoinGraph(indexes, estimates, inputs, conditions);
-    this.width = JoinWidth.of(inputs, conditions, indexes);
+    this.width = JoinWidth.of(inputs, conditions, indexes, estimates);
     this.hasKnownHomes = JoinLink.hasKnownHomes(inputs);
   }
 

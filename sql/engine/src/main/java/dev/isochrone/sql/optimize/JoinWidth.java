@@ -1,11 +1,14 @@
 package dev.isochrone.sql.optimize;
 
 import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.operator.JoinConditions;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,18 +16,28 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Finds the beginnings of a join order that multiply rows without need. No estimate counts here.
+ * Finds the beginnings of a join order that multiply rows without need. No estimate of rows counts
+ * here.
  *
  * <p>An input <b>determines</b> another one if the conditions give each of its rows at most one
  * partner there. The <b>width</b> of some inputs is the least number of them that determine the
  * rest, so their join has at most n^width rows. For example, customers and suppliers of the same
  * country have width 2. With the orders that name both, they have width 1.
+ *
+ * <p>If no input determines all others by unique keys, a column also counts as a key if its values
+ * rarely repeat in the table's sample.
  */
 final class JoinWidth {
   static final int INPUTS_MAX = 16;
 
+  /** The most {@link Estimates#repeats} of a key. The first limit that gives width 1 counts. */
+  private static final List<Integer> REPEATS_MAX = List.of(4, 16, 64);
+
   /** Finds nothing. */
-  static final JoinWidth UNKNOWN = new JoinWidth(List.of(), new int[0]);
+  static final JoinWidth UNKNOWN = new JoinWidth(List.of(), Set.of());
+
+  /** The positions of two inputs that a condition relates. */
+  private record Link(int from, int to) {}
 
   private final List<List<ValueSlot>> outputs;
 
@@ -33,13 +46,15 @@ final class JoinWidth {
 
   private final int whole;
 
-  private JoinWidth(List<List<ValueSlot>> outputs, int[] determined) {
+  private JoinWidth(List<List<ValueSlot>> outputs, Set<Link> determining) {
     this.outputs = outputs;
-    this.determined = determined;
+    this.determined = new int[outputs.size()];
+    determining.forEach(link -> determined[link.from()] |= 1 << link.to());
     this.whole = width((1 << determined.length) - 1);
   }
 
-  static JoinWidth of(List<Node> inputs, List<Scalar> conditions, IndexChoice indexes) {
+  static JoinWidth of(
+      List<Node> inputs, List<Scalar> conditions, IndexChoice indexes, Estimates estimates) {
     int count = inputs.size();
     if (count < 3 || count > INPUTS_MAX || conditions.size() < count) {
       return UNKNOWN; // Only a cycle of conditions leaves a choice.
@@ -48,19 +63,38 @@ final class JoinWidth {
     Map<Integer, List<Scalar>> byInputs =
         conditions.stream()
             .collect(Collectors.groupingBy(each -> bitsOf(outputs, Scalars.slots(each))));
-    int[] determined = new int[count];
+    Map<Link, List<Scalar>> links = new HashMap<>();
+    Set<Link> unique = new HashSet<>();
     for (int from = 0; from < count; from++) {
       for (int to = 0; to < count; to++) {
         List<Scalar> between = byInputs.get((1 << from) | (1 << to));
         List<Scalar> local = byInputs.getOrDefault(1 << to, List.of());
-        if (from != to
-            && between != null
-            && JoinLink.isOneRow(inputs.get(to), Cursors.concat(local, between), indexes)) {
-          determined[from] |= 1 << to;
+        if (from != to && between != null) {
+          links.put(new Link(from, to), JoinConditions.of(between, outputs.get(to)).keys());
+          if (JoinLink.isOneRow(inputs.get(to), Cursors.concat(local, between), indexes)) {
+            unique.add(new Link(from, to));
+          }
         }
       }
     }
-    return new JoinWidth(outputs, determined);
+    JoinWidth byKeys = new JoinWidth(outputs, unique);
+    if (byKeys.whole == 1 || links.size() < 2 * count) {
+      return byKeys;
+    }
+    for (int repeatsMax : REPEATS_MAX) {
+      links.forEach(
+          (link, keys) -> {
+            Node node = inputs.get(link.to());
+            if (keys.stream().anyMatch(key -> estimates.repeats(node, key) <= repeatsMax)) {
+              unique.add(link);
+            }
+          });
+      JoinWidth bySamples = new JoinWidth(outputs, unique);
+      if (bySamples.whole == 1) {
+        return bySamples;
+      }
+    }
+    return byKeys;
   }
 
   /** 1 if the inputs with these slots are wider than all inputs together, and otherwise 0. */

@@ -10,6 +10,7 @@ import dev.isochrone.sql.operator.CatalogScan;
 import dev.isochrone.sql.operator.CommonTable;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.Distinct;
+import dev.isochrone.sql.operator.Fallback;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.FullJoin;
 import dev.isochrone.sql.operator.Join;
@@ -133,9 +134,7 @@ public final class Planner {
       return plan(
           new Project(inner, use.outputs(), List.copyOf(inner.outputs())), conditions, isRepeated);
     } else if (node instanceof TableScan scan) {
-      return restrictions.of(scan).isEmpty()
-          ? scan(scan, conditions, isRepeated)
-          : restricted(scan, conditions, isRepeated);
+      return scan(scan, conditions, isRepeated);
     } else if (node instanceof CatalogScan scan) {
       return leaf(CatalogLookups.apply(scan, conditions), conditions, isRepeated);
     }
@@ -160,7 +159,7 @@ public final class Planner {
             new Planner(context, indexes, estimates, homes, Optional.of(column)).planInputs(node));
   }
 
-  /** Like {@link #scan}, for a table with policies. */
+  /** Like {@link #scanWithoutBranches}, for a table with policies. */
   private Node restricted(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
     List<Scalar> all = Cursors.concat(conditions, restrictions.of(scan));
     TableScan chosen = isRepeated ? forEachRow(scan, all) : indexes.apply(scan, all);
@@ -187,13 +186,32 @@ public final class Planner {
         isRepeated ? JoinConditions.branches(conditions, scan.outputs()) : List.of();
     return branches.isEmpty()
         ? scanWithoutBranches(scan, conditions, isRepeated)
-        : new Alternatives(
-            branches.stream()
-                .map(each -> scanWithoutBranches(scan, each, /* isRepeated= */ true))
-                .toList());
+        : new Alternatives(branches.stream().map(each -> branch(scan, each, conditions)).toList());
+  }
+
+  /** Plans one branch of an {@code OR}. Conditions on the outer row alone come first. */
+  private Node branch(TableScan scan, List<Scalar> ofBranch, List<Scalar> asWritten) {
+    List<Scalar> rest = new ArrayList<>(ofBranch);
+    List<Scalar> ofOuter = take(rest, each -> !Scalars.readsAny(each, scan.outputs()));
+    Node search = after(ofOuter, scanWithoutBranches(scan, rest, /* isRepeated= */ true));
+    if (ofBranch.stream().allMatch(Restrictions::isHarmless)) {
+      return search;
+    }
+    Node loop = scanWithoutBranches(scan, asWritten, /* isRepeated= */ true);
+    return new Fallback(search, new Filter(loop, ofBranch));
+  }
+
+  /** Opens a node only if some conditions hold, which read none of its slots. */
+  private static Node after(List<Scalar> conditions, Node node) {
+    return conditions.isEmpty()
+        ? node
+        : new Join(Filter.of(Values.oneRow(), conditions), node, /* isOuter= */ false);
   }
 
   private Node scanWithoutBranches(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
+    if (!restrictions.of(scan).isEmpty()) {
+      return restricted(scan, conditions, isRepeated);
+    }
     TableScan chosen = isRepeated ? forEachRow(scan, conditions) : indexes.apply(scan, conditions);
     if (!isRepeated || !KeyLookup.canRun(chosen)) {
       return leaf(chosen, conditions, isRepeated);
@@ -238,10 +256,7 @@ public final class Planner {
     all.replaceAll(condition -> Unnesting.membership(condition, filter.input(), estimates));
     List<Scalar> first = take(all, Scalars::isFixed);
     List<Scalar> last = take(all, Scalar::isVolatile);
-    Node rows = Filter.of(plan(filter.input(), all, isRepeated), last);
-    return first.isEmpty()
-        ? rows
-        : new Join(Filter.of(Values.oneRow(), first), rows, /* isOuter= */ false);
+    return after(first, Filter.of(plan(filter.input(), all, isRepeated), last));
   }
 
   /** Takes the conditions that can be tested before a node, and puts them on its inputs. */
@@ -372,7 +387,7 @@ public final class Planner {
     List<JoinOrder.Step> byRules =
         leading.isPresent()
             ? new JoinOrder(indexes, context, inputs, conditions).stepsFrom(leading.get())
-            : JoinOrder.best(indexes, context, inputs, conditions);
+            : JoinOrder.best(indexes, estimates, context, inputs, conditions);
     if (!isRepeated
         && leading.isEmpty()
         && !byRules.stream().allMatch(JoinOrder.Step::isByKey)

@@ -76,34 +76,39 @@ final class PushDown {
     Node below = grow(node.inputs().get(0));
     if (node instanceof Filter filter) {
       return filter(filter.scalars(), below);
-    } else if (node instanceof Aggregate && below instanceof Join join) {
-      below = readToItsEnd(join);
+    } else if (node instanceof Aggregate || node instanceof Sort) {
+      below = readToItsEnd(below);
     }
     return add(
         node.withInputs(
             Cursors.concat(List.of(below), node.inputs().stream().skip(1).map(this::of).toList())));
   }
 
-  /** A join at the gateway that no limit can stop need not try lookups before it hashes. */
-  private Node readToItsEnd(Join join) {
-    Node first = join.left();
-    while (first instanceof Join earlier) {
-      first = earlier.left();
+  /** Joins at the gateway that no limit can stop need not try lookups before they hash. */
+  private Node readToItsEnd(Node node) {
+    if (node instanceof Project || node instanceof Filter) {
+      return node.withFirstInput(readToItsEnd(node.inputs().get(0)));
     }
+    if (!(node instanceof Join join)) {
+      return node;
+    }
+    Node first = join.left();
+    while (first instanceof Join || first instanceof Project || first instanceof Filter) {
+      first = first.inputs().get(0);
+    }
+    Node right = join.right();
     if (first instanceof Remote outer
         && 2 * estimates.rows(join.left()) >= estimates.rows(outer)
-        && join.right() instanceof KeyLookup lookup
+        && right instanceof KeyLookup lookup
         && Remote.source(outer).isWhole()
         && context.sample(lookup.scan().table()).isPresent()
         && estimates.rows(outer) > FEW_ROWS
         && new Chain(outer.input()).isHashCheaper(lookup)) {
-      return new Join(
-          join.left(),
+      right =
           new KeyLookup(
-              lookup.scan(), lookup.conditions(), lookup.byHash(), /* prefersHash= */ true),
-          join.isOuter());
+              lookup.scan(), lookup.conditions(), lookup.byHash(), /* prefersHash= */ true);
     }
-    return join;
+    return new Join(readToItsEnd(join.left()), right, join.isOuter());
   }
 
   /** Conditions that can travel come first, and each subquery gets a filter of its own. */

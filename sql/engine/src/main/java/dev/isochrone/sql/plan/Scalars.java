@@ -3,6 +3,7 @@ package dev.isochrone.sql.plan;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
 import dev.isochrone.sql.type.Type;
+import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -96,7 +97,36 @@ public final class Scalars {
       Object value = row[i];
       key[i] = value == null ? null : columns.get(i).type().hashKey(value);
     }
-    return Arrays.asList(key);
+    return new HashKey(key);
+  }
+
+  /** A list that compares and hashes itself without iterators. */
+  private static final class HashKey extends AbstractList<@Nullable Object> {
+    private final @Nullable Object[] values;
+
+    HashKey(@Nullable Object[] values) {
+      this.values = values;
+    }
+
+    @Override
+    public @Nullable Object get(int position) {
+      return values[position];
+    }
+
+    @Override
+    public int size() {
+      return values.length;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof HashKey key ? Arrays.equals(values, key.values) : super.equals(other);
+    }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(values);
+    }
   }
 
   /** The scalar below the conversions that leave its value the same. */

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.spill;
 
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import java.util.AbstractList;
 import java.util.Arrays;
@@ -10,8 +11,8 @@ import java.util.RandomAccess;
  * can only grow. Once it is filled, several threads may read it.
  */
 public final class PackedBytes extends AbstractList<Bytes> implements RandomAccess {
-  /** What an element takes besides its bytes. */
-  public static final int OVERHEAD_BYTES = Integer.BYTES;
+  /** What a short element takes besides its bytes: its address, and the varint of its length. */
+  public static final int OVERHEAD_BYTES = Integer.BYTES + 1;
 
   private static final int PAGE_BITS = 16;
   private static final int PAGE_BYTES_MAX = 1 << PAGE_BITS;
@@ -30,7 +31,7 @@ public final class PackedBytes extends AbstractList<Bytes> implements RandomAcce
 
   @Override
   public boolean add(Bytes element) {
-    int length = element.length();
+    int length = ByteWriter.varintBytes(element.length()) + element.length();
     if (filled + length >= PAGE_BYTES_MAX && filled > 0) {
       pages[page] = Arrays.copyOf(pages[page], filled);
       pages = page + 1 < pages.length ? pages : Arrays.copyOf(pages, 2 * pages.length);
@@ -43,22 +44,38 @@ public final class PackedBytes extends AbstractList<Bytes> implements RandomAcce
               pages[page],
               Math.max(filled + length, Math.min(2 * pages[page].length, PAGE_BYTES_MAX)));
     }
-    System.arraycopy(element.shared(), 0, pages[page], filled, length);
     addresses = size < addresses.length ? addresses : Arrays.copyOf(addresses, 2 * size);
     addresses[size++] = (page << PAGE_BITS) + filled;
-    filled += length;
+    int rest = element.length();
+    for (; rest >= 0x80; rest >>>= 7) {
+      pages[page][filled++] = (byte) (rest | 0x80);
+    }
+    pages[page][filled++] = (byte) rest;
+    System.arraycopy(element.shared(), 0, pages[page], filled, element.length());
+    filled += element.length();
     return true;
   }
 
   /** Returns a copy. */
   @Override
   public Bytes get(int position) {
-    int number = addresses[position] >>> PAGE_BITS;
-    int end = number == page ? filled : pages[number].length;
-    if (position + 1 < size && (addresses[position + 1] >>> PAGE_BITS) == number) {
-      end = addresses[position + 1] % PAGE_BYTES_MAX;
+    return at(addresses[position]);
+  }
+
+  /** Where an element is stored. It is not negative. */
+  public int addressOf(int position) {
+    return addresses[position];
+  }
+
+  /** Like {@link #get}, with one load from memory less. */
+  public Bytes at(int address) {
+    byte[] bytes = pages[address >>> PAGE_BITS];
+    int offset = address % PAGE_BYTES_MAX;
+    int length = 0;
+    for (int shift = 0; shift == 0 || bytes[offset - 1] < 0; shift += 7) {
+      length |= (bytes[offset++] & 0x7F) << shift;
     }
-    return Bytes.wrap(Arrays.copyOfRange(pages[number], addresses[position] % PAGE_BYTES_MAX, end));
+    return Bytes.wrap(Arrays.copyOfRange(bytes, offset, offset + length));
   }
 
   @Override

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Counts the rows that joins handle: under a timeout, a statement reads the clock for each of them.
@@ -62,6 +63,15 @@ class JoinWorkTest {
 1000 | t a JOIN t b ON b.id = a.k OR b.k = a.id
 1001 | t a LEFT JOIN t b ON nullif(b.k, 7) = a.k OR (b.at = a.at - 1 AND b.k = 8) OR b.id = -1
 500 | t a WHERE EXISTS (SELECT FROM t b WHERE b.k = 2 * a.k OR b.at = 4 * a.at)
+1000 | t a JOIN t b ON b.k = a.k OR b.k = -a.k OR b.at = -a.k OR b.id = -a.k OR b.k = -a.at OR b.at = -a.at OR b.id = -a.at OR b.k = -a.id OR b.at = a.id
+1000 | t a JOIN t b ON (a.tenant = 1 AND b.k = a.k / a.tenant) OR (a.tenant = 0 AND b.at = a.at / (1 - a.tenant))
+1000 | t a JOIN t b ON (b.tenant = 1 AND b.k / b.tenant = a.k) OR (b.tenant = 0 AND b.at = a.at + 0)
+1000 | t a JOIN t b ON (b.tenant = a.tenant AND b.k = a.k + 0) OR b.at = -a.at
+1999 | t a LEFT JOIN t b ON a.k = 7 OR b.k = a.k / sign(abs(a.k - 7))::int
+1000 | t a, t b, t c WHERE a.k <= b.k AND (c.k = a.k OR c.at = -a.k) AND (b.k = c.k OR b.at = -c.k)
+1000 | t a, t b, t c WHERE a.tenant = b.tenant AND a.k = c.k AND b.k = c.k
+1000 | t a, t b, t c WHERE a.tenant = b.tenant AND a.k = c.k AND b.k = c.at AND a.k + a.k = a.id * (SELECT 2) AND b.k + b.k = b.id * (SELECT 2)
+500 | t a, t b, t c WHERE a.tenant = 0 AND b.tenant = a.tenant AND a.at = c.at AND b.k = c.at
 500 | t a JOIN t b ON b.tenant = a.id % 2 AND b.k = a.k AND b.k + a.k > 1000
 1000 | t a LEFT JOIN t b ON b.at >= a.at AND b.k = a.k
           1000 | t a LEFT JOIN t b ON b.at BETWEEN a.at - 500 AND a.at + 500 AND b.k = a.k
@@ -113,6 +123,8 @@ class JoinWorkTest {
 """
 3 | (a.kind = 'id' AND b.k = a.target::int) OR b.at = length(a.kind)
 2 | (b.tenant = a.n AND 7 / b.tenant = a.n) OR b.k = a.n
+2 | (b.k = a.n AND b.at = length(a.kind) - 1 AND b.id = a.target::int - 6) OR b.at = -a.n
+2 | b.k = a.n OR (b.at = a.n AND 1 / (b.k - a.n) > 0)
 2 | a.kind = 'id' AND ((b.k = a.n AND b.at < a.target::int) OR b.at = a.n)
 """)
   void join_byAnOr_keepsTheGuardsOfWhatCanFail(String count, String condition) {
@@ -121,6 +133,51 @@ class JoinWorkTest {
                 "SELECT count(*) FROM (VALUES ('id', '7', 1), ('name', 'x', 1)) a (kind, target, n) LEFT JOIN t b ON "
                     + condition))
         .containsExactly(count);
+  }
+
+  @Test
+  void join_byAnOrThatFailsAsWritten_fails() {
+    assertThat(
+            session.stateOf(
+                "SELECT count(*) FROM t a LEFT JOIN t b ON (b.tenant = a.tenant AND b.k = 1 / (a.k - 9)) OR b.at = a.at"))
+        .isEqualTo("22012");
+  }
+
+  @Test
+  void join_byAnOrUnderAPolicy_isLinearAndTestsNoHiddenRow() {
+    session.run(
+        """
+        BEGIN; CREATE ROLE ann; GRANT SELECT ON t TO ann; ALTER TABLE t ENABLE ROW LEVEL SECURITY;
+        CREATE POLICY shown ON t USING (id + 0 <> 500); COMMIT; SET ROLE ann""");
+    long before = work;
+    try {
+      assertThat(
+              session.run(
+                  """
+                  SELECT count(b.id) FROM generate_series(1, 1000) a LEFT JOIN t b
+                    ON (b.id = a AND 0 / (b.k - 500) = 0) OR b.k + 0 / (b.k - 500) = a + 1"""))
+          .containsExactly("1997");
+      assertThat(work - before).isLessThan(64L * ROWS);
+    } finally {
+      session.run("RESET ROLE");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SELECT sum(c.k) FROM %s", "SELECT c.k FROM %s ORDER BY 1"})
+  void joins_thatAreReadToTheirEnd_readEachTableOnce(String query) {
+    store.inflate(200);
+    session.run(
+        "CREATE TABLE IF NOT EXISTS facts AS SELECT g % 1000 + 1 AS k FROM generate_series(1, 3000) g");
+    session.run("ANALYZE; SET isochrone.push_down = on");
+    long before = store.rowsRead();
+    try {
+      session.run(
+          query.replace("%s", "facts f LEFT JOIN t b ON b.id = f.k LEFT JOIN t c ON c.id = b.k"));
+      assertThat(store.rowsRead() - before).isEqualTo(5 * ROWS);
+    } finally {
+      session.run("SET isochrone.push_down = off");
+    }
   }
 
   @Test

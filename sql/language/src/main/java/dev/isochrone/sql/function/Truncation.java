@@ -42,7 +42,15 @@ final class Truncation {
     if (!Times.isFinite(instant)) {
       return instant;
     }
-    IntervalUnit unit = Extraction.unit(word, Types.TIMESTAMP);
+    IntervalUnit unit =
+        switch (word) { // Reports call this for each row, and the general lookup takes half the
+          // time.
+          case "day" -> IntervalUnit.DAY;
+          case "week" -> IntervalUnit.WEEK;
+          case "month" -> IntervalUnit.MONTH;
+          case "year" -> IntervalUnit.YEAR;
+          default -> Extraction.unit(word, Types.TIMESTAMP);
+        };
     LocalDateTime local = Times.toLocal(instant, zone);
     long micros = unit.length().micros();
     if (micros != 0) {
