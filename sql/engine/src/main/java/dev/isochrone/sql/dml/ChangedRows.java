@@ -105,6 +105,10 @@ final class ChangedRows {
         /* isOpen= */ true);
   }
 
+  RowChecks checks() {
+    return checks;
+  }
+
   long count() {
     return count;
   }

@@ -22,6 +22,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.transaction.SqlTransaction;
+import dev.isochrone.sql.transaction.WriteBatcher;
 import dev.isochrone.sql.write.RowWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,6 +134,8 @@ public final class Refresh {
   }
 
   private void fillState(List<StoreTransaction.Row> rows) {
-    rows.forEach(row -> transaction.table(view.state().spec()).put(row));
+    WriteBatcher batcher = new WriteBatcher(transaction.table(view.state().spec()));
+    rows.forEach(batcher::put);
+    batcher.flush();
   }
 }

@@ -24,6 +24,7 @@ import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.transaction.SqlTransaction;
+import dev.isochrone.sql.transaction.WriteBatcher;
 import dev.isochrone.sql.view.Incremental.Share;
 import dev.isochrone.sql.write.RowWriter;
 import java.time.Duration;
@@ -191,6 +192,7 @@ public final class ViewStep {
   private Map<UUID, Share> addUp(
       List<UUID> groups, Map<UUID, Share> removed, Map<UUID, Share> added) {
     Map<UUID, Share> sums = new HashMap<>();
+    WriteBatcher batcher = new WriteBatcher(transaction.table(view.state().spec()));
     Iterator<Optional<List<?>>> stored =
         StateRows.get(transaction, view, groups, Guard.NONE).iterator();
     for (UUID group : groups) {
@@ -200,13 +202,14 @@ public final class ViewStep {
       states = minus == null ? states : Incremental.add(states, minus.values(), -1);
       states = plus == null ? states : Incremental.add(states, plus.values(), 1);
       if (query.hasEnded(states)) {
-        transaction.table(view.state().spec()).delete(StateRows.key(group));
+        batcher.delete(StateRows.key(group));
       } else {
-        transaction.table(view.state().spec()).put(StateRows.row(group, states));
+        batcher.put(StateRows.row(group, states));
         sums.put(
             group, new Share(group, requireNonNull(plus == null ? minus : plus).keys(), states));
       }
     }
+    batcher.flush();
     return sums;
   }
 }

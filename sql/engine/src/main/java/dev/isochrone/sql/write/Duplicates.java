@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Duplicates(SqlTransaction transaction, Table table) {
   /** A key of the table, or a unique entry of an index. */
-  private record Value(Index index, Key key) {
+  record Value(Index index, Key key) {
     TableSpec spec() {
       return index.isKey() ? index.spec() : index.entries().spec();
     }
@@ -40,19 +40,8 @@ record Duplicates(SqlTransaction transaction, Table table) {
       List<Index> indexes,
       RowLockMode mode,
       Runnable checkCancelled) {
-    List<Index> arbiters = indexes.stream().flatMap(index -> index.withClaims().stream()).toList();
-    List<Value> values = new ArrayList<>();
-    if (!table.codec().hasHiddenKey()) {
-      values.add(new Value(table.primary(), key));
-    }
-    for (Index index : arbiters) {
-      if (!index.isKey()) {
-        IndexWriter.newEntry(index, row, checkCancelled)
-            .map(Row::key)
-            .filter(EntryCodec::isUnique)
-            .ifPresent(entry -> values.add(new Value(index, entry)));
-      }
-    }
+    List<Index> arbiters = withClaims(indexes);
+    List<Value> values = valuesOf(row, key, arbiters, checkCancelled);
     if (mode.isWrite() && arbiters.equals(List.of(table.primary()))) {
       return new RowLocker(transaction, table)
           .decode(key, lock(new Value(table.primary(), key), mode));
@@ -69,6 +58,28 @@ record Duplicates(SqlTransaction transaction, Table table) {
       }
     } while (transaction.table(table.spec()).canUnlock() && !claim(values, arbiters));
     return Optional.empty();
+  }
+
+  static List<Index> withClaims(List<Index> indexes) {
+    return indexes.stream().flatMap(index -> index.withClaims().stream()).toList();
+  }
+
+  /** The key of a new row, unless that is hidden, and then its unique entries in some indexes. */
+  List<Value> valuesOf(
+      @Nullable Object[] row, Key key, List<Index> indexes, Runnable checkCancelled) {
+    List<Value> values = new ArrayList<>();
+    if (!table.codec().hasHiddenKey()) {
+      values.add(new Value(table.primary(), key));
+    }
+    for (Index index : indexes) {
+      if (!index.isKey()) {
+        IndexWriter.newEntry(index, row, checkCancelled)
+            .map(Row::key)
+            .filter(EntryCodec::isUnique)
+            .ifPresent(entry -> values.add(new Value(index, entry)));
+      }
+    }
+    return values;
   }
 
   /** Prefetches the keys and unique entries of new rows, and the rows that those entries name. */
@@ -168,7 +179,7 @@ record Duplicates(SqlTransaction transaction, Table table) {
     return new RowLocker(transaction, table).decode(row, newest);
   }
 
-  private static Optional<Key> rowOf(Key entry, LockedRow found) {
+  static Optional<Key> rowOf(Key entry, LockedRow found) {
     return found.document().map(document -> EntryCodec.rowOf(new Row(entry, document)));
   }
 

@@ -109,6 +109,7 @@ public final class MemoryStore implements Store {
 
   private volatile double sampledShare = 1;
   final AtomicLong rowsRead = new AtomicLong();
+  final AtomicLong calls = new AtomicLong();
   volatile boolean canScanInOrder = true;
   private volatile boolean canReadAllHomes = true;
   private volatile boolean hasMovedRows;
@@ -195,6 +196,11 @@ public final class MemoryStore implements Store {
   /** The rows and entries that transactions have taken so far. */
   public long rowsRead() {
     return rowsRead.get();
+  }
+
+  /** How often transactions have asked to get, lock, scan or write rows. */
+  public long calls() {
+    return calls.get();
   }
 
   public void setCanScanInOrder(boolean can) {

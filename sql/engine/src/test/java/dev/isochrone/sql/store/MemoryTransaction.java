@@ -507,11 +507,13 @@ final class MemoryTransaction implements StoreTransaction {
 
     @Override
     public List<Optional<Document>> get(List<Key> keys, Guard guard) {
+      store.calls.incrementAndGet();
       return MemoryTransaction.this.get(table, keys, guard);
     }
 
     @Override
     public Iterator<Row> scan(RowScan scan, Guard guard) {
+      store.calls.incrementAndGet();
       if (scan.order().isPresent()) {
         return scanInOrder(table, scan.ranges(), scan.order().get(), guard);
       }
@@ -528,6 +530,7 @@ final class MemoryTransaction implements StoreTransaction {
 
     @Override
     public void write(List<Write> all) {
+      store.calls.incrementAndGet();
       for (Write write : all) {
         Optional<Row> row = write.document().map(document -> new Row(write.key(), document));
         row.ifPresent(put -> store.validate(table, put));

@@ -1,0 +1,162 @@
+package dev.isochrone.sql.dml;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Execution;
+import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.spill.Memory;
+import dev.isochrone.sql.write.BatchConflicts;
+import dev.isochrone.sql.write.RowWriter;
+import dev.isochrone.sql.write.SeenKeys;
+import dev.isochrone.sql.write.Triggers;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of an {@link OnConflict}. It finds the conflicts of many rows at once where it can, and
+ * then also writes them together.
+ */
+final class Upserts {
+  /** Fewer rows go one by one. A batch that is not plain is divided into so many parts. */
+  private static final int BATCH_ROWS_MIN = 8;
+
+  private static final int WAITING_BYTES_MAX = 2 << 20;
+
+  private final OnConflict clause;
+  private final Table table;
+  private final Execution run;
+  private final RowWriter writer;
+  private final Triggers.Firing inserts;
+  private final ChangedRows changed;
+  private final RowLockMode mode;
+  private final BatchConflicts conflicts;
+
+  /** The keys of the rows that the statement has written. */
+  private final SeenKeys written;
+
+  /** The conflicts of the next rows, as far as they are known. */
+  private Iterator<Optional<@Nullable Object[]>> known = Collections.emptyIterator();
+
+  // The writes that wait for the end of their batch.
+  private final List<@Nullable Object[]> newRows = new ArrayList<>();
+  private final List<@Nullable Object[]> oldVersions = new ArrayList<>();
+  private final List<@Nullable Object[]> newVersions = new ArrayList<>();
+  private long updatedBytes;
+
+  Upserts(
+      OnConflict clause,
+      Execution run,
+      RowWriter writer,
+      Triggers.Firing inserts,
+      ChangedRows changed) {
+    this.clause = clause;
+    this.table = clause.target().table();
+    this.run = run;
+    this.writer = writer;
+    this.inserts = inserts;
+    this.changed = changed;
+    this.mode = clause.values().isPresent() ? RowLockMode.WRITE : RowLockMode.NONE;
+    this.conflicts =
+        new BatchConflicts(run.context(), writer, changed.checks(), table, clause.arbiters(), mode);
+    this.written = new SeenKeys(run.memory().open(clause));
+  }
+
+  void write(List<@Nullable Object[]> rows) {
+    if (rows.size() >= BATCH_ROWS_MIN && canBatch()) {
+      known = conflicts.tryFind(rows).iterator();
+      if (!known.hasNext()) {
+        Lists.partition(rows, rows.size() / BATCH_ROWS_MIN).forEach(this::write);
+        return;
+      }
+    }
+    for (@Nullable Object[] row : rows) {
+      run.context().checkCancelled();
+      Optional<@Nullable Object[]> existing =
+          known.hasNext() ? known.next() : writer.findConflict(table, row, clause.arbiters(), mode);
+      existing.ifPresent(found -> changed.onConflict(row, found));
+      if (existing.isEmpty()) {
+        insert(row);
+      } else if (clause.values().isPresent()) {
+        update(existing.get(), row);
+      }
+    }
+    flush();
+  }
+
+  /** False if a trigger or function could miss the writes that wait. */
+  private boolean canBatch() {
+    return conflicts.canFind()
+        && !inserts.isStepwise()
+        && clause.scalars().noneMatch(Scalar::isVolatile)
+        && clause.begin(writer).filter(Triggers.Firing::isStepwise).isEmpty();
+  }
+
+  private void insert(@Nullable Object[] row) {
+    changed.add(row);
+    newRows.add(row);
+    if (!known.hasNext()) {
+      flush();
+    }
+    inserts.after(null, row);
+  }
+
+  private void update(@Nullable Object[] existing, @Nullable Object[] row) {
+    Key key = RowCodec.keyOf(existing);
+    if (written.contains(key) || run.context().transaction().table(table.spec()).isHidden(key)) {
+      throw SqlState.CARDINALITY_VIOLATION
+          .error("ON CONFLICT DO UPDATE command cannot affect row a second time")
+          .withHint(
+              "Ensure that no rows proposed for insertion within the same command have duplicate constrained values.");
+    }
+    run.load(clause.target().outputs(), existing);
+    ChangedRows.load(clause.excluded(), row, run);
+    if (!run.holds(clause.conditions())) {
+      return;
+    }
+    Object[] updated = run.evaluate(clause.values().orElseThrow());
+    Triggers.Firing updates = clause.begin(writer).orElseThrow();
+    if (!updates.before(existing, updated)) {
+      return;
+    }
+    writer.homes().follow(table, existing, updated);
+    changed.add(updated, /* isConflict= */ true);
+    oldVersions.add(existing);
+    newVersions.add(updated);
+    updatedBytes += Memory.sizeOf(Arrays.asList(updated));
+    if (!known.hasNext()) {
+      flush();
+    } else if (updatedBytes > WAITING_BYTES_MAX
+        || !conflicts.keepsUniqueValues(existing, updated)) {
+      flush();
+      known = conflicts.keepsAnswers(existing, updated) ? known : Collections.emptyIterator();
+    }
+    updates.after(existing, updated);
+  }
+
+  /** Only the last update can have changed unique values, so the inserts come first. */
+  private void flush() {
+    if (!newRows.isEmpty()) {
+      remember(writer.insert(table, newRows));
+      newRows.clear();
+    }
+    if (!newVersions.isEmpty()) {
+      remember(writer.update(table, oldVersions, newVersions));
+      oldVersions.clear();
+      newVersions.clear();
+      updatedBytes = 0;
+    }
+  }
+
+  private void remember(List<@Nullable Object[]> stored) {
+    clause.values().ifPresent(any -> stored.forEach(row -> written.add(RowCodec.keyOf(row))));
+  }
+}

@@ -1,0 +1,270 @@
+package dev.isochrone.sql.write;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Streams;
+import dev.isochrone.model.key.Chunks;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.request.LockWait;
+import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.read.RowLocker;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.HomeKeys;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.transaction.SqlTransaction;
+import dev.isochrone.sql.transaction.UsedTable;
+import dev.isochrone.sql.write.Duplicates.Value;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does what {@link RowWriter#findConflict} does, for many rows in a few requests. It handles only
+ * the plain case. If a row would wait or fail, or depends on an earlier row, it gives all locks
+ * back, and the caller goes on with fewer rows.
+ */
+public final class BatchConflicts {
+  private final Context context;
+  private final RowWriter writer;
+  private final RowChecks checks;
+  private final Table table;
+  private final List<Index> arbiters;
+  private final RowLockMode mode;
+
+  /** Each gives back the new locks of one request of the running attempt. */
+  private final List<Runnable> undo = new ArrayList<>();
+
+  /** It locks the conflicting rows in this mode. */
+  public BatchConflicts(
+      Context context,
+      RowWriter writer,
+      RowChecks checks,
+      Table table,
+      List<Index> arbiters,
+      RowLockMode mode) {
+    this.context = context;
+    this.writer = writer;
+    this.checks = checks;
+    this.table = table;
+    this.arbiters = Duplicates.withClaims(arbiters);
+    this.mode = mode;
+  }
+
+  /** Whether the table's rows have locks. */
+  public boolean canFind() {
+    return table.spec().attributes().isTransactional()
+        && !table.spec().isMultiMaster()
+        && !table.spec().placement().isMerging()
+        && !context.transaction().table(table.spec()).isClosed();
+  }
+
+  /**
+   * Whether an update keeps all unique values. Then it affects no other row of a batch, and its
+   * write can wait.
+   */
+  public boolean keepsUniqueValues(@Nullable Object[] before, @Nullable Object[] after) {
+    checks.generate(after, context);
+    return keeps(table.allIndexes().stream().filter(Index::isUnique), before, after);
+  }
+
+  /** Whether the answers for the later rows of a batch still hold after an update. */
+  public boolean keepsAnswers(@Nullable Object[] before, @Nullable Object[] after) {
+    return keeps(arbiters.stream(), before, after);
+  }
+
+  private boolean keeps(
+      Stream<Index> indexes, @Nullable Object[] before, @Nullable Object[] after) {
+    RowEdit edit = new RowEdit(before, after);
+    return !edit.affects(table.primary().inputs())
+        && indexes.noneMatch(index -> edit.affects(index.inputs()));
+  }
+
+  /**
+   * The conflicting row for each of these, if they are written in this order. Empty if that is not
+   * the plain case. The homes of the rows must be set.
+   */
+  public List<Optional<@Nullable Object[]>> tryFind(List<@Nullable Object[]> rows) {
+    Table unused = writer.writable(table);
+    undo.clear();
+    List<Candidate> candidates = prepare(rows);
+    if (candidates.isEmpty() || !findHolders(candidates) || !claim(candidates)) {
+      undo.forEach(Runnable::run);
+      return List.of();
+    }
+    return Streams.zip(
+            rows.stream(),
+            candidates.stream(),
+            (row, candidate) ->
+                Optional.ofNullable(candidate.holder)
+                    .map(
+                        found ->
+                            table.isGlobal()
+                                ? HomeKeys.withHome(
+                                    table,
+                                    found,
+                                    (String) requireNonNull(row[table.homePosition()]))
+                                : found))
+        .toList();
+  }
+
+  /** A new row with its key, and the row that has one of its unique values. */
+  private static final class Candidate {
+    final @Nullable Object[] row;
+    final List<Value> values;
+    @Nullable Object @Nullable [] holder;
+
+    Candidate(@Nullable Object[] row, List<Value> values) {
+      this.row = row;
+      this.values = values;
+    }
+  }
+
+  /** Empty if a row is invalid. All writers of a global table meet in its first home. */
+  private List<Candidate> prepare(List<@Nullable Object[]> rows) {
+    Duplicates duplicates = new Duplicates(context.transaction(), table);
+    List<Candidate> candidates = new ArrayList<>();
+    try {
+      for (@Nullable Object[] row : rows) {
+        checks.check(null, row, context);
+        @Nullable Object[] keyed = table.codec().withKey(row, () -> RowWriter.randomKey(context));
+        keyed = table.isGlobal() ? HomeKeys.withHome(table, keyed, table.homes().get(0)) : keyed;
+        Key key = RowCodec.keyOf(keyed);
+        if (!KeyValues.fits(key)) {
+          return List.of();
+        }
+        candidates.add(
+            new Candidate(
+                keyed, duplicates.valuesOf(keyed, key, arbiters, context::checkCancelled)));
+      }
+      return candidates;
+    } catch (SqlException e) {
+      if (e.isOfData()) {
+        return List.of();
+      }
+      throw e;
+    }
+  }
+
+  /** Finds and locks the stored rows that are in the way. Returns whether all is plain. */
+  private boolean findHolders(List<Candidate> candidates) {
+    Map<Value, LockedRow> stored =
+        lock(candidates.stream().flatMap(this::decidingValues), RowLockMode.NONE);
+    if (stored.values().stream().anyMatch(LockedRow::isSkipped)) {
+      return false;
+    }
+    Map<Value, Value> named = new LinkedHashMap<>();
+    Map<Candidate, Value> taken = new LinkedHashMap<>();
+    for (Candidate each : candidates) {
+      decidingValues(each)
+          .filter(value -> requireNonNull(stored.get(value)).document().isPresent())
+          .findFirst()
+          .ifPresent(value -> taken.put(each, value));
+    }
+    for (Value value : taken.values()) {
+      Key row =
+          value.index().isKey()
+              ? value.key()
+              : Duplicates.rowOf(value.key(), requireNonNull(stored.get(value))).orElseThrow();
+      named.put(value, new Value(table.primary(), row));
+    }
+    Map<Value, LockedRow> holders = lock(named.values().stream(), mode);
+    if ((mode.isWrite() && holders.size() < taken.size())
+        || !holders.values().stream().allMatch(BatchConflicts::isSmallRow)) {
+      return false;
+    }
+    for (Map.Entry<Candidate, Value> each : taken.entrySet()) {
+      Value value = each.getValue();
+      Value row = requireNonNull(named.get(value));
+      @Nullable Object[] holder =
+          table
+              .codec()
+              .decode(row.key(), requireNonNull(holders.get(row)).document().orElseThrow());
+      if (!value.index().isKey() && !TableReader.hasEntry(value.index(), holder, value.key())) {
+        return false;
+      }
+      each.getKey().holder = holder;
+    }
+    return true;
+  }
+
+  /** A batch of rows with large values might not fit the memory. */
+  private static boolean isSmallRow(LockedRow row) {
+    return !row.isSkipped()
+        && row.document().filter(found -> Chunks.references(found).isEmpty()).isPresent();
+  }
+
+  private Stream<Value> decidingValues(Candidate candidate) {
+    return candidate.values.stream().filter(value -> arbiters.contains(value.index()));
+  }
+
+  /** Locks the values of the rows that will be inserted. Returns whether all is plain. */
+  private boolean claim(List<Candidate> candidates) {
+    Map<Value, Candidate> owners = new HashMap<>();
+    List<Candidate> inserted = new ArrayList<>();
+    for (Candidate each : candidates) {
+      Candidate earlier =
+          decidingValues(each).map(owners::get).filter(Objects::nonNull).findFirst().orElse(null);
+      if (earlier != null && mode.isWrite()) {
+        return false;
+      } else if (earlier != null) {
+        each.holder = earlier.row;
+      } else if (each.holder == null) {
+        each.values.forEach(value -> owners.put(value, each));
+        inserted.add(each);
+      }
+    }
+    List<@Nullable Object[]> rows = Lists.transform(inserted, each -> each.row);
+    return lock(inserted.stream().flatMap(each -> each.values.stream()), RowLockMode.WRITE)
+            .values()
+            .stream()
+            .allMatch(row -> !row.isSkipped() && row.document().isEmpty())
+        && arbiters.stream()
+            .allMatch(
+                index ->
+                    new StraySiblings(index, context.transaction(), context)
+                        .duplicates(rows)
+                        .isEmpty());
+  }
+
+  /** One request for each index. It waits only in a transaction that can't give locks back. */
+  private Map<Value, LockedRow> lock(Stream<Value> values, RowLockMode wanted) {
+    SqlTransaction transaction = context.transaction();
+    LockWait wait =
+        transaction.table(table.spec()).canUnlock() ? LockWait.SKIP_LOCKED : LockWait.WAIT;
+    Map<Value, LockedRow> locked = new HashMap<>();
+    Multimaps.index(values.distinct().iterator(), Value::index)
+        .asMap()
+        .forEach(
+            (index, some) -> {
+              List<Key> keys = some.stream().map(Value::key).toList();
+              UsedTable target = transaction.table(some.iterator().next().spec());
+              List<LockedRow> rows =
+                  index.isKey()
+                      ? new RowLocker(transaction, table).lock(keys, wanted, wait)
+                      : target.lock(keys, wanted, wait);
+              Streams.forEachPair(some.stream(), rows.stream(), locked::put);
+              List<Key> fresh =
+                  some.stream()
+                      .filter(value -> requireNonNull(locked.get(value)).isNew())
+                      .map(Value::key)
+                      .toList();
+              undo.add(
+                  () -> target.unlock(index.isKey() ? HomeKeys.replicas(table, fresh) : fresh));
+            });
+    return locked;
+  }
+}
