@@ -1,5 +1,6 @@
 package dev.isochrone.model.bytes;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
@@ -172,6 +173,13 @@ public final class ByteWriter {
   public ByteWriter checksum() {
     CRC32C crc = new CRC32C();
     return updateChecksum(crc, 0, size).u32((int) crc.getValue());
+  }
+
+  /** Forgets the written bytes, and keeps the buffer. */
+  @CanIgnoreReturnValue
+  public ByteWriter clear() {
+    size = 0;
+    return this;
   }
 
   /** Reads part of an array and keeps no reference to it. */

@@ -35,7 +35,13 @@ public record StoredKey(Bytes bytes) implements Comparable<StoredKey> {
 
   /** Validates bytes from a log, store or link as the stored key of a row. */
   public static StoredKey decode(Bytes bytes) throws FormatException {
-    ByteReader in = new ByteReader(bytes);
+    skip(new ByteReader(bytes), bytes.length());
+    return new StoredKey(bytes);
+  }
+
+  /** Checks a key of this length like {@link #decode}, and passes it. */
+  public static void skip(ByteReader in, int length) throws FormatException {
+    int end = in.remaining() - length;
     if (in.nonNegativeInt("table id") == 0) {
       throw FormatException.malformed("the table id is 0");
     }
@@ -47,10 +53,10 @@ public record StoredKey(Bytes bytes) implements Comparable<StoredKey> {
     if (kind == ROW_WITH_SLOT && in.u16() >= Slot.COUNT) {
       throw FormatException.malformed("the slot is out of range");
     }
-    if (in.remaining() == 0 || bytes.length() > BYTES_MAX) {
-      throw FormatException.malformed("a stored key has " + bytes.length() + " bytes");
+    if (in.remaining() <= end || length > BYTES_MAX) {
+      throw FormatException.malformed("a stored key has " + length + " bytes");
     }
-    return new StoredKey(bytes);
+    in.skip(in.remaining() - end);
   }
 
   /** The table id, at least 1. */

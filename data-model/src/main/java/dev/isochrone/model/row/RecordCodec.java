@@ -11,7 +11,6 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.FormatException.Problem;
 import dev.isochrone.model.key.StoredKey;
 import java.lang.invoke.VarHandle;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -192,8 +191,8 @@ public final class RecordCodec {
   /** Encodes a causal context. */
   public static void context(ByteWriter out, CausalContext context) {
     out.varint(context.upTo().size());
-    for (Map.Entry<Origin, HlcTimestamp> seen : context.upTo().entrySet()) {
-      out.origin(seen.getKey()).hlc(seen.getValue());
+    if (!context.upTo().isEmpty()) { // Most are, and an iterator would be garbage.
+      context.upTo().forEach((origin, upTo) -> out.origin(origin).hlc(upTo));
     }
   }
 

@@ -136,9 +136,9 @@ public final class PartitionRows {
   void append(List<KeyedRow> fresh, RowObserver.Cause cause) {
     if (!fresh.isEmpty()) {
       store.appendRows(fresh);
+      digest = digest.plus(StoredRow.digestOf(fresh));
     }
     for (KeyedRow each : fresh) {
-      digest = digest.plus(each.row().digest(each.key()));
       notifyObservers(each.key(), null, each.row(), cause);
     }
   }

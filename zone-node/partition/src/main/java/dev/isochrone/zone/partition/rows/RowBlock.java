@@ -97,33 +97,35 @@ public record RowBlock(
 
   @Override
   public Iterator<Mutation> iterator() {
-    ByteReader in = new ByteReader(rows);
-    return new AbstractIterator<>() {
-      @Override
-      protected @Nullable Mutation computeNext() {
-        return in.remaining() == 0 ? endOfData() : decode(in);
+    return new Decoder();
+  }
+
+  private final class Decoder extends AbstractIterator<Mutation> {
+    private final ByteReader in = new ByteReader(rows);
+
+    /** The entries of most indexes all have the same document. */
+    private Optional<Bytes> document = Optional.empty();
+
+    @Override
+    protected @Nullable Mutation computeNext() {
+      try {
+        return in.remaining() == 0 ? endOfData() : decode();
+      } catch (FormatException e) {
+        throw new IllegalStateException("a block that was checked can't be decoded", e);
       }
-    };
-  }
-
-  private Mutation decode(ByteReader in) {
-    try {
-      StoredKey key = new StoredKey(in.bytes());
-      Bytes payload = in.bytes();
-      return new Mutation(
-          key,
-          payload.isEmpty() ? Optional.empty() : Optional.of(payload),
-          Condition.None.NONE,
-          routedBy,
-          writtenBy,
-          Optional.empty());
-    } catch (FormatException e) {
-      throw damaged(e);
     }
-  }
 
-  private static IllegalStateException damaged(FormatException cause) {
-    return new IllegalStateException("a block that was checked can't be decoded", cause);
+    private Mutation decode() throws FormatException {
+      StoredKey key = new StoredKey(in.bytes());
+      int length = in.count(1);
+      if (in.compareNext(length, document.orElse(Bytes.EMPTY)) == 0) {
+        in.skip(length);
+      } else {
+        document = length == 0 ? Optional.empty() : Optional.of(in.raw(length));
+      }
+      return new Mutation(
+          key, document, Condition.None.NONE, routedBy, writtenBy, Optional.empty());
+    }
   }
 
   public ByteWriter write(ByteWriter out) {
@@ -151,7 +153,7 @@ public record RowBlock(
     }
     ByteReader check = new ByteReader(block.rows);
     do {
-      StoredKey unused = StoredKey.decode(check.bytes());
+      StoredKey.skip(check, check.count(1));
       check.skip(check.count(1));
     } while (check.remaining() > 0);
     return block;

@@ -9,6 +9,7 @@ import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Counts live rows by table and by the origin of their newest version. */
@@ -17,7 +18,7 @@ public final class RowCounts implements RowObserver {
   private SharedMap<RowCountKey, Long> counts;
 
   /** What the counts lack. An entry may have many rows of one table. */
-  private final Map<RowCountKey, Long> changes = new TreeMap<>();
+  private final Map<RowCountKey, AtomicLong> changes = new TreeMap<>();
 
   public RowCounts(SortedMap<RowCountKey, Long> stored) {
     this.counts = SharedMap.copyOf(stored);
@@ -27,7 +28,7 @@ public final class RowCounts implements RowObserver {
   public SortedMap<RowCountKey, Long> counts() {
     changes.forEach(
         (key, change) -> {
-          long count = counts.getOrDefault(key, 0L) + change;
+          long count = counts.getOrDefault(key, 0L) + change.get();
           counts = count == 0 ? counts.without(key) : counts.with(key, count);
         });
     changes.clear();
@@ -53,13 +54,17 @@ public final class RowCounts implements RowObserver {
 
   @Override
   public void onSlotsDropped(SlotSum.Total total) {
-    total.counts().forEach((key, count) -> changes.merge(key, -count, Long::sum));
+    total.counts().forEach((key, count) -> changeOf(key).addAndGet(-count));
   }
 
   private void add(StoredKey key, @Nullable StoredRow row, long change) {
     if (row != null && isLive(row)) {
-      changes.merge(new RowCountKey(key.tableId(), row.origin()), change, Long::sum);
+      changeOf(new RowCountKey(key.tableId(), row.origin())).addAndGet(change);
     }
+  }
+
+  private AtomicLong changeOf(RowCountKey key) {
+    return changes.computeIfAbsent(key, any -> new AtomicLong());
   }
 
   private static boolean isLive(StoredRow row) {

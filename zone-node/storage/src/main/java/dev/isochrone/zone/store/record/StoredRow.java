@@ -14,6 +14,7 @@ import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.StoreException;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,27 +137,57 @@ public final class StoredRow {
   /** The row's contribution to its partition's digest. */
   public Digest digest(StoredKey key) {
     int length = to - from;
-    if (length > COPIED_BYTES_MAX) {
-      return Digest.of(Murmur3.of(rowKey(key, 0), array, from, length));
+    return Digest.of(
+        length > COPIED_BYTES_MAX
+            ? Murmur3.of(rowKey(key), array, from, length)
+            : hashIn(new byte[rowKeyBytes(key) + length], key));
+  }
+
+  /** The sum of the rows' digests, with less garbage. */
+  public static Digest digestOf(List<KeyedRow> rows) {
+    byte[] buffer = new byte[COPIED_BYTES_MAX];
+    long high = 0;
+    long low = 0;
+    for (KeyedRow each : rows) {
+      StoredRow row = each.row();
+      Digest one =
+          rowKeyBytes(each.key()) + row.to - row.from > buffer.length
+              ? row.digest(each.key())
+              : Digest.of(row.hashIn(buffer, each.key()));
+      Digest sum = new Digest(high, low).plus(one);
+      high = sum.high();
+      low = sum.low();
     }
-    byte[] whole = rowKey(key, length);
-    System.arraycopy(array, from, whole, whole.length - length, length);
-    return Digest.of(Murmur3.of(whole, 0, whole.length));
+    return new Digest(high, low);
   }
 
   /** The digest of its encoded {@link RowKey} alone. */
   public Digest versionDigest(StoredKey key) {
-    return Digest.of(Murmur3.of(Bytes.wrap(rowKey(key, 0))));
+    return Digest.of(Murmur3.of(Bytes.wrap(rowKey(key))));
   }
 
-  private byte[] rowKey(StoredKey key, int spareBytes) {
-    int version = key.bytes().length();
-    byte[] encoded =
-        Arrays.copyOf(key.bytes().shared(), version + RowKey.VERSION_BYTES + spareBytes);
-    U32.set(encoded, version, ~homeEpoch);
-    U64.set(encoded, version + Integer.BYTES, ~at);
-    U32.set(encoded, version + Integer.BYTES + Long.BYTES, ~origin);
+  private Murmur3 hashIn(byte[] buffer, StoredKey key) {
+    putRowKey(key, buffer);
+    System.arraycopy(array, from, buffer, rowKeyBytes(key), to - from);
+    return Murmur3.of(buffer, 0, rowKeyBytes(key) + to - from);
+  }
+
+  private static int rowKeyBytes(StoredKey key) {
+    return key.bytes().length() + RowKey.VERSION_BYTES;
+  }
+
+  private byte[] rowKey(StoredKey key) {
+    byte[] encoded = new byte[rowKeyBytes(key)];
+    putRowKey(key, encoded);
     return encoded;
+  }
+
+  private void putRowKey(StoredKey key, byte[] buffer) {
+    int version = key.bytes().length();
+    System.arraycopy(key.bytes().shared(), 0, buffer, 0, version);
+    U32.set(buffer, version, ~homeEpoch);
+    U64.set(buffer, version + Integer.BYTES, ~at);
+    U32.set(buffer, version + Integer.BYTES + Long.BYTES, ~origin);
   }
 
   /** Whether both versions were created in the same incarnation of the same region. */

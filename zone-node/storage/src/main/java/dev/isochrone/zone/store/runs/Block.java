@@ -59,6 +59,7 @@ final class Block {
     private static final int BYTES = 4 << 10;
 
     private final List<KvEntry> entries = new ArrayList<>();
+    private final ByteWriter out = new ByteWriter();
     private int bytes;
 
     void add(KvEntry entry) {
@@ -78,19 +79,12 @@ final class Block {
       return entries.size();
     }
 
-    /** Encodes the entries, at least one, and forgets them. */
-    Bytes finish() {
+    /** Encodes the entries, at least one, and forgets them. The next call reuses the result. */
+    ByteWriter finish() {
       Bytes first = entries.get(0).key();
       int shared =
           Math.max(0, Arrays.mismatch(first.shared(), entries.get(size() - 1).key().shared()));
-      int length = ByteWriter.varintBytes(shared) + shared + ByteWriter.varintBytes(size());
-      for (KvEntry entry : entries) {
-        length +=
-            ByteWriter.varintBytes(entry.key().length() - shared)
-                + ByteWriter.varintBytes(entry.value().length())
-                - shared;
-      }
-      ByteWriter out = new ByteWriter(length + bytes).bytes(first.slice(0, shared)).varint(size());
+      out.clear().bytes(first.slice(0, shared)).varint(size());
       for (KvEntry entry : entries) {
         int rest = entry.key().length() - shared;
         out.varint(rest).varint(entry.value().length());
@@ -98,7 +92,7 @@ final class Block {
       }
       entries.clear();
       bytes = 0;
-      return out.toBytes();
+      return out;
     }
   }
 

@@ -43,24 +43,21 @@ final class BlockCompression {
   }
 
   /** Returns the block's length and its frame; empty unless that saves a third. */
-  static Optional<Bytes> compress(Bytes block) {
+  static Optional<Bytes> compress(byte[] block, int from, int blockBytes) {
     if (!IS_AVAILABLE) {
       return Optional.empty();
     }
     ZstdCompressCtx context =
         Objects.requireNonNullElseGet(
             COMPRESSORS.poll(), () -> new ZstdCompressCtx().setLevel(LEVEL));
-    int bound = (int) Zstd.compressBound(block.length());
+    int bound = (int) Zstd.compressBound(blockBytes);
     byte[] frame = bound <= FRAME_BYTES ? FRAME.get() : new byte[bound];
-    int length = context.compressByteArray(frame, 0, bound, block.shared(), 0, block.length());
+    int length = context.compressByteArray(frame, 0, bound, block, from, blockBytes);
     COMPRESSORS.add(context);
-    return length > block.length() / 3 * 2
+    return length > blockBytes / 3 * 2
         ? Optional.empty()
         : Optional.of(
-            new ByteWriter(Integer.BYTES + length)
-                .u32(block.length())
-                .raw(frame, 0, length)
-                .toBytes());
+            new ByteWriter(Integer.BYTES + length).u32(blockBytes).raw(frame, 0, length).toBytes());
   }
 
   static ByteBuffer decompress(ByteBuffer compressed) throws FormatException {

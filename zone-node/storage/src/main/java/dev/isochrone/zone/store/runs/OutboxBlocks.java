@@ -27,10 +27,12 @@ import java.util.TreeSet;
  *
  * <pre>
  *   key     the key of the last entry | 0
- *   value   the number of entries | the value of each, with its length
+ *   value   format | the number of entries | the value of each, with its length
  * </pre>
  */
 final class OutboxBlocks {
+  private static final int FORMAT = 1;
+
   /** Fewer entries stay single records. */
   private static final int ENTRIES_MIN = 64;
 
@@ -110,7 +112,7 @@ final class OutboxBlocks {
   }
 
   private static KvEntry blockOf(List<KvEntry> entries) {
-    ByteWriter value = new ByteWriter().varint(entries.size());
+    ByteWriter value = new ByteWriter().u8(FORMAT).varint(entries.size());
     entries.forEach(entry -> value.bytes(entry.value()));
     Bytes key = new ByteWriter().raw(Iterables.getLast(entries).key()).u8(0).toBytes();
     return new KvEntry(key, value.toBytes());
@@ -123,6 +125,7 @@ final class OutboxBlocks {
     }
     try {
       ByteReader in = new ByteReader(record.value());
+      in.checkFormat(FORMAT, "block of the outbox");
       List<KvEntry> entries = new ArrayList<>();
       for (int left = in.count(1); left > 0; left--) {
         entries.add(new KvEntry(OutboxCodec.key(sequenceOf(record.key()) - left + 1), in.bytes()));

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.store.runs;
 
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
@@ -72,15 +73,15 @@ final class RunWriter implements AutoCloseable {
   }
 
   private void endBlock() throws IOException {
-    Bytes block = data.finish();
+    ByteWriter block = data.finish();
     Optional<Bytes> compressed = Optional.empty();
     if (blocksUntilAttempt-- == 0) {
-      compressed = BlockCompression.compress(block);
+      compressed = block.withBytes(BlockCompression::compress);
       blocksUntilAttempt = compressed.isPresent() ? 0 : BLOCKS_WITHOUT_ATTEMPT;
     }
-    index.add(
-        new KvEntry(
-            lastKey, BlockHandle.encode(write(compressed.orElse(block), compressed.isPresent()))));
+    BlockHandle handle =
+        compressed.isPresent() ? write(compressed.get(), /* isCompressed= */ true) : write(block);
+    index.add(new KvEntry(lastKey, BlockHandle.encode(handle)));
   }
 
   private void endSection() throws IOException {
@@ -88,12 +89,15 @@ final class RunWriter implements AutoCloseable {
       endBlock();
     }
     Bytes filter = BloomFilter.encode(Arrays.copyOf(hashes, sectionKeys));
-    root.add(new KvEntry(lastKey, BlockHandle.encode(write(index.finish()), write(filter))));
+    root.add(
+        new KvEntry(
+            lastKey,
+            BlockHandle.encode(write(index.finish()), write(filter, /* isCompressed= */ false))));
     sectionKeys = 0;
   }
 
-  private BlockHandle write(Bytes block) throws IOException {
-    return write(block, /* isCompressed= */ false);
+  private BlockHandle write(ByteWriter block) throws IOException {
+    return write(new ByteWriter(block.size()).raw(block).toBytes(), /* isCompressed= */ false);
   }
 
   private BlockHandle write(Bytes block, boolean isCompressed) throws IOException {

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.testing.ForSeeds;
 import dev.isochrone.zone.store.kv.ColumnFamily;
+import dev.isochrone.zone.store.kv.EncryptedEngine;
 import dev.isochrone.zone.store.kv.KvBatch;
 import dev.isochrone.zone.store.kv.KvChange;
+import dev.isochrone.zone.store.kv.KvEngine;
 import dev.isochrone.zone.store.kv.MemoryEngine;
 import dev.isochrone.zone.store.record.OutboxCodec;
 import java.util.List;
@@ -17,7 +20,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class OutboxBlocksTest {
-  private final MemoryEngine records = new MemoryEngine();
+  private final KvEngine records = new EncryptedEngine(new MemoryEngine(), Keyring.of());
   private final MemoryEngine model = new MemoryEngine();
 
   @ForSeeds(10)
@@ -27,7 +30,7 @@ class OutboxBlocksTest {
     long last = 0;
     for (int step = 0; step < 40; step++) {
       long trimTo = random.nextBoolean() ? trimmed : random.nextLong(trimmed, last + 1);
-      long appendTo = last + random.nextInt(300);
+      long appendTo = last + (step % 7 == 0 ? 128 : random.nextInt(300));
       KvBatch batch = trim(trimmed, trimTo).with(append(last, appendTo, random.nextInt(1_500)));
       model.write(batch);
       records.write(OutboxBlocks.translate(batch, records, /* mayPack= */ step > 5));
