@@ -11,14 +11,19 @@ import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.spill.RowSpool;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.workspace.Nesting;
+import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.EditBatcher;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SeenKeys;
 import dev.isochrone.sql.write.Triggers;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An update, or without new values a delete. It finds and locks all rows before it writes, so it
@@ -60,7 +65,7 @@ record Update(
     SeenKeys keys = new SeenKeys(keyMemory);
     Nesting nesting = run.context().workspace().nesting();
     long skips = nesting.skips();
-    for (Node.Cursor rows = open(run, firing); rows.next(); ) {
+    for (Node.Cursor rows = open(run, firing, writer); rows.next(); ) {
       Object[] row = run.evaluate(target.outputs());
       if (!isJoin || keys.add(RowCodec.keyOf(row))) {
         Object[] next = values.map(run::evaluate).orElse(row);
@@ -81,12 +86,34 @@ record Update(
    * Locks all rows before a function can change one, which the source would then skip without an
    * error.
    */
-  private Node.Cursor open(Execution run, Triggers.Firing firing) {
-    if (!firing.isStepwise() && !Iterables.any(values.orElse(List.of()), Scalar::isVolatile)) {
+  private Node.Cursor open(Execution run, Triggers.Firing firing, RowWriter writer) {
+    boolean callsFunctions =
+        firing.isStepwise() || Iterables.any(values.orElse(List.of()), Scalar::isVolatile);
+    if (!callsFunctions && target.table().parentPosition().stream().noneMatch(assigned::contains)) {
       return source.open(run);
     }
     RowSpool locked = new RowSpool(run.memory());
     Cursors.rows(source, run).forEachRemaining(locked::add);
-    return Cursors.over(locked.iterator(), source.outputs(), run);
+    Iterator<@Nullable Object[]> rows = locked.iterator();
+    return Cursors.over(
+        callsFunctions ? rows : Batches.peek(rows, batch -> readNewParents(batch, run, writer)),
+        source.outputs(),
+        run);
+  }
+
+  /** One request then finds the homes of all rows of a batch. */
+  private void readNewParents(List<@Nullable Object[]> batch, Execution run, RowWriter writer) {
+    if (batch.size() > 1) {
+      int parent = target.table().parentPosition().orElseThrow();
+      List<@Nullable Object[]> adopted = new ArrayList<>();
+      for (Node.Cursor rows = Cursors.over(batch.iterator(), source.outputs(), run);
+          rows.next(); ) {
+        Object[] next = run.evaluate(values.orElseThrow());
+        if (!Objects.equals(next[parent], run.evaluate(target.outputs())[parent])) {
+          adopted.add(next);
+        }
+      }
+      writer.homes().readParents(target.table(), adopted);
+    }
   }
 }

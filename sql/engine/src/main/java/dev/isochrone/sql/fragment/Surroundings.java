@@ -6,9 +6,19 @@ import dev.isochrone.sql.type.Styles;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/** All that a fragment has of its session. */
-record Surroundings(ZoneId timeZone, Styles styles, Instant transactionStart, Runnable onCheck)
+/** All that a fragment, or other work off its session's thread, has of the session. */
+public record Surroundings(
+    ZoneId timeZone, Styles styles, Instant transactionStart, Runnable onCheck)
     implements Environment {
+  public static Surroundings of(Environment session) {
+    return new Surroundings(
+        session.timeZone(), session.styles(), session.transactionStart(), () -> {});
+  }
+
+  public boolean hasSettingsOf(Environment session) {
+    return timeZone.equals(session.timeZone()) && styles.equals(session.styles());
+  }
+
   @Override
   public void checkCancelled() {
     onCheck.run();

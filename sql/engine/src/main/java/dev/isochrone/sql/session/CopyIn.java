@@ -6,12 +6,14 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.session.LinesAhead.Line;
 import dev.isochrone.sql.spill.RowSpool;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.type.Cast;
 import dev.isochrone.sql.type.Casts;
+import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.Defaults;
 import dev.isochrone.sql.write.RowWriter;
@@ -19,6 +21,7 @@ import dev.isochrone.sql.write.Triggers;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -53,6 +56,9 @@ final class CopyIn {
   private @Nullable RowSpool ahead;
 
   private long aheadBytes;
+
+  /** Null at first, so that a short or slow stream gets its errors at once. */
+  private @Nullable LinesAhead linesAhead;
 
   CopyIn(Control.CopyIn copy, SessionContext context) {
     if (!(new Resolver(context.library(), context).relation(copy.table()) instanceof Table found)) {
@@ -106,9 +112,8 @@ final class CopyIn {
     } else if (format.header() != CopyFormat.Header.NONE) {
       readHeader(lines);
     }
-    while (readRow(() -> isBinary ? readBinary(data) : readText(lines))) {
+    while (readRow(() -> isBinary ? readBinary(data) : readText(lines, data))) {
       context.checkCancelled();
-      batchBytes += data.endRow();
       if (firing.isStepwise() || batch.size() >= BATCH_ROWS_MAX || batchBytes >= BATCH_BYTES_MAX) {
         onBatchFull();
       }
@@ -182,19 +187,32 @@ final class CopyIn {
     }
   }
 
-  private boolean readText(CopyLines lines) {
+  private Optional<Line> readLine(CopyLines lines, CopyData data) {
     if (!lines.next()) {
-      return false;
+      return Optional.empty();
     }
     List<@Nullable String> fields = lines.fields(targets.size());
     boolean isRowWithoutColumns = targets.isEmpty() && lines.isEmpty();
     if (fields.size() > targets.size() && !isRowWithoutColumns) {
       throw SqlState.BAD_COPY_FILE_FORMAT.error("extra data after last expected column");
     }
+    return Optional.of(new Line(fields, data.endRow()));
+  }
+
+  private boolean readText(CopyLines lines, CopyData data) {
+    if (linesAhead == null && rows >= BATCH_ROWS_MAX) {
+      List<Type> types = targets.stream().map(target -> target.column().type()).toList();
+      linesAhead = new LinesAhead(() -> readLine(lines, data), types, context);
+    }
+    Line line = (linesAhead == null ? readLine(lines, data) : linesAhead.next()).orElse(null);
+    if (line == null) {
+      return false;
+    }
+    batchBytes += line.bytes();
     try {
-      addTextRow(fields);
+      addTextRow(line);
     } catch (SqlException e) {
-      throw (fields.size() == 1 && targets.size() > 1)
+      throw (line.fields().size() == 1 && targets.size() > 1)
           ? e.withHint(
               "The line has only one field. Name the file's DELIMITER, and remove empty lines and titles.")
           : e;
@@ -202,7 +220,8 @@ final class CopyIn {
     return true;
   }
 
-  private void addTextRow(List<@Nullable String> fields) {
+  private void addTextRow(Line line) {
+    List<@Nullable String> fields = line.fields();
     addRow(
         (index, column) -> {
           if (index == fields.size()) {
@@ -210,7 +229,8 @@ final class CopyIn {
                 "missing data for column \"%s\"", column.name());
           }
           String text = fields.get(index);
-          return text == null ? null : column.type().parse(text, context);
+          Object parsed = line.values()[index];
+          return (text == null || parsed != null) ? parsed : column.type().parse(text, context);
         });
   }
 
@@ -239,6 +259,7 @@ final class CopyIn {
           int length = data.readInt(4);
           return length == -1 ? null : column.type().decode(data.readBytes(length), context);
         });
+    batchBytes += data.endRow();
     return true;
   }
 

@@ -102,6 +102,9 @@ public interface Store {
    */
   Optional<Bytes> forward(Region home, Bytes statement, boolean isWrite, Runnable checkCancelled);
 
+  /** Gives a short task to another thread, if there is one. It may never run. */
+  void offer(Runnable task);
+
   /** The time of this node's hybrid clock. */
   HlcTimestamp now();
 

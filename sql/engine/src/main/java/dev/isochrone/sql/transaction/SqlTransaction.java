@@ -334,7 +334,9 @@ public final class SqlTransaction implements AutoCloseable {
         && Iterators.advance(keysOf(parts, Guard.NONE), TRUNCATED_ROWS_MAX + 1)
             <= TRUNCATED_ROWS_MAX) {
       for (UsedTable part : parts) {
-        Lists.newArrayList(keysOf(List.of(part), Guard.VALIDATE)).forEach(part::delete);
+        WriteBatcher deletions = new WriteBatcher(part);
+        Lists.newArrayList(keysOf(List.of(part), Guard.VALIDATE)).forEach(deletions::delete);
+        deletions.flush();
         part.use.isTruncated = true;
       }
     } else {

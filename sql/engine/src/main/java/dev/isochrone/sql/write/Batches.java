@@ -1,10 +1,13 @@
 package dev.isochrone.sql.write;
 
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
 import dev.isochrone.sql.spill.Memory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Divides rows into batches that suit one request, and the heap. */
@@ -13,6 +16,23 @@ public final class Batches {
   private static final int BYTES_MAX = 2 << 20;
 
   private Batches() {}
+
+  /** The same rows. An action sees each batch before the caller gets its first row. */
+  public static Iterator<@Nullable Object[]> peek(
+      Iterator<@Nullable Object[]> rows, Consumer<List<@Nullable Object[]>> action) {
+    return Iterators.concat(
+        new AbstractIterator<Iterator<@Nullable Object[]>>() {
+          @Override
+          protected @Nullable Iterator<@Nullable Object[]> computeNext() {
+            if (!rows.hasNext()) {
+              return endOfData();
+            }
+            List<@Nullable Object[]> batch = take(rows);
+            action.accept(batch);
+            return batch.iterator();
+          }
+        });
+  }
 
   /** Takes the next batch. It is empty at the end. */
   public static List<@Nullable Object[]> take(Iterator<@Nullable Object[]> rows) {

@@ -2,6 +2,7 @@ package dev.isochrone.sql.write;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.TableReader;
@@ -75,9 +76,13 @@ public final class RowHomes {
         : value;
   }
 
-  private void inherit(Reference reference, List<@Nullable Object[]> children) {
+  @CanIgnoreReturnValue
+  private Map<List<Object>, String> readParents(
+      Reference reference, List<@Nullable Object[]> children) {
     ReferenceReader references = new ReferenceReader(reference);
-    parents.values().removeIf(known -> known.size() > PARENTS_MAX);
+    // Single rows may be those of a batch whose parents have just been read.
+    int knownMax = children.size() > 1 ? PARENTS_MAX : 2 * PARENTS_MAX;
+    parents.values().removeIf(known -> known.size() > knownMax);
     Map<List<Object>, String> homes = parents.computeIfAbsent(reference, any -> new HashMap<>());
     for (int i = 0; scanned != null && i < children.size(); i++) {
       @Nullable Object[] child = children.get(i);
@@ -96,6 +101,12 @@ public final class RowHomes {
           .forEachRemaining(
               parent -> homes.put(references.ofParent(parent), HomeKeys.homeOf(parent)));
     }
+    return homes;
+  }
+
+  private void inherit(Reference reference, List<@Nullable Object[]> children) {
+    ReferenceReader references = new ReferenceReader(reference);
+    Map<List<Object>, String> homes = readParents(reference, children);
     int at = reference.child().homePosition();
     for (@Nullable Object[] child : children) {
       List<Object> values = references.ofChild(child);
@@ -128,6 +139,11 @@ public final class RowHomes {
           .error("a row of \"%s\" can't get a home of its own", table.name())
           .withHint(table.isGlobal() ? "The table is global." : "Move its parent instead.");
     }
+  }
+
+  /** Reads at once what {@link #follow} would read for each of these rows. */
+  public void readParents(Table table, List<@Nullable Object[]> rows) {
+    Reference.homeKey(context.schema(), table).ifPresent(key -> readParents(key, rows));
   }
 
   private static boolean mayMove(Table table, RowEdit edit) {

@@ -55,6 +55,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -383,6 +384,11 @@ public final class MemoryStore implements Store {
   @Override
   public void auditRepair(TableSpec table, Runnable commit) {
     commit.run();
+  }
+
+  @Override
+  public void offer(Runnable task) {
+    ForkJoinPool.commonPool().execute(task);
   }
 
   @Override

@@ -84,6 +84,13 @@ class StoreCallsTest {
   }
 
   @Test
+  void update_ofTheParentsThatGiveHomes_andTruncation_makeFewCalls() {
+    session.run("ALTER TABLE p SET (locality = 'by-row'); ALTER TABLE c SET (home_of = 'p')");
+
+    assertFewCalls("UPDATE c SET p = 2001 - p", "TRUNCATE c");
+  }
+
+  @Test
   void validation_ofKeysAndChecks_makesFewCalls() {
     session.run(
         """

@@ -1,12 +1,15 @@
 package dev.isochrone.sql.pgwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.sql.store.MemoryStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.StringReader;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
@@ -139,6 +143,47 @@ class DriverTest {
 
       assertThat(waiter.get(1, TimeUnit.MINUTES)).hasFieldOrPropertyWithValue("SQLState", "57014");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'x\t2026-01-01', '1\t2\t3', 'line 6500, column k'",
+    "'1\t2\t3', 'x\t2026-01-01', 'line 6500'",
+    "'0\t2026-01-01', '1\t2\t3', 'line 6502'",
+  })
+  void copy_faultsInLinesThatAreReadAhead_namesTheFirst(String first, String second, String where)
+      throws Exception {
+    execute("CREATE TABLE times (k int, at timestamptz)");
+    String data = "1\t2026-01-01\n".repeat(6_499) + first + "\n2\t2026-01-01\n" + second + "\n";
+
+    assertThatThrownBy(() -> copyIn("times", data)).hasMessageEndingWith("COPY times, " + where);
+  }
+
+  @Test
+  void copy_linesThatAreReadAhead_followAChangeOfTheTimeZone() throws Exception {
+    execute(
+        """
+        SET TIME ZONE 'UTC';
+        CREATE TABLE times (k int, at timestamptz);
+        CREATE FUNCTION travel() RETURNS trigger LANGUAGE plpgsql AS
+          'BEGIN PERFORM set_config(''TimeZone'', ''Asia/Tokyo'', true); RETURN NEW; END';
+        CREATE TRIGGER travel BEFORE INSERT ON times FOR EACH ROW WHEN (NEW.k = 2)
+          EXECUTE FUNCTION travel()""");
+
+    copyIn(
+        "times",
+        "1\t2026-01-02\n".repeat(4_500) + "2\t2026-01-02\n" + "3\t2026-01-02\n".repeat(4_000));
+
+    assertThat(column("SELECT DISTINCT concat_ws(' ', k, at) FROM times"))
+        .containsExactlyInAnyOrder(
+            "1 2026-01-02 00:00:00+00", "2 2026-01-02 00:00:00+00", "3 2026-01-01 15:00:00+00");
+  }
+
+  private void copyIn(String table, String data) throws SQLException, IOException {
+    connection
+        .unwrap(PGConnection.class)
+        .getCopyAPI()
+        .copyIn("COPY " + table + " FROM STDIN", new StringReader(data));
   }
 
   @ParameterizedTest

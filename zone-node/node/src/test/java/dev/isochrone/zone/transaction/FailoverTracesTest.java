@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.document.Document;
-import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
@@ -20,7 +19,6 @@ import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
-import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.zone.gateway.GatewayFixture;
 import dev.isochrone.zone.partition.TwoRegions;
@@ -440,13 +438,6 @@ class FailoverTracesTest extends BankFixture {
         .contains(TwoRegions.ASIA + " lacks writes of " + TwoRegions.EU);
     loseEurope();
     assertThat(inAsia(ann, bob, chen)).containsExactly(10L, 10L, 10L);
-  }
-
-  private PlacedKey place(String account) throws RefusedException {
-    TableSpec table = banks.directory.table(TwoBanks.ACCOUNTS).orElseThrow();
-    Key key = name(account).key().in(table).orThrow();
-    return new PlacedKey(
-        banks.directory, table, key, Placement.place(banks.directory, table, key).orThrow());
   }
 
   private void write(TwoBanks.Node region, String account, long amount) {

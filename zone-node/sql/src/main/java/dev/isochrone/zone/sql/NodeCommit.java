@@ -125,6 +125,7 @@ final class NodeCommit implements StagedCommit {
   public void close(List<TableSpec> tables) {
     tables.forEach(table -> grants.close(stored(table)));
     tables.forEach(this::requireHomesPresent);
+    closed.forgetFence();
     HlcTimestamp fencedAt =
         closed.repeat(() -> obstaclesAmong(tables), waiter, () -> steps().close(tables));
     closed.onFenced(steps().id(), fencedAt);

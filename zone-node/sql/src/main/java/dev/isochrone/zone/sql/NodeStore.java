@@ -54,6 +54,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -196,6 +197,15 @@ final class NodeStore implements Store {
         .toOptional()
         .ifPresent(
             placed -> context.gateway().traffic().onTenantWrite(placed.place(), userRegion()));
+  }
+
+  @Override
+  public void offer(Runnable task) {
+    try {
+      context.coordinator().spills().execute(task);
+    } catch (RejectedExecutionException e) {
+      // The caller does the task itself.
+    }
   }
 
   @Override

@@ -57,6 +57,11 @@ final class TableWaits {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(id.shared());
   }
 
+  /** A commit closes further tables, which may stay closed although it fails to fence them. */
+  void forgetFence() {
+    lastFence = Optional.empty();
+  }
+
   void onFenced(String commit, HlcTimestamp at) {
     lastFence = Optional.of(new Fence(commit, at));
   }
@@ -67,6 +72,7 @@ final class TableWaits {
         context
             .directory()
             .table(table.id())
+            .filter(now -> ownerOf(now).isPresent()) // A load does not learn the time of its fence.
             .flatMap(now -> now.load().open())
             .map(LoadState.Open::id);
     return lastFence.filter(fence -> commit.equals(Optional.of(fence.commit()))).map(Fence::at);

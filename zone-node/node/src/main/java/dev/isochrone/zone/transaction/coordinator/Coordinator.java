@@ -138,7 +138,8 @@ public final class Coordinator {
     return new BulkWriter(this, commit, patience);
   }
 
-  Executor spills() {
+  /** Threads for the files and blocks of large transactions. */
+  public Executor spills() {
     return spills;
   }
 
