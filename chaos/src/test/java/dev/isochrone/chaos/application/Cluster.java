@@ -269,6 +269,16 @@ final class Cluster implements AutoCloseable {
     patiently().until(servers::hasLeaders);
   }
 
+  /** Restarts a region that has failed over, and returns its rows to it. */
+  void failBack(Region region, Region heir) throws IOException, RefusedException {
+    restart(region);
+    try (IsochroneClient client = connect(heir)) {
+      patiently()
+          .until(() -> client.refreshDirectory().overrides().versions().failovers().isEmpty());
+    }
+    run(heir, "region failback " + region, any -> {}).requireDone();
+  }
+
   /** How many tombstones the readers of a region could not skip. */
   long tombstonesRead(Region region) {
     ZoneNode node = servers.node(node(region).id()).orElseThrow();

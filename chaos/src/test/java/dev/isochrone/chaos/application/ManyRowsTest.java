@@ -6,20 +6,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.model.Zone;
+import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.placement.Placement;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Counts the work of loads, indexes, cascades, moves and verification, on real nodes. */
 @Tag("ci")
+@Isolated // Some counts are those of the whole process.
 class ManyRowsTest {
   private static final int CUSTOMERS = 4_000;
   private static final int LINES = 12 * CUSTOMERS;
@@ -45,8 +55,6 @@ class ManyRowsTest {
       LongSupplier puts = sumOfReplicas(cluster, replica -> replica.store().rowPuts());
 
       assertThat(count(puts, sql, "CREATE INDEX ON lines (id, quantity)")).isLessThan(LINES / 100);
-      assertThat(count(ManyRowsTest::allocatedBytes, sql, "CREATE INDEX ON lines (quantity, id)"))
-          .isLessThan(8_000L * LINES);
       assertThat(count(puts, sql, "CREATE TABLE copied AS TABLE lines")).isLessThan(LINES / 100);
       assertThat(
               count(
@@ -64,6 +72,36 @@ class ManyRowsTest {
               sql.state(
                   "INSERT INTO lines SELECT -g, 3000 + g, 1 FROM generate_series(1, 21001) g"))
           .isEqualTo("23503");
+    }
+  }
+
+  @Test
+  void index_onThreeNodes_keepsItsBudgets(@TempDir Path dir) throws Exception {
+    int rows = 200_000;
+    var zones = new TreeMap<>(Map.of(EU, List.of(new Zone("a"), new Zone("b"), new Zone("c"))));
+    try (Cluster cluster = new Cluster(dir, zones, 1, UnaryOperator.identity());
+        Sql sql = cluster.connectSql(EU)) {
+      sql.run("CREATE TABLE t (id bigserial PRIMARY KEY, n int)");
+      String index = "CREATE INDEX ON t (n)";
+
+      try (var placements = new CallCounter(Placement.class, "place")) {
+        String load = "INSERT INTO t (n) SELECT -generate_series(1, %s)".formatted(rows);
+        assertThat(count(placements, sql, load)).isBetween(1L, rows / 100L);
+        assertThat(count(placements, sql, index)).isBetween(1L, rows / 100L);
+      }
+      try (var codings = new CallCounter(KeyTuple.class, "encode", "decode")) {
+        assertThat(count(codings, sql, index) / rows).isBetween(1L, 4L);
+      }
+      // A turn may include merges, and objects that the compiler has not yet learned to avoid.
+      long least = Long.MAX_VALUE;
+      for (int turn = 0; turn < 6 && least >= 8 << 10; turn++) {
+        flush(cluster);
+        long before = allocatedBytes();
+        sql.run(index);
+        flush(cluster);
+        least = Math.min(least, (allocatedBytes() - before) / rows);
+      }
+      assertThat(least).isLessThan(8 << 10);
     }
   }
 
@@ -123,11 +161,16 @@ class ManyRowsTest {
 
   private static LongSupplier sumOfReplicas(
       Cluster cluster, ToLongFunction<PartitionReplica> count) {
-    return () ->
-        cluster.servers().nodes().stream()
-            .map(id -> cluster.servers().node(id).orElseThrow().replica(0).orElseThrow())
-            .mapToLong(count)
-            .sum();
+    return () -> replicas(cluster).mapToLong(count).sum();
+  }
+
+  private static void flush(Cluster cluster) {
+    replicas(cluster).forEach(replica -> replica.store().flush().join());
+  }
+
+  private static Stream<PartitionReplica> replicas(Cluster cluster) {
+    return cluster.servers().nodes().stream()
+        .map(id -> cluster.servers().node(id).orElseThrow().replica(0).orElseThrow());
   }
 
   /** By the living threads of all servers. */

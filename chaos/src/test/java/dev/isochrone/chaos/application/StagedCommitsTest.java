@@ -277,7 +277,7 @@ class StagedCommitsTest {
         assertNotMigrated(heir);
       }
     } finally {
-      failBack();
+      cluster.failBack(EU, US);
     }
   }
 
@@ -468,15 +468,6 @@ class StagedCommitsTest {
     }
 
     assertThat(eu.state("ALTER TABLE t RENAME v TO w")).isEqualTo(DONE);
-  }
-
-  private void failBack() throws Exception {
-    cluster.restart(EU);
-    try (IsochroneClient client = cluster.connect(US)) {
-      Cluster.patiently()
-          .until(() -> client.refreshDirectory().overrides().versions().failovers().isEmpty());
-    }
-    cluster.run(US, "region failback eu-west", any -> {}).requireDone();
   }
 
   private void crashGateway(String statements, Point point) throws Exception {

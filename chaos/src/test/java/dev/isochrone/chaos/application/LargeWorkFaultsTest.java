@@ -1,0 +1,169 @@
+package dev.isochrone.chaos.application;
+
+import static dev.isochrone.chaos.application.Cluster.EU;
+import static dev.isochrone.chaos.application.Cluster.US;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.chaos.application.CommitTrap.Point;
+import dev.isochrone.model.Region;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Work that spills is whole or undone after a fault. Its rows are in EU, and its gateway in US. */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class LargeWorkFaultsTest {
+  private static final String TABLES =
+      """
+      CREATE TABLE p (id int PRIMARY KEY) WITH (locality = 'by-row');
+      CREATE TABLE c (id int PRIMARY KEY, p int REFERENCES p ON DELETE CASCADE, n int, pad text) WITH (home_of = 'p');
+      CREATE INDEX ON c (p);
+      INSERT INTO p SELECT generate_series(1, 1500);
+      INSERT INTO c SELECT g, g % 1500 + 1, g, repeat('x', 700) FROM generate_series(1, 45000) g""";
+
+  private static final String STATE =
+      """
+      SELECT count(*), sum(n), count(*) FILTER (WHERE sql_home = 'us-east'), (SELECT count(*) FROM p),
+             (SELECT count(*) FROM pg_indexes WHERE schemaname = current_schema)
+      FROM c""";
+
+  private static final String UNDONE = "45000 1012522500 0 1500 3";
+
+  enum Work {
+    LOAD("INSERT INTO c SELECT -id, p, -n, pad FROM c", "90000 0 0 1500 3"),
+    INDEX("CREATE INDEX ON c (n, pad)", "45000 1012522500 0 1500 4"),
+    REWRITE("ALTER TABLE c ALTER n TYPE bigint USING 2", "45000 90000 0 1500 3"),
+    UPDATE("UPDATE c SET n = 1", "45000 45000 0 1500 3"),
+    CASCADE("DELETE FROM p", "0 null 0 0 3"),
+    MOVE("UPDATE p SET sql_home = 'us-east'", "45000 1012522500 45000 1500 3");
+
+    final String statement;
+    final String whole;
+
+    Work(String statement, String whole) {
+      this.statement = statement;
+      this.whole = whole;
+    }
+  }
+
+  private Cluster cluster;
+  private int schemas;
+
+  @BeforeAll
+  void start(@TempDir Path dir) throws Exception {
+    cluster = new Cluster(dir, Set.of(EU, US), 2);
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void fill() throws SQLException {
+    schemas++;
+    try (Sql eu = connect(EU)) {
+      eu.run("CREATE SCHEMA s" + schemas, TABLES);
+    }
+  }
+
+  @Test
+  void move_gatewayDiesAfterTheDecision_isWhole() throws Exception {
+    work_gatewayDiesLate_followsTheDecision(Work.MOVE);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("full")
+  void work_gatewayDiesLate_followsTheDecision(Work work) throws Exception {
+    try (Sql us = connect(US);
+        CommitTrap trap = hold(us, work, Point.APPLYING)) {
+      cluster.kill(US);
+      cluster.restart(US);
+
+      assertState(EU, trap.isDecided() ? work.whole : UNDONE);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("full")
+  void work_homeDiesDuringTheUpload_isWholeIfItReportsSo(Work work) throws Exception {
+    try (Sql us = connect(US);
+        CommitTrap trap = cluster.trap(us, Point.UPLOADING)) {
+      var state = trap.start(work.statement);
+      cluster.kill(EU);
+      trap.release();
+      cluster.restart(EU);
+
+      assertThat(state.get()).isIn("00000", "40001");
+      assertState(US, state.get().equals("00000") ? work.whole : UNDONE);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("full")
+  void work_throughASplit_isWhole(Work work) throws Exception {
+    try (Sql us = connect(US);
+        CommitTrap trap = cluster.trap(us, Point.UPLOADING)) {
+      var state = trap.start(work.statement);
+      cluster.split(EU);
+      trap.release();
+
+      assertThat(state.get()).isEqualTo("00000");
+      assertState(EU, work.whole);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("full")
+  void work_throughAFailover_isWholeIfItReportsSo(Work work) throws Exception {
+    try (Sql us = connect(US);
+        CommitTrap trap = cluster.trap(us, Point.APPLYING)) {
+      var state = trap.start(work.statement);
+      cluster.kill(EU);
+      cluster.run(US, "region failover eu-west --isolated", any -> {}).requireDone();
+      trap.release();
+
+      assertThat(state.get()).isIn("00000", "40001");
+      assertState(US, state.get().equals("00000") ? work.whole : UNDONE);
+    } finally {
+      cluster.failBack(EU, US);
+    }
+  }
+
+  private CommitTrap hold(Sql sql, Work work, Point point) throws SQLException {
+    CommitTrap trap = cluster.trap(sql, point);
+    assertThat(trap.start(work.statement)).isNotDone();
+    return trap;
+  }
+
+  private void assertState(Region region, String expected) throws SQLException {
+    try (Sql sql = connect(region)) {
+      sql.run(
+          "UPDATE c SET n = n WHERE id = 1",
+          "DELETE FROM p WHERE id = 0"); // They await the recovery.
+      assertThat(sql.rows(STATE)).containsExactly(expected);
+      assertThat(sql.rows("SELECT verify_indexes('c'), verify_foreign_keys('c')")).isEmpty();
+    }
+  }
+
+  private Sql connect(Region region) throws SQLException {
+    Sql sql = cluster.connectSql(region);
+    sql.run("SET search_path = s" + schemas);
+    return sql;
+  }
+}
