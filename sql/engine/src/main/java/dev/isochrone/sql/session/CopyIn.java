@@ -229,7 +229,7 @@ final class CopyIn {
                 "missing data for column \"%s\"", column.name());
           }
           String text = fields.get(index);
-          Object parsed = line.values()[index];
+          Object parsed = line.values().get(index);
           return (text == null || parsed != null) ? parsed : column.type().parse(text, context);
         });
   }

@@ -1,11 +1,14 @@
 package dev.isochrone.sql.session;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.util.concurrent.Futures;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.fragment.Surroundings;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.type.Type;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -28,9 +31,9 @@ final class LinesAhead {
    * @param bytes its size in the data
    * @param values of the fields that are parsed; null for the others
    */
-  record Line(List<@Nullable String> fields, int bytes, @Nullable Object[] values) {
+  record Line(List<@Nullable String> fields, int bytes, List<@Nullable Object> values) {
     Line(List<@Nullable String> fields, int bytes) {
-      this(fields, bytes, new Object[fields.size()]);
+      this(fields, bytes, Arrays.asList(new Object[fields.size()]));
     }
   }
 
@@ -59,7 +62,7 @@ final class LinesAhead {
       coming = read();
     }
     present.parsing().run(); // Unless the other thread has begun.
-    boolean isParsed = Futures.getUnchecked(present.parsing());
+    boolean isParsed = requireNonNull(Futures.getUnchecked(present.parsing()));
     Line line = present.lines().poll();
     if (line == null && failure != null) {
       throw failure;
@@ -96,7 +99,7 @@ final class LinesAhead {
       for (Line line : lines) {
         for (int i = 0; i < line.fields().size() && i < types.size(); i++) {
           String text = line.fields().get(i);
-          line.values()[i] = text == null ? null : types.get(i).parse(text, settings);
+          line.values().set(i, text == null ? null : types.get(i).parse(text, settings));
         }
       }
       return true;

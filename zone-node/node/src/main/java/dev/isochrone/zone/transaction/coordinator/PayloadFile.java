@@ -9,7 +9,7 @@ import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,15 +60,17 @@ final class PayloadFile {
 
   private synchronized Map<BufferedWrite, Bytes> readInOrder(List<BufferedWrite> writes)
       throws RefusedException {
-    Map<BufferedWrite, Bytes> payloads = new IdentityHashMap<>();
+    Map<BufferedWrite, Bytes> payloads = new HashMap<>();
     Bytes window = Bytes.EMPTY;
     long start = 0;
     for (BufferedWrite write : writes) {
       if (write.position + write.payloadBytes() > start + window.length()) {
         requireOpen();
         start = write.position;
-        int length = (int) Math.min(WINDOW_BYTES, requireNonNull(file).size() - start);
-        window = file.read(start, Math.max(length, write.payloadBytes()));
+        // A full disk may have refused what follows the last write.
+        BufferedWrite last = writes.get(writes.size() - 1);
+        int length = (int) Math.min(WINDOW_BYTES, last.position + last.payloadBytes() - start);
+        window = requireNonNull(file).read(start, Math.max(length, write.payloadBytes()));
       }
       int from = (int) (write.position - start);
       payloads.put(write, window.slice(from, from + write.payloadBytes()));

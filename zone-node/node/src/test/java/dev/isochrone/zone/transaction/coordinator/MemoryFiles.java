@@ -1,6 +1,5 @@
 package dev.isochrone.zone.transaction.coordinator;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.model.bytes.Bytes;
@@ -12,6 +11,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
 /** Temporary files in memory. They fail the test if they are used outside this executor. */
@@ -45,7 +46,7 @@ public final class MemoryFiles implements TemporaryFile.Factory, Executor {
   }
 
   private final class MemoryFile implements TemporaryFile {
-    private final Map<Long, Bytes> flushed = new HashMap<>();
+    private final NavigableMap<Long, Bytes> flushed = new TreeMap<>();
     private final Map<Long, Bytes> appended = new HashMap<>();
     private long size;
 
@@ -73,9 +74,18 @@ public final class MemoryFiles implements TemporaryFile.Factory, Executor {
     @Override
     public Bytes read(long position, int length) {
       assertMayBlock();
-      Bytes bytes = requireNonNull(flushed.get(position));
-      assertThat(bytes.length()).isEqualTo(length);
-      return bytes;
+      assertThat(flushed).containsKey(position);
+      assertThat(position + length).isLessThanOrEqualTo(size);
+      byte[] read = new byte[length];
+      flushed
+          .subMap(position, position + length)
+          .forEach(
+              (at, bytes) -> {
+                int offset = (int) (at - position);
+                System.arraycopy(
+                    bytes.shared(), 0, read, offset, Math.min(bytes.length(), length - offset));
+              });
+      return Bytes.wrap(read);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.isochrone.zone.partition.rows;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.conflict.merge.LostValues;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKey;
@@ -210,7 +209,7 @@ public final class RowChangeSet {
       if (!block.isEmpty()
           && !(isNew
               && change.cause() == ofBlock
-              && continues(Iterables.getLast(block).key(), key))) {
+              && continues(block.get(block.size() - 1).key(), key))) {
         rows.append(block, ofBlock);
         block.clear();
       }

@@ -1,5 +1,7 @@
 package dev.isochrone.zone.store.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Iterators;
@@ -33,11 +35,15 @@ public record RowUpdate(StoredKey key, Bytes value, Bytes before) {
         if (!rest.hasNext()) {
           return endOfData();
         }
-        RowUpdate update = new RowUpdate(RowKey.rowOf(rest.peek().key()), Bytes.EMPTY, Bytes.EMPTY);
-        while (rest.hasNext() && RowKey.belongsTo(update.key, rest.peek().key())) {
-          update = update.with(rest.next());
+        RowUpdate update = new RowUpdate(RowKey.rowOf(nextKey()), Bytes.EMPTY, Bytes.EMPTY);
+        while (rest.hasNext() && RowKey.belongsTo(update.key, nextKey())) {
+          update = update.with(requireNonNull(rest.next()));
         }
         return update;
+      }
+
+      private Bytes nextKey() {
+        return requireNonNull(rest.peek()).key();
       }
     };
   }

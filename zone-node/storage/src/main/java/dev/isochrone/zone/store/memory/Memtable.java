@@ -1,7 +1,6 @@
 package dev.isochrone.zone.store.memory;
 
 import com.google.common.collect.FluentIterable;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.isochrone.consensus.LogPosition;
@@ -157,7 +156,7 @@ public final class Memtable {
           appended.size() < PACKED_CHANGES_MIN
               ? List.copyOf(appended)
               : new PackedChanges(appended);
-      outbox.put(Iterables.getLast(appended).change().sequence(), ofEntry);
+      outbox.put(appended.get(appended.size() - 1).change().sequence(), ofEntry);
       addBytes(bytesOf(ofEntry));
       appended.clear();
     }

@@ -2,7 +2,6 @@ package dev.isochrone.zone.store.memory;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
@@ -29,7 +28,7 @@ final class PackedChanges extends AbstractList<OutboxRecord> {
   private final BitSet copies = new BitSet();
 
   PackedChanges(List<OutboxRecord> ofEntry) {
-    last = Iterables.getLast(ofEntry);
+    last = ofEntry.get(ofEntry.size() - 1);
     bounds = new int[ofEntry.size() + 1];
     ByteWriter out =
         new ByteWriter(ofEntry.stream().mapToInt(record -> record.change().bytesMax()).sum());

@@ -1,6 +1,5 @@
 package dev.isochrone.zone.store.runs;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.primitives.Longs;
 import dev.isochrone.model.bytes.ByteReader;
@@ -114,7 +113,7 @@ final class OutboxBlocks {
   private static KvEntry blockOf(List<KvEntry> entries) {
     ByteWriter value = new ByteWriter().u8(FORMAT).varint(entries.size());
     entries.forEach(entry -> value.bytes(entry.value()));
-    Bytes key = new ByteWriter().raw(Iterables.getLast(entries).key()).u8(0).toBytes();
+    Bytes key = new ByteWriter().raw(entries.get(entries.size() - 1).key()).u8(0).toBytes();
     return new KvEntry(key, value.toBytes());
   }
 
