@@ -130,7 +130,7 @@ class LargeWorkFaultsTest {
   @ParameterizedTest
   @EnumSource
   @Tag("full")
-  void work_throughAFailover_isWholeIfItReportsSo(Work work) throws Exception {
+  void work_throughAFailover_followsTheDecision(Work work) throws Exception {
     try (Sql us = connect(US);
         CommitTrap trap = cluster.trap(us, Point.APPLYING)) {
       var state = trap.start(work.statement);
@@ -138,8 +138,10 @@ class LargeWorkFaultsTest {
       cluster.run(US, "region failover eu-west --isolated", any -> {}).requireDone();
       trap.release();
 
-      assertThat(state.get()).isIn("00000", "40001");
-      assertState(US, state.get().equals("00000") ? work.whole : UNDONE);
+      // The connection ends if the failover has cost it a lock.
+      String outcome = state.get();
+      assertThat(outcome).isIn(trap.isDecided() ? "00000" : "40001", "57P01", "08006");
+      assertState(US, trap.isDecided() ? work.whole : UNDONE);
     } finally {
       cluster.failBack(EU, US);
     }
