@@ -106,6 +106,27 @@ class ManyRowsTest {
   }
 
   @Test
+  void upsert_thatWaitsInABatch_holdsOnlyTheEarlierRows(@TempDir Path dir) throws Exception {
+    try (Cluster cluster = new Cluster(dir, Set.of(EU), 1);
+        Sql holder = cluster.connectSql(EU);
+        Sql upserter = cluster.connectSql(EU)) {
+      holder.run(
+          "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t SELECT generate_series(1, 100), 0",
+          "BEGIN; UPDATE t SET n = 5 WHERE id = 50");
+      var upsert =
+          cluster.startBlocked(
+              upserter,
+              "INSERT INTO t SELECT generate_series(1, 100), 1 ON CONFLICT (id) DO UPDATE SET n = t.n + 1");
+
+      assertThat(holder.rows("SELECT min(id), count(*) FROM (TABLE t FOR UPDATE SKIP LOCKED) free"))
+          .containsExactly("50 51");
+      holder.run("COMMIT");
+      assertThat(upsert.get()).isEqualTo("00000");
+      assertThat(holder.rows("SELECT sum(n) FROM t")).containsExactly("105");
+    }
+  }
+
+  @Test
   void move_ofCustomersToAnotherRegion_keepsItsBudgets(@TempDir Path dir) throws Exception {
     try (Cluster cluster = new Cluster(dir, Set.of(EU, US), 1);
         Sql sql = cluster.connectSql(EU)) {

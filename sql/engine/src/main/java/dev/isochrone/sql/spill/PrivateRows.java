@@ -390,6 +390,8 @@ public final class PrivateRows {
           return visible;
         }
       }
+      // It holds a block of each run, and a caller may keep thousands of scans that have ended.
+      filed = Collections.emptyIterator();
       return endOfData();
     }
 

@@ -33,7 +33,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated // One test measures the heap.
 class PrivateRowsTest {
   private long freeBytes = Long.MAX_VALUE / 2;
   private final SpillSpace space =
@@ -141,6 +143,21 @@ class PrivateRowsTest {
   }
 
   @Test
+  void scan_thatHasEnded_keepsNoBlocks() {
+    rows.write(IntStream.range(0, 5_000).mapToObj(id -> put(id, 10)).toList());
+    List<Iterator<Write>> ended = new ArrayList<>();
+
+    long before = usedHeapBytes();
+    for (int id = 0; id < 5_000; id++) {
+      ScanRange one = ScanRange.ALL.from(Key.of(id)).to(Key.of(id + 1));
+      ended.add(rows.scan(one, ScanDirection.ASCENDING, Scratch.NEWEST));
+      assertThat(Iterators.size(ended.get(id))).isOne();
+    }
+
+    assertThat((usedHeapBytes() - before) / ended.size()).isLessThan(1_500);
+  }
+
+  @Test
   void write_unreadRows_areFiledOnce_andTheirRepeatedKeyIsFound() {
     rows.write(IntStream.range(0, 1_000).mapToObj(n -> put(n * 7 % 1_000, 1_000)).toList());
     assertThat(rows.findRepeatedKey(() -> {})).isEmpty();
@@ -200,6 +217,11 @@ class PrivateRowsTest {
     log.forEach(
         write -> last.put((int) ((KeyPart.Int64) write.key().parts().get(0)).value(), write));
     return last;
+  }
+
+  private static long usedHeapBytes() {
+    System.gc();
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 
   private static Write put(int id, int length) {
