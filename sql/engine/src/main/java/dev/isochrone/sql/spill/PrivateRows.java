@@ -22,6 +22,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.EncodedWrite;
 import dev.isochrone.sql.store.StoreTransaction.Write;
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -365,7 +366,11 @@ public final class PrivateRows {
     private Cell low;
     private Cell high;
     private long seenGeneration = -1;
-    private Iterator<Cell> filed = Collections.emptyIterator();
+
+    /** It holds a block of each run, and a statement may have thousands of scans at once. */
+    private SoftReference<Iterator<Cell>> keptFiled =
+        new SoftReference<>(Collections.emptyIterator());
+
     private @Nullable Cell nextFiled;
     private @Nullable Cell nextInMemory;
 
@@ -378,20 +383,21 @@ public final class PrivateRows {
 
     @Override
     protected @Nullable Cell computeNext() {
-      if (seenGeneration != generation) {
+      Iterator<Cell> filed = keptFiled.get();
+      if (filed == null || seenGeneration != generation) {
         seenGeneration = generation;
         filed = merge(runs, direction == ASCENDING ? low : high, direction);
-        advanceFiled();
+        keptFiled = new SoftReference<>(filed);
+        advance(filed);
         advanceInMemory();
       }
       for (Cell at = head(); at != null && low.isBefore(at) && at.isBefore(high); at = head()) {
-        Cell visible = pass(at.key());
+        Cell visible = pass(at.key(), filed);
         if (visible != null) {
           return visible;
         }
       }
-      // It holds a block of each run, and a caller may keep thousands of scans that have ended.
-      filed = Collections.emptyIterator();
+      keptFiled.clear();
       return endOfData();
     }
 
@@ -405,7 +411,7 @@ public final class PrivateRows {
     }
 
     /** Moves past all cells of the next key, and returns the visible one. */
-    private @Nullable Cell pass(Bytes key) {
+    private @Nullable Cell pass(Bytes key, Iterator<Cell> filed) {
       if (direction == ASCENDING) {
         low = Cell.after(key);
       } else {
@@ -422,12 +428,12 @@ public final class PrivateRows {
             && !isUndone(cell)) {
           visible = cell;
         }
-        advanceFiled();
+        advance(filed);
       }
       return visible;
     }
 
-    private void advanceFiled() {
+    private void advance(Iterator<Cell> filed) {
       nextFiled = filed.hasNext() ? filed.next() : null;
     }
 

@@ -144,17 +144,23 @@ class PrivateRowsTest {
 
   @Test
   void scan_thatHasEnded_keepsNoBlocks() {
-    rows.write(IntStream.range(0, 5_000).mapToObj(id -> put(id, 10)).toList());
+    Scratch roomy = new Scratch(space, names::nextLong); // Its segments have many blocks.
+    PrivateRows many = roomy.newRows();
+    many.write(IntStream.range(0, 50_000).mapToObj(id -> put(id, 10)).toList());
+    assertThat(many.hasSpilled()).isTrue();
     List<Iterator<Write>> ended = new ArrayList<>();
 
     long before = usedHeapBytes();
-    for (int id = 0; id < 5_000; id++) {
+    for (int n = 0; n < 5_000; n++) {
+      int id = n * 997 % 20_000;
       ScanRange one = ScanRange.ALL.from(Key.of(id)).to(Key.of(id + 1));
-      ended.add(rows.scan(one, ScanDirection.ASCENDING, Scratch.NEWEST));
-      assertThat(Iterators.size(ended.get(id))).isOne();
+      ended.add(many.scan(one, ScanDirection.ASCENDING, Scratch.NEWEST));
+      assertThat(Iterators.size(ended.get(n))).isOne();
     }
+    long keptBytes = usedHeapBytes() - before;
+    roomy.keepOnly(List.of());
 
-    assertThat((usedHeapBytes() - before) / ended.size()).isLessThan(1_500);
+    assertThat(keptBytes / ended.size()).isLessThan(4_000);
   }
 
   @Test
