@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Asia reads rows of Europe from a table that nobody has written since a known time. */
+/** A node reads a closed table from its own copies, unless they lack some of its writes. */
 class ClosedReadsTest extends BankFixture {
   @Test
   void getClosed_copiesHaveAllWrites_callsNobody() {
