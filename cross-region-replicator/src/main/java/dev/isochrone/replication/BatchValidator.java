@@ -14,7 +14,9 @@ import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.ChangeBatchCodec;
 import dev.isochrone.placement.Residency;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Validates an incoming change batch before it is proposed. A batch is valid if all its records are
@@ -54,6 +56,7 @@ public record BatchValidator(ClockSkewGuard clock, Region self, Residency reside
 
   private Optional<Refusal> findError(ChangeBatch batch) throws FormatException {
     HlcTimestamp latest = batch.closed();
+    Set<Integer> tableIds = new LinkedHashSet<>();
     for (Change change : batch.changes()) {
       Change.Subject subject = change.subject();
       Origin origin = subject.version().origin();
@@ -68,11 +71,14 @@ public record BatchValidator(ClockSkewGuard clock, Region self, Residency reside
                     + origin
                     + ", not to the batch's origin"));
       }
-      Residency.Decision decision = residency.of(change.key().tableId(), self);
+      tableIds.add(change.key().tableId());
+      latest = latest.max(subject.latest());
+    }
+    for (int tableId : tableIds) {
+      Residency.Decision decision = residency.of(tableId, self);
       if (decision.permission() == Residency.Permission.MUST_NOT_HOLD) {
         return Optional.of(decision.refusal(self));
       }
-      latest = latest.max(subject.latest());
     }
     return tooFarAhead(clock.tooFarAheadMillis(latest));
   }

@@ -10,6 +10,7 @@ import dev.isochrone.model.Zone;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.store.PartitionStore;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -66,6 +67,12 @@ class ManyRowsTest {
           .isLessThanOrEqualTo(20);
 
       assertThat(sql.rows("SELECT count(*) FROM lines")).containsExactly(LINES - 12 * 2_000 + "");
+      // It deletes 25,000 rows and entries. A flush before the commit would double the reads.
+      flush(cluster);
+      try (var reads = new CallCounter(PartitionStore.class, "newestToReplace")) {
+        assertThat(count(reads, sql, "DELETE FROM customers WHERE id > 3500"))
+            .isBetween(25_000L, 26_000L);
+      }
       assertThat(sql.rows("SELECT id FROM copied ORDER BY id DESC LIMIT 2"))
           .containsExactly(LINES + "", LINES - 1 + "");
       assertThat(

@@ -1,5 +1,6 @@
 package dev.isochrone.cli.local;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Program;
 import dev.isochrone.local.NodeCommandLine;
@@ -36,6 +37,14 @@ public final class LocalClusterOption {
           "-XX:InlineSmallCode=700",
           "-XX:LoopOptsCount=8");
 
+  /** Leaves only the code for many rows to that compiler. A start calls no method so often. */
+  private static final List<String> SPARING_OPTIONS =
+      List.of(
+          "-XX:Tier4InvocationThreshold=50000",
+          "-XX:Tier4MinInvocationThreshold=10000",
+          "-XX:Tier4CompileThreshold=150000",
+          "-XX:Tier4BackEdgeThreshold=400000");
+
   /**
    * Makes starts with an ahead-of-time cache cheaper: the JVM does not compile the trained methods
    * in advance, and does not relocate the cache. Other versions may lack these flags.
@@ -71,12 +80,14 @@ public final class LocalClusterOption {
   }
 
   /**
-   * The same for so many servers. They get the optimizing compiler if each has a core. With fewer
-   * cores, its work would delay their start.
+   * The same for so many servers. They get the optimizing compiler. Unless each has a core, they
+   * use it sparingly, because its work would delay their start.
    */
   static NodeCommandLine commandLine(int servers, int cores) {
     NodeCommandLine line = commandLine();
-    for (String option : servers <= cores ? OPTIMIZING_OPTIONS : List.<String>of()) {
+    for (String option :
+        Iterables.concat(
+            OPTIMIZING_OPTIONS, servers <= cores ? List.<String>of() : SPARING_OPTIONS)) {
       line = line.with(option);
     }
     return line;

@@ -65,11 +65,12 @@ class UpCommandTest {
   }
 
   @Test
-  void commandLine_eachServerHasACore_optimizes() {
+  void commandLine_fewerCoresThanServers_optimizesSparingly() {
     assertThat(LocalClusterOption.commandLine(/* servers= */ 2, /* cores= */ 2).jvmOptions())
-        .containsSubsequence("-XX:TieredStopAtLevel=1", "-XX:TieredStopAtLevel=4");
+        .containsSubsequence("-XX:TieredStopAtLevel=1", "-XX:TieredStopAtLevel=4")
+        .doesNotContain("-XX:Tier4InvocationThreshold=50000");
     assertThat(LocalClusterOption.commandLine(/* servers= */ 3, /* cores= */ 2).jvmOptions())
-        .doesNotContain("-XX:TieredStopAtLevel=4");
+        .containsSubsequence("-XX:TieredStopAtLevel=4", "-XX:Tier4InvocationThreshold=50000");
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.bytes.FormatException.Problem;
 import dev.isochrone.model.key.StoredKey;
+import java.util.List;
 
 /**
  * A change to a row that is replicated to other regions.
@@ -35,6 +36,8 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
      */
     CONFLICT_COPY(11);
 
+    private static final List<Kind> ALL = List.of(values());
+
     private final int number;
 
     Kind(int number) {
@@ -51,7 +54,7 @@ public record Change(long sequence, Kind kind, StoredKey key, Bytes record) {
     }
 
     static Kind numbered(int number) throws FormatException {
-      for (Kind kind : values()) {
+      for (Kind kind : ALL) {
         if (kind.number == number) {
           return kind;
         }

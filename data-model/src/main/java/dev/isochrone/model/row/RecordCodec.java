@@ -13,6 +13,7 @@ import dev.isochrone.model.key.StoredKey;
 import java.lang.invoke.VarHandle;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.zip.CRC32C;
 
 /**
@@ -70,6 +71,20 @@ public final class RecordCodec {
         .updateChecksum(crc, 0, CRC_OFFSET)
         .updateChecksum(crc, CRC_END, out.size());
     return out.putU32(CRC_OFFSET, (int) crc.getValue()).toBytes();
+  }
+
+  /** Returns what encodes the versions that differ from this one only in their key and payload. */
+  public static BiFunction<StoredKey, Bytes, Bytes> encoderLike(
+      StoredKey modelKey, RowVersion model) {
+    byte[] template = encode(modelKey, model).shared();
+    int headerBytes = template.length - model.payload().length();
+    return (key, payload) -> {
+      byte[] record = new byte[headerBytes + payload.length()];
+      System.arraycopy(template, 0, record, 0, headerBytes);
+      System.arraycopy(payload.shared(), 0, record, headerBytes, payload.length());
+      U32.set(record, CRC_OFFSET, checksum(key, record, 0, record.length));
+      return Bytes.wrap(record);
+    };
   }
 
   /** The size of a version's record in bytes, which does not depend on the key. */

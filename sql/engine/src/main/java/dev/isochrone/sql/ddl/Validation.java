@@ -153,16 +153,26 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
       check.finish();
     } else {
       Index index = index(view);
-      forEachBatch(
-          editor,
-          current,
-          (rows, reader) ->
-              editor
-                  .transaction()
-                  .ifPresentOrElse(
-                      open -> new IndexWriter(index, open, context).fill(rows),
-                      () -> fillInBatches(editor, index, rows.iterator())));
+      editor
+          .transaction()
+          .ifPresentOrElse(
+              open -> fillClosed(context, open, index),
+              () ->
+                  RowBatches.forEach(
+                      context,
+                      current,
+                      (rows, reader) -> fillInBatches(editor, index, rows.iterator())));
     }
+  }
+
+  /** Decodes only the columns that the index needs. */
+  private static void fillClosed(Context context, SqlTransaction transaction, Index index) {
+    Table table = index.table();
+    transaction.statement().renew();
+    var rows =
+        new TableReader(transaction, context)
+            .scanToEnd(table, table.codec().decoderOf(index.inputs()), Guard.NONE);
+    RowBatches.forEach(context, table, rows, new IndexWriter(index, transaction, context)::fill);
   }
 
   private void fillInBatches(Editor editor, Index index, Iterator<@Nullable Object[]> rows) {

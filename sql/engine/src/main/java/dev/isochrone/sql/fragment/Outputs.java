@@ -41,7 +41,7 @@ public final class Outputs {
     return new ByteWriter(1 + ByteWriter.varintBytes(count) + rows.size())
         .u8(ROWS)
         .varint(count)
-        .raw(rows.toBytes())
+        .raw(rows)
         .toBytes();
   }
 

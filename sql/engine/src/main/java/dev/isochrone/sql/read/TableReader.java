@@ -74,8 +74,17 @@ public final class TableReader {
 
   /** The same for a caller that takes all of them; see {@link RowScan#isToEnd}. */
   public Iterator<@Nullable Object[]> scanToEnd(Table table, Guard guard) {
+    return scanToEnd(table, table.codec()::decode, guard);
+  }
+
+  /** The same with a decoder, which may leave out columns: {@link RowCodec#decoderOf}. */
+  public Iterator<@Nullable Object[]> scanToEnd(
+      Table table, BiFunction<Key, Document, @Nullable Object[]> decoder, Guard guard) {
     RowScan all = RowScan.of(homeRanges(table, homesOf(table).all())).toEnd();
-    return decode(table, cancellable(transaction.table(table.spec()).scan(all, guard)), guard);
+    Iterator<Row> stored = cancellable(transaction.table(table.spec()).scan(all, guard));
+    return Iterators.transform(
+        new ChunkReader(transaction, table.spec(), guard).read(stored),
+        row -> decoder.apply(row.key(), row.document()));
   }
 
   /** Reads at least the rows of the lookup, each once. The caller checks their values again. */

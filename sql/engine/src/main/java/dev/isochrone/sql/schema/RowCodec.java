@@ -15,8 +15,10 @@ import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -174,6 +176,26 @@ public final class RowCodec {
     return sources.get(position);
   }
 
+  /** Returns what decodes at least the columns at these positions and those of the key. */
+  public BiFunction<Key, Document, @Nullable Object[]> decoderOf(Collection<Integer> positions) {
+    if (forms.contains(Form.DOCUMENT)) {
+      return this::decode;
+    }
+    int[] wanted =
+        positions.stream().filter(at -> sources.get(at).isField()).mapToInt(at -> at).toArray();
+    FieldLayout some =
+        new FieldLayout(Arrays.stream(wanted).mapToObj(at -> source(at).field()).toList());
+    int[] places = Arrays.stream(wanted).map(at -> some.positionOf(source(at).field())).toArray();
+    return (key, document) -> {
+      @Nullable Object[] row = decodeKey(key);
+      @Nullable Value[] values = some.toValues(document);
+      for (int i = 0; i < wanted.length; i++) {
+        row[wanted[i]] = source(wanted[i]).decode(key, values[places[i]]);
+      }
+      return row;
+    };
+  }
+
   public @Nullable Object[] decode(Key key, Document document) {
     @Nullable Object[] row = new Object[sources.size()];
     @Nullable Value[] values = layout.toValues(document);
@@ -191,7 +213,11 @@ public final class RowCodec {
   public @Nullable Object[] decodeKey(Key key) {
     @Nullable Object[] row = new Object[sources.size()];
     row[row.length - 1] = key;
-    keyColumns().forEach(at -> row[at] = source(at).decode(key, null));
+    for (int at : keyColumns) {
+      if (at >= 0) {
+        row[at] = source(at).decode(key, null);
+      }
+    }
     return row;
   }
 }

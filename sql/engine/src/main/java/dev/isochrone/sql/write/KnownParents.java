@@ -15,7 +15,6 @@ import dev.isochrone.sql.spill.PackedBytes;
 import dev.isochrone.sql.spill.ValueCodec;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.workspace.PrivateSchema;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -84,9 +83,10 @@ public final class KnownParents implements AutoCloseable {
     if (mayScan
         && context.store().canRead(parent.spec())
         && rowsOf(context, parent) <= ROWS_PER_LOOKUP * childrenExpected) {
-      for (Iterator<@Nullable Object[]> rows = reader.scanToEnd(parent, guard);
-          rows.hasNext() && !memory.isFull(); ) {
-        add(rows.next(), reference.parentColumns());
+      List<Integer> columns = reference.parentColumns();
+      var rows = reader.scanToEnd(parent, parent.codec().decoderOf(columns), guard);
+      while (rows.hasNext() && !memory.isFull()) {
+        add(rows.next(), columns);
       }
     }
     mayScan = false;

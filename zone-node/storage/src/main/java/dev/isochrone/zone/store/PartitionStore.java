@@ -24,6 +24,7 @@ import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.memory.ConflictLog;
 import dev.isochrone.zone.store.memory.DeadRanges;
 import dev.isochrone.zone.store.memory.Flusher;
+import dev.isochrone.zone.store.memory.KeptRows;
 import dev.isochrone.zone.store.memory.Memtable;
 import dev.isochrone.zone.store.memory.MemtableView;
 import dev.isochrone.zone.store.memory.OutboxStore;
@@ -302,6 +303,11 @@ public final class PartitionStore implements AutoCloseable {
   /** Like {@link #newest}, for a row that is about to be replaced, and so not worth caching. */
   public Optional<StoredRow> newestToReplace(StoredKey key) {
     return find(key, /* caches= */ false);
+  }
+
+  /** Apply thread: for rows that are read now, and replaced by a later entry. */
+  public KeptRows keepRows(int bytesMax) {
+    return new KeptRows(source, this::newestToReplace, bytesMax);
   }
 
   private Optional<StoredRow> find(StoredKey key, boolean caches) {

@@ -15,6 +15,7 @@ import dev.isochrone.placement.RowPlace;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Places encoded keys of one table by one directory. Keys that begin alike have the same home, so
@@ -30,6 +31,11 @@ final class TuplePlaces {
 
   private final Map<Bytes, Home> homes = new HashMap<>();
 
+  /** The last key's components that decide its home and slot, and its place. */
+  private Bytes lastBeginning = Bytes.EMPTY;
+
+  private @Nullable RowPlace last;
+
   TuplePlaces(Routes routes, TableSpec table, Region writer) {
     this.routes = routes;
     this.table = table;
@@ -44,6 +50,16 @@ final class TuplePlaces {
   }
 
   RowPlace place(Bytes tuple) throws RefusedException {
+    if (last != null && tuple.startsWith(lastBeginning) && !isUnusual(tuple)) {
+      return new RowPlace(last.home(), last.slot(), StoredKey.row(table.id(), last.slot(), tuple));
+    }
+    RowPlace place = placeAlone(tuple);
+    last = isUnusual(tuple) ? null : place;
+    lastBeginning = KeyTuple.prefix(tuple, Math.max(deciding, table.partitionKeyColumns()));
+    return place;
+  }
+
+  private RowPlace placeAlone(Bytes tuple) throws RefusedException {
     Bytes beginning = KeyTuple.prefix(tuple, deciding);
     Home home = homes.get(beginning);
     if (home == null || isUnusual(tuple)) {

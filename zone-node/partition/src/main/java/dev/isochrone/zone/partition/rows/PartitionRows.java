@@ -13,6 +13,7 @@ import dev.isochrone.zone.store.PartitionStore;
 import dev.isochrone.zone.store.SlotSum;
 import dev.isochrone.zone.store.history.HistoryLog;
 import dev.isochrone.zone.store.kv.SlotSet;
+import dev.isochrone.zone.store.memory.KeptRows;
 import dev.isochrone.zone.store.record.ActiveRule;
 import dev.isochrone.zone.store.record.Digest;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -34,11 +35,18 @@ import org.jspecify.annotations.Nullable;
  * use it.
  */
 public final class PartitionRows {
-  /** From so many rows, one seek in their range is cheaper than a get of each. */
-  static final int APPENDED_ROWS_MIN = 64;
 
   private static final Stamp BEFORE_ALL = new Stamp(HlcTimestamp.MIN, new Origin(1));
   private static final int PAGE = 16;
+
+  /** Kept rows thus take about as much memory as the objects of their mutations. */
+  private static final int KEPT_BYTES_PER_ROW_MAX = 256;
+
+  /** Returns {@link #newest} for the mutation at a position of a command. */
+  @FunctionalInterface
+  public interface Lookup {
+    Optional<StoredRow> newest(StoredKey key, int position);
+  }
 
   private final PartitionStore store;
   private final RowObserver[] observers;
@@ -61,9 +69,20 @@ public final class PartitionRows {
     return isDetached(key) ? Optional.empty() : store.newestToReplace(key);
   }
 
-  /** See {@link PartitionStore#areNew}. False for a few keys, which must be of one table. */
+  /** Reads each row when it is asked for. */
+  public Lookup lookup() {
+    return (key, position) -> newest(key);
+  }
+
+  /** Also keeps the rows of so many mutations, for the entry that commits them. */
+  public Lookup keepingLookup(int mutations) {
+    KeptRows kept = store.keepRows(mutations * KEPT_BYTES_PER_ROW_MAX);
+    return (key, position) -> isDetached(key) ? Optional.empty() : kept.newest(key, position);
+  }
+
+  /** See {@link PartitionStore#areNew}. The keys must be of one table. */
   boolean areNew(List<StoredKey> keys) {
-    return keys.size() >= APPENDED_ROWS_MIN && !isDetached(keys.get(0)) && store.areNew(keys);
+    return !isDetached(keys.get(0)) && store.areNew(keys);
   }
 
   /** The conflict record of a version, if there is one. */
@@ -132,12 +151,10 @@ public final class PartitionRows {
     notifyObservers(key, replaced.orElse(null), row, cause);
   }
 
-  /** Adds rows whose keys have passed {@link #areNew}. */
+  /** Adds at least one row. The keys must have passed {@link #areNew}. */
   void append(List<KeyedRow> fresh, RowObserver.Cause cause) {
-    if (!fresh.isEmpty()) {
-      store.appendRows(fresh);
-      digest = digest.plus(StoredRow.digestOf(fresh));
-    }
+    store.appendRows(fresh);
+    digest = digest.plus(StoredRow.digestOf(fresh));
     for (KeyedRow each : fresh) {
       notifyObservers(each.key(), null, each.row(), cause);
     }

@@ -31,7 +31,6 @@ import dev.isochrone.zone.store.record.Lineage;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,12 +51,18 @@ public record RowApplier(
   ApplyResult write(RowCommand.Write write, RoutingRules rules, HlcTimestamp at) {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
     List<Mutation> mutations = write.mutations();
-    changes.findNewRows(Lists.transform(mutations, Mutation::key));
-    for (int i = 0; i < mutations.size(); i++) {
-      Optional<ApplyResult.Refused> refused =
-          addMutation(changes, write, i, rules, at, mutations.get(i).cause());
-      if (refused.isPresent()) {
-        return refused.get();
+    NewRows newRows = new NewRows(changes::areNew, rules);
+    int end = 0;
+    for (List<Mutation> run : NewRows.runs(mutations, Mutation::key)) {
+      end += run.size();
+      Optional<List<KeyedRow>> block = newRows.ofPuts(run, RowVersion.CauseOf.WRITE, at, locks);
+      block.ifPresent(changes::putLocalBlock);
+      for (int i = end - run.size(); block.isEmpty() && i < end; i++) {
+        Optional<ApplyResult.Refused> refused =
+            addMutation(changes, write, i, rules, at, mutations.get(i).cause());
+        if (refused.isPresent()) {
+          return refused.get();
+        }
       }
     }
     mutations.forEach(mutation -> events.onCommit(mutation, at));
@@ -74,36 +79,46 @@ public record RowApplier(
       return fillMultiMaster(bulk.block(), rules, at);
     }
     List<Mutation> block = Lists.newArrayList(bulk.block());
+    // A cut needs the history of hidden tables, too.
     boolean hasPeers = rules.hasPeers();
-    boolean keepsHistory = hasPeers || !bulk.isHidden(); // A cut needs that of hidden tables too.
-    boolean isNew = bulk.isHidden() && rows.areNew(Lists.transform(block, Mutation::key));
+    boolean keepsHistory = hasPeers || !bulk.isHidden();
+    if (!keepsHistory) {
+      rows.history().raiseFloor(block.get(0).key().tableId(), at);
+    }
+    Optional<List<KeyedRow>> fresh =
+        bulk.isHidden()
+            ? new NewRows(rows::areNew, rules).ofPuts(block, bulk.cause(), at, locks)
+            : Optional.empty();
+    if (fresh.isPresent()) {
+      if (hasPeers) {
+        rows.history().appendNew(fresh.get());
+        fresh.get().forEach(each -> send(each.key(), each.row()));
+      }
+      rows.append(fresh.get(), RowObserver.Cause.WRITE);
+      return new ApplyResult.At(at);
+    }
     Version version = rules.versionAt(block.get(0), at);
-    List<KeyedRow> fresh = new ArrayList<>();
-    Optional<Refusal> refusal = Optional.empty();
     for (Mutation mutation : block) {
       StoredKey key = mutation.key();
-      Optional<StoredRow> newest = isNew ? Optional.empty() : rows.newest(key);
-      refusal = checkWritable(mutation, version, newest, rules, locks);
+      Optional<StoredRow> newest = rows.newest(key);
+      Optional<Refusal> refusal = checkWritable(mutation, version, newest, rules, locks);
       if (refusal.isPresent()) {
-        break;
+        return new ApplyResult.Refused(refusal.get());
       }
       StoredRow row = newRow(mutation, version, bulk.cause(), newest, rules);
       if (keepsHistory) {
         rows.history().append(key, newest, row);
-      } else if (key.equals(block.get(0).key())) {
-        rows.history().raiseFloor(key.tableId(), at);
       }
-      if (isNew) {
-        fresh.add(new KeyedRow(key, row));
-      } else {
-        rows.replace(key, row, newest, RowObserver.Cause.WRITE);
-      }
+      rows.replace(key, row, newest, RowObserver.Cause.WRITE);
       if (hasPeers) {
-        outbox.append(sequence -> new Change(sequence, key, row.record()));
+        send(key, row);
       }
     }
-    rows.append(fresh, RowObserver.Cause.WRITE);
-    return refusal.isPresent() ? new ApplyResult.Refused(refusal.get()) : new ApplyResult.At(at);
+    return new ApplyResult.At(at);
+  }
+
+  private void send(StoredKey key, StoredRow row) {
+    outbox.append(sequence -> new Change(sequence, key, row.record()));
   }
 
   /** Skips the rows that exist, so that a repeated block adds nothing to their counters. */
@@ -167,7 +182,7 @@ public record RowApplier(
     StoredKey key = mutation.key();
     Version version = rules.versionAt(mutation, at);
     // Each mutation has its own row, so no earlier one changed it.
-    Optional<StoredRow> newest = changes.stored(key);
+    Optional<StoredRow> newest = rows.newest(key);
     Optional<Refusal> refusal = checkWritable(mutation, version, newest, rules, locks);
     if (refusal.isPresent()) {
       return Optional.of(new ApplyResult.Refused(refusal.get()));
@@ -211,19 +226,30 @@ public record RowApplier(
   }
 
   /**
-   * Refuses a mutation of a transaction unless a write of it would succeed now. Changes nothing.
+   * Refuses the mutations of a transaction unless a write of them would succeed now. Changes
+   * nothing.
    *
    * @param others the locks of other transactions
    */
   public Optional<Refusal> validate(
-      Mutation mutation, RoutingRules rules, HlcTimestamp at, RowLocks others) {
-    Optional<StoredRow> newest = rows.newest(mutation.key());
-    Optional<Refusal> refusal =
-        checkWritable(mutation, rules.versionAt(mutation, at), newest, rules, others);
-    return refusal.isPresent() || isMet(mutation, newest)
-        ? refusal
-        : Optional.of(
+      List<Mutation> mutations,
+      PartitionRows.Lookup stored,
+      RoutingRules rules,
+      HlcTimestamp at,
+      RowLocks others) {
+    for (int i = 0; i < mutations.size(); i++) {
+      Mutation mutation = mutations.get(i);
+      Optional<StoredRow> newest = stored.newest(mutation.key(), i);
+      Optional<Refusal> refusal =
+          checkWritable(mutation, rules.versionAt(mutation, at), newest, rules, others);
+      if (refusal.isPresent()) {
+        return refusal;
+      } else if (!isMet(mutation, newest)) {
+        return Optional.of(
             Refusal.of(RefusalCode.CONDITION_FAILED, "the row is not the expected version"));
+      }
+    }
+    return Optional.empty();
   }
 
   /**
@@ -233,32 +259,48 @@ public record RowApplier(
    */
   public void writeValidated(
       List<Mutation> mutations,
+      PartitionRows.Lookup stored,
       HlcTimestamp validatedAt,
       RowVersion.CauseOf cause,
       RoutingRules rules,
       HlcTimestamp at) {
     RowChangeSet changes = new RowChangeSet(rows, outbox, rules.hasPeers());
-    changes.findNewRows(Lists.transform(mutations, Mutation::key));
+    NewRows newRows = new NewRows(changes::areNew, rules);
     events.onWrites(mutations, at);
-    for (Mutation mutation : mutations) {
-      StoredKey key = mutation.key();
-      events.onCommit(mutation, at);
-      if (mutation.isCheck() || rules.forRow(key).orElseThrow().isDropped()) {
-        continue;
-      }
-      Optional<StoredRow> newest = changes.stored(key);
-      StoredRow row = newRow(mutation, rules.versionAt(mutation, at), cause, newest, rules);
-      if (newest.isPresent() && newest.get().version().homeEpoch() > row.version().homeEpoch()) {
-        RowVersion late = RepeatedVersions.decode(key, row);
-        if (!RepeatedVersions.isSameCommit(late, RepeatedVersions.decode(key, newest.get()))) {
-          changes.shareConflict(ConflictRecord.late(key, late, newest.get().version(), at));
+    int end = 0;
+    for (List<Mutation> run : NewRows.runs(mutations, Mutation::key)) {
+      end += run.size();
+      Optional<List<KeyedRow>> block = newRows.ofPuts(run, cause, at, any -> false);
+      block.ifPresent(changes::putLocalBlock);
+      for (int i = end - run.size(); block.isEmpty() && i < end; i++) {
+        Mutation mutation = mutations.get(i);
+        events.onCommit(mutation, at);
+        if (!mutation.isCheck() && !rules.forRow(mutation.key()).orElseThrow().isDropped()) {
+          Optional<StoredRow> newest = stored.newest(mutation.key(), i);
+          StoredRow row = newRow(mutation, rules.versionAt(mutation, at), cause, newest, rules);
+          addValidated(
+              changes, mutation.key(), row, newest, rules.versionAt(mutation, validatedAt));
         }
-      } else if (newest.isEmpty()
-          || isUnchanged(key, newest.get(), rules.versionAt(mutation, validatedAt))) {
-        changes.putLocalVersion(key, row, newest);
       }
     }
     changes.apply();
+  }
+
+  private static void addValidated(
+      RowChangeSet changes,
+      StoredKey key,
+      StoredRow row,
+      Optional<StoredRow> newest,
+      Version validated) {
+    if (newest.isPresent() && newest.get().homeEpoch() > row.homeEpoch()) {
+      RowVersion late = RepeatedVersions.decode(key, row);
+      if (!RepeatedVersions.isSameCommit(late, RepeatedVersions.decode(key, newest.get()))) {
+        changes.shareConflict(
+            ConflictRecord.late(key, late, newest.get().version(), row.stampedAt()));
+      }
+    } else if (newest.isEmpty() || isUnchanged(key, newest.get(), validated)) {
+      changes.putLocalVersion(key, row, newest);
+    }
   }
 
   /**
@@ -375,19 +417,22 @@ public record RowApplier(
         isPartOfCopy
             && sender.compareTo(rules.identity().self().origin()) < 0
             && OriginFrontier.of(before, sender).frontier().equals(HlcTimestamp.MIN);
-    changes.findNewRows(Lists.transform(arrived, Change::key));
-    for (Change change : arrived) {
-      noteSkippedVersions(
-          changes,
-          rules,
-          change,
-          (isPartOfCopy && isMultiMaster(change, rules)) ? isFirstCopy : isPartOfCopy,
-          at);
-      Optional<Refusal> refusal =
-          addRemoteChange(changes, sender, batch.freeze(), change, rules, at);
-      if (refusal.isPresent()) {
-        return refusal;
+    NewRows newRows = new NewRows(changes::areNew, rules);
+    for (List<Change> run : NewRows.runs(arrived, Change::key)) {
+      Optional<List<KeyedRow>> block = newRows.ofChanges(run);
+      for (Change change : run) {
+        boolean isCopied =
+            (isPartOfCopy && isMultiMaster(change, rules)) ? isFirstCopy : isPartOfCopy;
+        noteSkippedVersions(changes, rules, change, block.isPresent(), isCopied, at);
+        Optional<Refusal> refusal =
+            block.isPresent()
+                ? Optional.empty()
+                : addRemoteChange(changes, sender, batch.freeze(), change, rules, at);
+        if (refusal.isPresent()) {
+          return refusal;
+        }
       }
+      block.ifPresent(changes::putRemoteBlock);
     }
     changes.apply();
     return Optional.empty();
@@ -403,6 +448,7 @@ public record RowApplier(
       RowChangeSet changes,
       RoutingRules rules,
       Change change,
+      boolean isNewRow,
       boolean isPartOfCopy,
       HlcTimestamp at)
       throws FormatException {
@@ -410,7 +456,7 @@ public record RowApplier(
       return;
     }
     StoredKey key = change.key();
-    Optional<StoredRow> stored = changes.newest(key);
+    Optional<StoredRow> stored = isNewRow ? Optional.empty() : changes.newest(key);
     boolean isNews = stored.filter(row -> row.record().equals(change.record())).isEmpty();
     Origin writer = change.subject().version().origin();
     boolean isRelayed =
@@ -438,7 +484,8 @@ public record RowApplier(
     try {
       for (Change copy : copies) {
         if (rules.identity().contains(copy.key())) {
-          noteSkippedVersions(changes, rules, copy, /* isPartOfCopy= */ true, at);
+          noteSkippedVersions(
+              changes, rules, copy, /* isNewRow= */ false, /* isPartOfCopy= */ true, at);
           findLosers(changes, copy, lost, rules, at).stream()
               .filter(conflict -> changes.conflict(conflict.id()).isEmpty())
               .forEach(changes::shareConflict);
@@ -618,18 +665,26 @@ public record RowApplier(
       RowVersion.CauseOf cause,
       Optional<StoredRow> newest,
       RoutingRules rules) {
+    RowVersion row = newVersion(mutation, version, cause, newest, rules);
+    return new StoredRow(version, RecordCodec.encode(mutation.key(), row));
+  }
+
+  static RowVersion newVersion(
+      Mutation mutation,
+      Version version,
+      RowVersion.CauseOf cause,
+      Optional<StoredRow> newest,
+      RoutingRules rules) {
     StoredKey key = mutation.key();
     CausalContext context =
         HeirContext.of(key, version, newest, rules)
             .join(StartContext.of(key, version.stamp().origin(), newest, rules.unverified()));
-    RowVersion row =
-        new RowVersion(
-            version,
-            mutation.document().isEmpty(),
-            mutation.writtenBy(),
-            cause,
-            context,
-            mutation.document().orElse(Bytes.EMPTY));
-    return new StoredRow(version, RecordCodec.encode(key, row));
+    return new RowVersion(
+        version,
+        mutation.document().isEmpty(),
+        mutation.writtenBy(),
+        cause,
+        context,
+        mutation.document().orElse(Bytes.EMPTY));
   }
 }

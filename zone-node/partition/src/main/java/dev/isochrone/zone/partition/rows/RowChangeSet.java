@@ -1,5 +1,7 @@
 package dev.isochrone.zone.partition.rows;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import dev.isochrone.conflict.merge.LostValues;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.StoredKey;
@@ -12,12 +14,13 @@ import dev.isochrone.zone.store.history.OldVersion;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -29,12 +32,19 @@ public final class RowChangeSet {
   /** A changed row and the row that it replaces in the store. */
   private record RowChange(StoredRow row, Optional<StoredRow> replaced, RowObserver.Cause cause) {}
 
+  private record Block(List<KeyedRow> rows, RowObserver.Cause cause) {
+    List<StoredKey> keys() {
+      return Lists.transform(rows, KeyedRow::key);
+    }
+  }
+
   private final PartitionRows rows;
   private final OutboxAppender outbox;
   private final boolean hasPeers;
   private final Map<StoredKey, RowChange> rowChanges = new LinkedHashMap<>(2);
 
-  private final Set<StoredKey> newRows = new HashSet<>();
+  /** Blocks of new rows, by their first keys. Their ranges don't overlap. */
+  private final NavigableMap<StoredKey, Block> blocks = new TreeMap<>();
 
   /** Empty for a record that is removed. */
   private final Map<ConflictId, Optional<ConflictRecord>> conflicts = new LinkedHashMap<>(2);
@@ -57,34 +67,44 @@ public final class RowChangeSet {
     this.hasPeers = hasPeers;
   }
 
-  /** Looks for sorted blocks of new rows. These need no lookups, and stay blocks in the store. */
-  void findNewRows(List<StoredKey> keys) {
-    if (keys.size() < PartitionRows.APPENDED_ROWS_MIN) {
-      return;
-    }
-    for (int from = 0, to = 1; from < keys.size(); from = to++) {
-      while (to < keys.size() && continues(keys.get(to - 1), keys.get(to))) {
-        to++;
-      }
-      if (rows.areNew(keys.subList(from, to))) {
-        newRows.addAll(keys.subList(from, to));
-      }
-    }
-  }
-
-  private static boolean continues(StoredKey last, StoredKey next) {
-    return last.tableId() == next.tableId() && last.compareTo(next) < 0;
+  /** Whether ascending keys of one table have no versions, and lie apart from the other blocks. */
+  boolean areNew(List<StoredKey> keys) {
+    Map.Entry<StoredKey, Block> before = blocks.floorEntry(keys.get(keys.size() - 1));
+    return (before == null
+            || Iterables.getLast(before.getValue().keys()).compareTo(keys.get(0)) < 0)
+        && (rowChanges.isEmpty() || keys.stream().noneMatch(rowChanges::containsKey))
+        && rows.areNew(keys);
   }
 
   /** The newest version of the row, including the collected changes. */
   public Optional<StoredRow> newest(StoredKey key) {
     RowChange rowChange = rowChanges.get(key);
-    return rowChange == null ? stored(key) : Optional.of(rowChange.row());
+    if (rowChange != null) {
+      return Optional.of(rowChange.row());
+    }
+    Map.Entry<StoredKey, Block> block = blocks.floorEntry(key);
+    int position = block == null ? -1 : Collections.binarySearch(block.getValue().keys(), key);
+    return block == null || position < 0
+        ? rows.newest(key)
+        : Optional.of(block.getValue().rows().get(position).row());
   }
 
-  /** The same without the collected changes. */
-  Optional<StoredRow> stored(StoredKey key) {
-    return newRows.contains(key) ? Optional.empty() : rows.newest(key);
+  /** Adds rows that this partition has created. Their keys must have passed {@link #areNew}. */
+  void putLocalBlock(List<KeyedRow> fresh) {
+    addBlock(fresh, RowObserver.Cause.WRITE);
+    fresh.forEach(
+        each -> appendToOutbox(sequence -> new Change(sequence, each.key(), each.row().record())));
+  }
+
+  /** The same for rows that another region has sent. */
+  void putRemoteBlock(List<KeyedRow> fresh) {
+    addBlock(fresh, RowObserver.Cause.REPLICATION);
+    fresh.forEach(each -> noteErasure(each.key(), each.row()));
+  }
+
+  private void addBlock(List<KeyedRow> fresh, RowObserver.Cause cause) {
+    blocks.put(fresh.get(0).key(), new Block(fresh, cause));
+    historyChanges.add(history -> history.appendNew(fresh));
   }
 
   /** Adds a version that this partition created. Peers receive it. */
@@ -188,7 +208,9 @@ public final class RowChangeSet {
   /** Applies all collected changes. */
   public void apply() {
     historyChanges.forEach(change -> change.accept(rows.history()));
-    applyRows();
+    blocks.values().forEach(block -> rows.append(block.rows(), block.cause()));
+    rowChanges.forEach(
+        (key, change) -> rows.replace(key, change.row(), change.replaced(), change.cause()));
     conflicts.forEach(
         (id, conflict) ->
             conflict.ifPresentOrElse(rows::putConflict, () -> rows.removeConflict(id)));
@@ -197,30 +219,6 @@ public final class RowChangeSet {
     }
     outboxChanges.forEach(outbox::append);
     erasures.forEach(this::removeConflicts);
-  }
-
-  private void applyRows() {
-    List<KeyedRow> block = new ArrayList<>();
-    RowObserver.Cause ofBlock = RowObserver.Cause.WRITE;
-    for (Map.Entry<StoredKey, RowChange> each : rowChanges.entrySet()) {
-      StoredKey key = each.getKey();
-      RowChange change = each.getValue();
-      boolean isNew = newRows.contains(key);
-      if (!block.isEmpty()
-          && !(isNew
-              && change.cause() == ofBlock
-              && continues(block.get(block.size() - 1).key(), key))) {
-        rows.append(block, ofBlock);
-        block.clear();
-      }
-      if (isNew) {
-        block.add(new KeyedRow(key, change.row()));
-        ofBlock = change.cause();
-      } else {
-        rows.replace(key, change.row(), change.replaced(), change.cause());
-      }
-    }
-    rows.append(block, ofBlock);
   }
 
   private void removeConflicts(KeyedRow erasure) {

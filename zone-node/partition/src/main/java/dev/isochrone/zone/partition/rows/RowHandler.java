@@ -73,9 +73,7 @@ public final class RowHandler {
       return Optional.of(SEQUENCE_USED);
     }
     RoutingRules rules = RoutingRules.of(state);
-    return share.stream()
-        .flatMap(mutation -> rows.validate(mutation, rules, next, rows.locks()).stream())
-        .findFirst();
+    return rows.validate(share, rows.rows().lookup(), rules, next, rows.locks());
   }
 
   ApplyResult joint(JointWrite write) {
@@ -84,7 +82,7 @@ public final class RowHandler {
     List<Mutation> share = write.mutations(partition);
     if (!share.isEmpty()) {
       RoutingRules rules = RoutingRules.of(state);
-      rows.writeValidated(share, at, write.id().committedAt(at), rules, at);
+      rows.writeValidated(share, rows.rows().lookup(), at, write.id().committedAt(at), rules, at);
       if (partition == write.shares().firstKey()) {
         Version version = rules.versionAt(share.get(0), at);
         var result = new CachedResult.Written(WriteFingerprint.of(write.probe()), version);

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,11 +84,10 @@ public final class OpenTransactions {
 
   private final NavigableMap<HlcTimestamp, Prepared> byTime = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, List<Prepared>> byId = new ConcurrentHashMap<>();
-  private final NavigableMap<Bytes, Prepared> writers = new ConcurrentSkipListMap<>();
+  private final WriteLocks writers = new WriteLocks();
   private final Map<HlcTimestamp, Tuples> tuples = new ConcurrentSkipListMap<>();
   private final Map<StoredKey, List<Prepared>> readers = new ConcurrentHashMap<>();
   private final Map<StoredKey, List<Prepared>> keyReaders = new ConcurrentHashMap<>();
-  private final Set<StoredKey> removedKeys = ConcurrentHashMap.newKeySet();
   private final NavigableMap<HlcTimestamp, Scanner> scanners = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, Verdict> verdicts = new ConcurrentSkipListMap<>();
   private final Map<TransactionId, List<TransactionCommand.Intent>> intents =
@@ -189,8 +187,8 @@ public final class OpenTransactions {
 
   /** The prepare that writes the row, if there is one. */
   public List<Prepared> writing(StoredKey key) {
-    Prepared writer = writers.get(key.bytes());
-    return writer == null ? List.of() : List.of(writer);
+    WriteLocks.Lock lock = writers.find(key);
+    return lock == null ? List.of() : List.of(lock.prepared());
   }
 
   /** The prepares that write rows of the range. */
@@ -204,8 +202,7 @@ public final class OpenTransactions {
     Map<HlcTimestamp, Prepared> distinct = new TreeMap<>();
     if (!range.isEmpty()) {
       writers
-          .subMap(range.from(), range.to())
-          .values()
+          .holders(range.from(), range.to())
           .forEach(writer -> distinct.put(writer.at(), writer));
     }
     return List.copyOf(distinct.values());
@@ -236,8 +233,10 @@ public final class OpenTransactions {
   public List<Prepared> blocking(Mutation mutation) {
     StoredKey key = mutation.key();
     if (mutation.isCheck()) {
-      return (mutation.effect() != Mutation.Effect.KEY_CHECK || removedKeys.contains(key))
-          ? writing(key)
+      WriteLocks.Lock lock = writers.find(key);
+      return lock != null
+              && (mutation.effect() != Mutation.Effect.KEY_CHECK || lock.write().removesKey())
+          ? List.of(lock.prepared())
           : List.of();
     }
     return mutation.removesKey() ? locking(key) : lockingVersion(key);
@@ -260,13 +259,9 @@ public final class OpenTransactions {
     for (Mutation mutation : prepared.command().mutations()) {
       if (mutation.isCheck()) {
         readersOf(mutation).merge(mutation.key(), List.of(prepared), OpenTransactions::concat);
-      } else {
-        writers.put(mutation.key().bytes(), prepared);
-        if (mutation.removesKey()) {
-          removedKeys.add(mutation.key());
-        }
       }
     }
+    writers.add(prepared);
     if (!prepared.command().ranges().isEmpty()) {
       List<Range<Bytes>> ranges =
           Lists.transform(
@@ -289,11 +284,9 @@ public final class OpenTransactions {
       for (Mutation mutation : prepared.command().mutations()) {
         if (mutation.isCheck()) {
           readersOf(mutation).computeIfPresent(mutation.key(), (key, all) -> without(id, all));
-        } else {
-          writers.remove(mutation.key().bytes());
-          removedKeys.remove(mutation.key());
         }
       }
+      writers.remove(prepared);
       scanners.remove(prepared.at());
       tuples.remove(prepared.at());
       byTime.remove(prepared.at());

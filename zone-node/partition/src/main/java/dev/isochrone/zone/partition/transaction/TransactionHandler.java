@@ -21,6 +21,7 @@ import dev.isochrone.zone.partition.LossRefusal;
 import dev.isochrone.zone.partition.OwnSlots;
 import dev.isochrone.zone.partition.StateView;
 import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.PartitionRows;
 import dev.isochrone.zone.partition.rows.RoutingRules;
 import dev.isochrone.zone.partition.rows.RowApplier;
 import dev.isochrone.zone.partition.rows.RowLocks;
@@ -32,7 +33,10 @@ import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRecord;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -52,6 +56,9 @@ public final class TransactionHandler {
   private final StateView state;
   private final RowApplier rows;
   private final OpenTransactions open;
+
+  /** The rows that prepares have read, by the times of these. A start forgets them. */
+  private final Map<HlcTimestamp, PartitionRows.Lookup> keptRows = new HashMap<>();
 
   /** Fills {@code open} with the records of the store. */
   public TransactionHandler(
@@ -94,17 +101,22 @@ public final class TransactionHandler {
     if (state.identity().isEmpty()) {
       return ApplyResult.notInitialized();
     }
+    PartitionRows.Lookup kept = rows.rows().keepingLookup(prepare.mutations().size());
     Optional<Refusal> refusal =
-        state.lineage().loss().map(LossRefusal::of).or(() -> validate(prepare));
+        state.lineage().loss().map(LossRefusal::of).or(() -> validate(prepare, kept));
     if (refusal.isPresent()) {
       return new ApplyResult.Refused(refusal.get());
     }
     store(prepare.id(), prepare.part(), prepare);
     open.add(new OpenTransactions.Prepared(prepare, state.commandAt()));
+    if (!prepare.isHold()) {
+      keptRows.put(state.commandAt(), kept);
+    }
     return new ApplyResult.At(state.commandAt());
   }
 
-  private Optional<Refusal> validate(TransactionCommand.Prepare prepare) {
+  private Optional<Refusal> validate(
+      TransactionCommand.Prepare prepare, PartitionRows.Lookup kept) {
     TransactionId id = prepare.id();
     if (open.verdict(id).isPresent()
         || open.prepares(id).stream().anyMatch(each -> each.command().part() == prepare.part())) {
@@ -112,13 +124,12 @@ public final class TransactionHandler {
     }
     RoutingRules rules = RoutingRules.of(state);
     RowLocks others = mutation -> isAnyOther(id, open.blocking(mutation));
-    for (Mutation mutation : prepare.mutations()) {
-      Optional<Refusal> refusal = rows.validate(mutation, rules, state.commandAt(), others);
-      if (refusal.isPresent()) {
-        return refusal;
-      }
-    }
-    return prepare.ranges().stream().flatMap(range -> validate(id, range).stream()).findFirst();
+    return rows.validate(prepare.mutations(), kept, rules, state.commandAt(), others)
+        .or(
+            () ->
+                prepare.ranges().stream()
+                    .flatMap(range -> validate(id, range).stream())
+                    .findFirst());
   }
 
   /** Apply never scans. The leader compares the rows of a range once it is locked. */
@@ -264,10 +275,13 @@ public final class TransactionHandler {
 
   private ApplyResult end(TransactionId id, Optional<HlcTimestamp> committedAt) {
     for (OpenTransactions.Prepared prepared : open.prepares(id)) {
+      PartitionRows.Lookup kept =
+          Objects.requireNonNullElseGet(keptRows.remove(prepared.at()), rows.rows()::lookup);
       committedAt.ifPresent(
           time ->
               rows.writeValidated(
                   prepared.command().mutations(),
+                  kept,
                   prepared.at(),
                   id.committedAt(time),
                   RoutingRules.of(state),

@@ -1,6 +1,7 @@
 package dev.isochrone.zone.store.history;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
@@ -14,6 +15,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Departure;
+import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SplitProgress;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -166,7 +169,22 @@ public final class HistoryLog {
       raiseFloor(tableId, entry.changedAt());
       return;
     }
-    Table table = table(tableId);
+    buffer(table(tableId), entry);
+  }
+
+  /** Apply thread: adds the entries for a block of new rows, whose table has homes. */
+  public synchronized void appendNew(List<KeyedRow> block) {
+    int tableId = block.get(0).key().tableId();
+    if (keepsHistory(tableId)) {
+      Table table = table(tableId);
+      block.forEach(
+          each -> buffer(table, OldVersion.replaced(each.key(), Optional.empty(), each.row())));
+    } else {
+      raiseFloor(tableId, Collections.max(Lists.transform(block, each -> each.row().stampedAt())));
+    }
+  }
+
+  @GuardedBy("this") private void buffer(Table table, OldVersion entry) {
     noteDisorder(table, entry);
     table.buffer.add(entry);
     table.bufferBytes += entry.bytes();

@@ -22,18 +22,23 @@ import org.jspecify.annotations.Nullable;
  * view only when the engine has its content, so any later snapshot includes it.
  *
  * @param frozen oldest first; the flusher's queue
+ * @param activeNumber numbers the memtables in the order of their creation
  * @param installCount how often the whole content was replaced. A read is valid only if this is the
  *     same before and after it
  * @param isInstalling the content is being replaced, so the engine can't be read
  */
 public record MemtableView(
-    Memtable active, List<Memtable> frozen, long installCount, boolean isInstalling) {
+    Memtable active,
+    List<Memtable> frozen,
+    long activeNumber,
+    long installCount,
+    boolean isInstalling) {
   public MemtableView {
     frozen = List.copyOf(frozen);
   }
 
   static MemtableView of(PartitionMetadata metadata) {
-    return new MemtableView(new Memtable(metadata.outbox().last()), List.of(), 0, false);
+    return new MemtableView(new Memtable(metadata.outbox().last()), List.of(), 0, 0, false);
   }
 
   /** Freezes the active memtable and adds an empty one. */
@@ -41,22 +46,32 @@ public record MemtableView(
     List<Memtable> queue = new ArrayList<>(frozen);
     queue.add(active);
     return new MemtableView(
-        new Memtable(active.metadata().outbox().last()), queue, installCount, isInstalling);
+        new Memtable(active.metadata().outbox().last()),
+        queue,
+        activeNumber + 1,
+        installCount,
+        isInstalling);
   }
 
   MemtableView without(Memtable flushed) {
     List<Memtable> queue = new ArrayList<>(frozen);
     queue.remove(flushed);
-    return new MemtableView(active, queue, installCount, isInstalling);
+    return new MemtableView(active, queue, activeNumber, installCount, isInstalling);
   }
 
   /** Drops the old content, before an install. */
   MemtableView suspended() {
-    return new MemtableView(new Memtable(0), List.of(), installCount + 1, true);
+    return new MemtableView(new Memtable(0), List.of(), activeNumber + 1, installCount + 1, true);
   }
 
   MemtableView resumed(PartitionMetadata metadata) {
-    return new MemtableView(new Memtable(metadata.outbox().last()), List.of(), installCount, false);
+    return new MemtableView(
+        new Memtable(metadata.outbox().last()), List.of(), activeNumber + 1, installCount, false);
+  }
+
+  /** Whether it has the memtable with this number, and so all later ones. */
+  boolean has(long number) {
+    return number >= activeNumber - frozen.size();
   }
 
   /** The row's newest state in memory, which may be removed; null if there is none. */

@@ -62,10 +62,17 @@ final class SortedIndex {
     return merge(longRun, Longs.concat(shortRun, added), keys, step);
   }
 
-  /** The first position from this one on whose row is not below a key. */
+  /**
+   * The first position from this one on whose row is not below a key. After an earlier result, it
+   * looks nearby first, which makes a merge linear.
+   */
   static int search(long[] ascending, int from, LongPredicate isBelow) {
     int low = from;
-    int high = ascending.length;
+    int high = from == 0 ? ascending.length : from;
+    while (high < ascending.length && isBelow.test(ascending[high])) {
+      low = high + 1;
+      high = Math.min(ascending.length, low + (low - from));
+    }
     while (low < high) {
       int middle = (low + high) >>> 1;
       if (isBelow.test(ascending[middle])) {

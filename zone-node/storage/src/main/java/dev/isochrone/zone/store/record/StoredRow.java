@@ -56,7 +56,7 @@ public final class StoredRow {
   }
 
   /** Points into a block, and keeps it in memory. The version is encoded as in a {@link RowKey}. */
-  StoredRow(byte[] block, int version, int to) {
+  public StoredRow(byte[] block, int version, int to) {
     this.array = block;
     this.homeEpoch = ~(int) U32.get(array, version);
     this.at = ~(long) U64.get(array, version + Integer.BYTES);
@@ -183,8 +183,22 @@ public final class StoredRow {
   }
 
   private void putRowKey(StoredKey key, byte[] buffer) {
-    int version = key.bytes().length();
-    System.arraycopy(key.bytes().shared(), 0, buffer, 0, version);
+    System.arraycopy(key.bytes().shared(), 0, buffer, 0, key.bytes().length());
+    putVersion(buffer, key.bytes().length());
+  }
+
+  /** The size of its version and record in a block. */
+  public int runBytes() {
+    return RowKey.VERSION_BYTES + to - from;
+  }
+
+  /** Writes its version and record as a block has them. */
+  public void copyTo(byte[] block, int offset) {
+    putVersion(block, offset);
+    System.arraycopy(array, from, block, offset + RowKey.VERSION_BYTES, to - from);
+  }
+
+  private void putVersion(byte[] buffer, int version) {
     U32.set(buffer, version, ~homeEpoch);
     U64.set(buffer, version + Integer.BYTES, ~at);
     U32.set(buffer, version + Integer.BYTES + Long.BYTES, ~origin);

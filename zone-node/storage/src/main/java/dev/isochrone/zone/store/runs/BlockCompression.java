@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntFunction;
 
 /** Compresses blocks with Zstandard. Thread-safe. */
 final class BlockCompression {
@@ -60,20 +61,22 @@ final class BlockCompression {
             new ByteWriter(Integer.BYTES + length).u32(blockBytes).raw(frame, 0, length).toBytes());
   }
 
-  static ByteBuffer decompress(ByteBuffer compressed) throws FormatException {
+  static ByteBuffer decompress(ByteBuffer compressed, IntFunction<byte[]> room)
+      throws FormatException {
     if (!IS_AVAILABLE) {
       throw new StoreException(
           Problem.SETTING,
           "the store is compressed, and Zstandard's library can't be loaded; set -DZstdTempFolder to a writable directory that allows execution");
     }
-    byte[] block = new byte[compressed.getInt()];
+    int length = compressed.getInt();
+    byte[] block = room.apply(length);
     ZstdDecompressCtx context =
         Objects.requireNonNullElseGet(DECOMPRESSORS.poll(), ZstdDecompressCtx::new);
     int from = compressed.arrayOffset() + compressed.position();
     try {
       context.decompressByteArray(
-          block, 0, block.length, compressed.array(), from, compressed.remaining());
-      return ByteBuffer.wrap(block);
+          block, 0, length, compressed.array(), from, compressed.remaining());
+      return ByteBuffer.wrap(block, 0, length);
     } catch (ZstdException e) {
       throw FormatException.malformed("a compressed block: " + e.getMessage());
     } finally {

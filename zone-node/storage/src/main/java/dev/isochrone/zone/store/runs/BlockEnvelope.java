@@ -6,6 +6,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.server.encryption.DataKey;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.zip.CRC32C;
 
 /**
@@ -29,6 +30,11 @@ record BlockEnvelope(long run, Optional<DataKey> key) {
 
   /** Verifies, decrypts and decompresses a block. The result may share its array. */
   ByteBuffer open(long offset, ByteBuffer block) throws FormatException {
+    return open(offset, block, byte[]::new);
+  }
+
+  /** The same. {@code room} gives an array of at least some size for a compressed block. */
+  ByteBuffer open(long offset, ByteBuffer block, IntFunction<byte[]> room) throws FormatException {
     int flag = Byte.toUnsignedInt(block.get(0));
     int end = block.limit() - Integer.BYTES;
     byte[] place = place(offset, flag);
@@ -41,7 +47,7 @@ record BlockEnvelope(long run, Optional<DataKey> key) {
       content.get(encrypted);
       content = ByteBuffer.wrap(key.get().decrypt(encrypted, place, 0));
     }
-    return flag == 0 ? content : BlockCompression.decompress(content);
+    return flag == 0 ? content : BlockCompression.decompress(content, room);
   }
 
   private byte[] place(long offset, int flag) {

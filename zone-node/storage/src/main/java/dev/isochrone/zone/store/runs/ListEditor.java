@@ -1,7 +1,7 @@
 package dev.isochrone.zone.store.runs;
 
-import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.zone.store.kv.KvEntry;
@@ -12,6 +12,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,7 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
       return Objects.requireNonNull(head).key();
     }
 
+    @CanIgnoreReturnValue
     KvEntry take() {
       KvEntry taken = Objects.requireNonNull(head);
       head = (ahead.isEmpty() && rest.hasNext()) ? rest.next() : ahead.poll();
@@ -75,27 +78,21 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
       return entry;
     }
 
-    /** Takes the entries below a key, lazily. */
-    Iterator<KvEntry> below(Bytes end) {
-      return new AbstractIterator<>() {
-        @Override
-        protected @Nullable KvEntry computeNext() {
-          return (head != null && key().compareTo(end) < 0) ? take() : endOfData();
+    /** Skips the entries below a key that fail a test. Returns whether another one is below it. */
+    boolean skipTo(Predicate<KvEntry> isWanted, Bytes end) {
+      for (; head != null && key().compareTo(end) < 0; take()) {
+        if (isWanted.test(head)) {
+          return true;
         }
-      };
+      }
+      return false;
     }
-  }
-
-  /** Decides whether a run of this size also takes the next key. */
-  @FunctionalInterface
-  private interface Fit {
-    boolean takes(Bytes key, long bytes);
   }
 
   /** Adds ascending entries, which replace the older ones. */
   RunList add(RunList list, Iterator<KvEntry> entries) throws IOException {
     if (list.stacks().isEmpty()) {
-      return list.replace(0, 0, cut(list, entries));
+      return list.replace(0, 0, cut(list, new Input(entries), RunKeys.END));
     }
     List<RunStack> stacks = new ArrayList<>();
     Input input = new Input(entries);
@@ -119,13 +116,13 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
     // New stacks could outrun the scrub that ends a conversion.
     Bytes last =
         (list.isComplete() && stack.bytes() >= policy.sharedBytesMax(list)) ? stack.lastKey() : end;
-    Fit joins =
-        (key, bytes) ->
-            key.compareTo(end) < 0
-                && (key.compareTo(last) <= 0 || !input.hasBelow(end, policy.smallBytes()));
+    LongPredicate joins =
+        bytes ->
+            input.key().compareTo(end) < 0
+                && (input.key().compareTo(last) <= 0 || !input.hasBelow(end, policy.smallBytes()));
     List<RunStack> stacks = new ArrayList<>();
-    stacks.add(joins.takes(input.key(), 0) ? stack.with(write(input, joins), 0) : stack);
-    stacks.addAll(cut(list, input.below(end)));
+    stacks.add(joins.test(0) ? stack.with(write(input, joins), 0) : stack);
+    stacks.addAll(cut(list, input, end));
     return stacks;
   }
 
@@ -135,7 +132,7 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
       Input input = new Input(entriesOf(stack.newest(newest.runs())));
       RunStack merged =
           input.hasNext() // A split may hide all their entries.
-              ? stack.with(write(input, (key, bytes) -> true), newest.runs())
+              ? stack.with(write(input, bytes -> true), newest.runs())
               : new RunStack(
                   stack.from(), stack.runs().subList(newest.runs(), stack.runs().size()));
       return list.replace(newest.stack(), 1, List.of(merged));
@@ -145,36 +142,41 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
         list.stacks().subList(complete.first(), complete.first() + complete.count());
     Iterator<KvEntry> entries =
         Iterators.concat(Iterators.transform(stacks.iterator(), ListEditor::entriesOf));
-    return list.replace(complete.first(), complete.count(), cut(list, entries));
+    return list.replace(
+        complete.first(), complete.count(), cut(list, new Input(entries), RunKeys.END));
   }
 
   private static Iterator<KvEntry> entriesOf(RunStack stack) {
     return stack.scan(Bytes.EMPTY, ScanDirection.ASCENDING);
   }
 
-  /** Writes all entries of a range as stacks of one run each. */
-  private List<RunStack> cut(RunList list, Iterator<KvEntry> entries) throws IOException {
+  /** Writes the visible entries below a key as stacks of one run each. */
+  private List<RunStack> cut(RunList list, Input input, Bytes end) throws IOException {
     long fileBytes = policy.fileBytes(list);
     long sharedBytesMax = policy.sharedBytesMax(list);
     List<RunStack> stacks = new ArrayList<>();
-    Input input = new Input(Iterators.filter(entries, list::isVisible));
-    while (input.hasNext()) {
+    Predicate<KvEntry> isVisible = list::isVisible;
+    while (input.skipTo(isVisible, end)) {
       Bytes first = input.key();
       Bytes table = RunKeys.tableOf(first);
       Run run =
           write(
-              input, (key, bytes) -> bytes < (key.startsWith(table) ? fileBytes : sharedBytesMax));
+              input,
+              bytes ->
+                  input.skipTo(isVisible, end)
+                      && bytes < (input.key().startsWith(table) ? fileBytes : sharedBytesMax));
       stacks.add(new RunStack(first, List.of(run)));
     }
     return stacks;
   }
 
-  private Run write(Input input, Fit fit) throws IOException {
+  /** {@code takesNext} decides whether a run of some size also takes the next entry. */
+  private Run write(Input input, LongPredicate takesNext) throws IOException {
     try (RunWriter writer = files.create()) {
       do {
         writer.add(input.take());
         step.run();
-      } while (input.hasNext() && fit.takes(input.key(), writer.bytes()));
+      } while (input.hasNext() && takesNext.test(writer.bytes()));
       return files.finish(writer, step);
     }
   }

@@ -18,6 +18,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,10 @@ final class Run {
   private static final int STRIDE_BYTES_MAX = 16 << 10;
 
   /** An overwrite reads a block for one row. New arrays for these would be most of its garbage. */
-  private static final ThreadLocal<byte[]> REUSED =
+  private static final ThreadLocal<byte[]> STORED =
       ThreadLocal.withInitial(() -> new byte[8 << 10]);
+
+  private static final ThreadLocal<byte[]> PLAIN = ThreadLocal.withInitial(() -> new byte[8 << 10]);
 
   /**
    * What the list of runs says about a run.
@@ -354,18 +357,22 @@ final class Run {
   }
 
   private Block read(BlockHandle handle) {
-    return read(handle, new byte[handle.length()]);
+    return read(handle, new byte[handle.length()], byte[]::new);
   }
 
-  private Block read(BlockHandle handle, byte[] into) {
+  private Block read(BlockHandle handle, byte[] into, IntFunction<byte[]> room) {
     return files.read(
-        file, handle, into, stored -> new Block(envelope.open(handle.offset(), stored)));
+        file, handle, into, stored -> new Block(envelope.open(handle.offset(), stored, room)));
   }
 
   /** Reads a block that is valid only until the thread's next call. */
   private Block peek(BlockHandle handle) {
-    byte[] reused = REUSED.get();
-    return handle.length() <= reused.length ? read(handle, reused) : read(handle);
+    return read(handle, reuse(STORED, handle.length()), length -> reuse(PLAIN, length));
+  }
+
+  private static byte[] reuse(ThreadLocal<byte[]> array, int length) {
+    byte[] reused = array.get();
+    return length <= reused.length ? reused : new byte[length];
   }
 
   private static BlockHandle childOf(Block parent, int position) {

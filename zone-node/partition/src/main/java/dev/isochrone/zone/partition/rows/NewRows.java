@@ -1,0 +1,106 @@
+package dev.isochrone.zone.partition.rows;
+
+import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Version;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.row.Change;
+import dev.isochrone.model.row.RecordCodec;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.zone.store.record.KeyedRow;
+import dev.isochrone.zone.store.record.StoredRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Finds the blocks of new rows in a command. A block is checked as a whole, needs no lookups, and
+ * stays together in history and store. Whatever is no block takes the path of single rows. Both
+ * ways give the same state, so replicas may judge differently.
+ *
+ * @param areNew whether the keys of a run have no versions
+ */
+record NewRows(Predicate<List<StoredKey>> areNew, RoutingRules rules) {
+  /** From so many rows, one seek in their range is cheaper than a get of each. */
+  private static final int ROWS_MIN = 64;
+
+  /** Divides a list into runs, whose keys are of one table and ascend. Few items stay together. */
+  static <T> List<List<T>> runs(List<T> all, Function<T, StoredKey> keyOf) {
+    if (all.size() < ROWS_MIN) {
+      return List.of(all);
+    }
+    List<List<T>> runs = new ArrayList<>();
+    for (int from = 0, to = 1; from < all.size(); from = to++) {
+      while (to < all.size() && follows(keyOf.apply(all.get(to - 1)), keyOf.apply(all.get(to)))) {
+        to++;
+      }
+      runs.add(all.subList(from, to));
+    }
+    return runs;
+  }
+
+  private static boolean follows(StoredKey last, StoredKey next) {
+    return last.tableId() == next.tableId() && last.compareTo(next) < 0;
+  }
+
+  /** The rows that a run of puts creates. Empty unless all of them would succeed. */
+  Optional<List<KeyedRow>> ofPuts(
+      List<Mutation> run, RowVersion.CauseOf cause, HlcTimestamp at, RowLocks locks) {
+    if (run.size() < ROWS_MIN
+        || rules.checkRouting(run.get(0)).isPresent()
+        || !run.stream().allMatch(put -> isPutLike(run.get(0), put) && !locks.blocks(put))
+        || !isBlock(Lists.transform(run, Mutation::key))) {
+      return Optional.empty();
+    }
+    Mutation first = run.get(0);
+    Version version = rules.versionAt(first, at);
+    BiFunction<StoredKey, Bytes, Bytes> encoder =
+        RecordCodec.encoderLike(
+            first.key(), RowApplier.newVersion(first, version, cause, Optional.empty(), rules));
+    List<KeyedRow> rows = new ArrayList<>(run.size());
+    for (Mutation put : run) {
+      Bytes record = encoder.apply(put.key(), put.document().orElseThrow());
+      rows.add(new KeyedRow(put.key(), new StoredRow(version, record)));
+    }
+    return Optional.of(rows);
+  }
+
+  private static boolean isPutLike(Mutation first, Mutation next) {
+    return next.effect() == Mutation.Effect.WRITE
+        && next.document().isPresent()
+        && (next.condition() == Condition.None.NONE || next.condition() == Condition.Absent.ABSENT)
+        && next.routedBy().equals(first.routedBy())
+        && next.writtenBy().equals(first.writtenBy());
+  }
+
+  /** The rows that a run of another region's changes brings. */
+  Optional<List<KeyedRow>> ofChanges(List<Change> run) throws FormatException {
+    if (run.size() < ROWS_MIN
+        || !run.stream()
+            .allMatch(each -> each.kind() == Change.Kind.ROW || each.kind() == Change.Kind.COPY)
+        || !isBlock(Lists.transform(run, Change::key))) {
+      return Optional.empty();
+    }
+    List<KeyedRow> rows = new ArrayList<>(run.size());
+    for (Change change : run) {
+      Version version = RecordCodec.decode(change.key(), change.record()).version();
+      rows.add(new KeyedRow(change.key(), new StoredRow(version, change.record())));
+    }
+    return Optional.of(rows);
+  }
+
+  private boolean isBlock(List<StoredKey> keys) {
+    return rules
+            .forRow(keys.get(0))
+            .filter(rule -> rule.policy().isEmpty() && !rule.isDetached())
+            .isPresent()
+        && keys.stream().allMatch(rules.identity()::contains)
+        && areNew.test(keys);
+  }
+}
