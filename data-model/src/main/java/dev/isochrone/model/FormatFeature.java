@@ -214,7 +214,7 @@ public enum FormatFeature {
   /** A row of a patch's hidden table can hold many changes. */
   PACKED_PATCHES(5),
 
-  /** An erasure asks leaders only for the ranges that concern its rows. */
+  /** An erasure asks only for the ranges that concern its rows, and repairs mark their indexes. */
   NARROW_ERASURES(5);
 
   private final int level;

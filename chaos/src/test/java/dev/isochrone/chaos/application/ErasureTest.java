@@ -15,6 +15,7 @@ import dev.isochrone.client.Feed;
 import dev.isochrone.client.SubjectAdmin;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.Document;
@@ -23,20 +24,34 @@ import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
 import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.row.RowVersion;
+import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.server.encryption.WrappingKeys;
+import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
+import dev.isochrone.zone.partition.rows.Mutation;
+import dev.isochrone.zone.partition.rows.RowCommand;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.transaction.protocol.Routes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -235,6 +250,39 @@ class ErasureTest {
     sql.run("SELECT erase('customers', 1)");
 
     assertThat(feedsWithSecrets(start)).isEmpty();
+  }
+
+  /** The keys of these indexes begin in each of the possible ways. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          home_column = 'r'                                        | item
+          home_column = 'r'                                        | item, r
+          locality = 'by-row'                                      | item
+          home_column = 'r', residency = 'by-home:eu-west,us-east' | item
+          """)
+  void erase_repairHasRemovedAWrongEntry_scansTheIndex(String options, String columns)
+      throws Exception {
+    try (Sql far = operator.cluster.connectSql(US)) {
+      far.run(
+          "SET search_path = " + schema,
+          "SET isochrone.domain = 'local'",
+          "DROP TABLE lines",
+          "CREATE TABLE lines (id int, r text, item text, PRIMARY KEY (id, r)) WITH (%s); CREATE INDEX damaged ON lines (%s)"
+              .formatted(options, columns));
+      HlcTimestamp start = Cluster.now();
+      far.run("INSERT INTO lines VALUES (1, 'us-east', 'right')");
+      addWrongEntry(start);
+      assertThat(far.rows("SELECT repaired FROM repair_indexes('lines')")).containsExactly("1");
+      assertThat(feedsWithSecrets(start)).hasSize(1);
+
+      far.run("SELECT erase('lines', 1, 'us-east')");
+
+      assertThat(readFeeds(start, Set.of(Links.Kind.INDEX)).values()).isEmpty();
+    }
   }
 
   @Test
@@ -686,6 +734,50 @@ class ErasureTest {
     }
   }
 
+  /** Gives the only new line a second entry, with an item that the line has never had. */
+  private void addWrongEntry(HlcTimestamp since) throws Exception {
+    Directory directory = operator.client(US).refreshDirectory();
+    Border ofUs =
+        (table, home) ->
+            home.equals(Key.of(US.name())) ? Border.Side.INSIDE : Border.Side.OTHER_DOMAIN;
+    Table lines =
+        Schema.of(new StoredTables(0, directory.sqlTables().inUse().toList(), ofUs))
+            .table(new TableName(schema, "lines"))
+            .orElseThrow();
+    var inserted = readFeeds(since, Set.of(Links.Kind.TABLE)).values().iterator().next();
+    var row = lines.codec().decodeKey(inserted.key());
+    row[lines.position(lines.column("item").orElseThrow().number())] = "secret";
+    Index index =
+        lines.indexes().stream()
+            .filter(each -> each.name().equals("damaged"))
+            .findAny()
+            .orElseThrow();
+    var entry = index.entry(row).orElseThrow();
+    TableSpec spec = index.entries().spec();
+    Routes routes = new Routes(directory);
+    LocatedRow located = routes.locate(routes.place(spec, entry.key(), US));
+    var put =
+        new Mutation(
+            located.place().key(),
+            Optional.of(DocumentCodec.encode(entry.document())),
+            Condition.None.NONE,
+            Routes.routedBy(located),
+            new RowVersion.WrittenBy(spec.versions().schema(), spec.versions().policy()),
+            Optional.empty());
+    var unused =
+        operator
+            .cluster
+            .servers()
+            .node(operator.cluster.node(located.home().region()).id())
+            .flatMap(node -> node.replica(located.partition().id()))
+            .orElseThrow()
+            .write(
+                new RowCommand.Write(Optional.empty(), List.of(put)),
+                TimeLimit.in(Duration.ofMinutes(1), Ticker.system()))
+            .join()
+            .orThrow();
+  }
+
   /** Does what an attempt does before it erases the rows. */
   private void eraseEntriesDeletedSince(HlcTimestamp since) throws Exception {
     var changes = readFeeds(since, Set.of(Links.Kind.INDEX));
@@ -738,7 +830,11 @@ class ErasureTest {
     for (TableSpec table : catalog.directory().sqlTables().inUse().toList()) {
       if (table.visibleName().toString().matches(schema + ".(customers|orders|lines)")
           && kinds.contains(table.attributes().links().kind())) {
-        Feed feed = backups.feed(table.name(), FeedScope.ALL, FeedStart.after(since));
+        FeedScope scope =
+            table.placement().isResidentByHome()
+                ? FeedScope.ALL.inDomain(new DomainName(US.name()))
+                : FeedScope.ALL;
+        Feed feed = backups.feed(table.name(), scope, FeedStart.after(since));
         FeedPage page;
         do {
           page = feed.poll();

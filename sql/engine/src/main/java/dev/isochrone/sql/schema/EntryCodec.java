@@ -3,6 +3,7 @@ package dev.isochrone.sql.schema;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
@@ -58,6 +59,7 @@ public final class EntryCodec {
   public static final int BUCKETS = 16;
   public static final String DOMAIN_COLUMN = "sql_domain";
   private static final int OWN_KEY_COLUMNS = 3;
+  private static final int REPAIR_MARK_BUCKET = -1;
   public static final String ROW_FIELD = "sql_unique_row";
   private static final String COVERED_FIELD = "sql_covered";
 
@@ -234,6 +236,26 @@ public final class EntryCodec {
     return new StoreTransaction.Row(new Key(parts), Document.EMPTY);
   }
 
+  /**
+   * The key that a repair deletes when it removes a wrong entry of a row. No entry has this key, so
+   * only an erasure sees the deletion, and only within the window of history: docs/adr/0210. Rows
+   * with equal home columns share it.
+   */
+  public Key repairMark(TableSpec table, Key row) {
+    List<String> names = Lists.transform(table.key(), KeyColumn::name);
+    List<KeyPart> parts = new ArrayList<>();
+    for (KeyColumn home : spec.key().subList(0, spec.key().size() - OWN_KEY_COLUMNS)) {
+      parts.add(domain.orElseGet(() -> row.parts().get(names.indexOf(home.name()))));
+    }
+    KeyPart empty = new KeyPart.Binary(Bytes.EMPTY);
+    parts.addAll(List.of(new KeyPart.Int64(REPAIR_MARK_BUCKET), empty, empty));
+    return new Key(parts);
+  }
+
+  public static boolean isRepairMark(Key key) {
+    return bucketOf(key) == REPAIR_MARK_BUCKET;
+  }
+
   /** A partition key with the home of the entries that begin with these values. */
   public Key partitionKey(List<Object> prefix) {
     return key(prefix, hashed < prefix.size() ? bucket(prefix) : 0);
@@ -266,9 +288,12 @@ public final class EntryCodec {
   }
 
   private static boolean isIn(Space space, Key entry) {
-    long bucket =
-        ((KeyPart.Int64) entry.parts().get(entry.parts().size() - OWN_KEY_COLUMNS)).value();
+    long bucket = bucketOf(entry);
     return bucket - bucket % BUCKETS == space.firstBucket;
+  }
+
+  private static long bucketOf(Key entry) {
+    return ((KeyPart.Int64) entry.parts().get(entry.parts().size() - OWN_KEY_COLUMNS)).value();
   }
 
   /** What orders the entries with equal values. */

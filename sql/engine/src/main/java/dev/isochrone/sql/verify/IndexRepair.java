@@ -1,6 +1,7 @@
 package dev.isochrone.sql.verify;
 
 import com.google.common.collect.Lists;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.WriteConcern;
@@ -18,8 +19,10 @@ import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.write.IndexWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -47,7 +50,10 @@ record IndexRepair(Context context, Index index) {
                 .restore(lock(transaction, some).stream().flatMap(Optional::stream).toList()));
   }
 
-  /** Removes those of these entries that still name a row without their values. */
+  /**
+   * Removes those of these entries that still name a row without their values. It leaves a {@link
+   * EntryCodec#repairMark}, because an erasure can't compute such entries from the row's versions.
+   */
   void remove(List<Row> entries) {
     List<Key> unused = inBatches(entries, ROWS_MAX, 1, this::remove);
   }
@@ -57,7 +63,7 @@ record IndexRepair(Context context, Index index) {
     List<Key> keys = entries.stream().map(Row::key).toList();
     var rows = lock(transaction, entries.stream().map(EntryCodec::rowOf).toList());
     List<Optional<Document>> newest = transaction.table(spec).get(keys, Guard.LOCK);
-    List<Key> surplus =
+    List<Row> surplus =
         IntStream.range(0, keys.size())
             .filter(i -> newest.get(i).equals(Optional.of(entries.get(i).document())))
             .filter(
@@ -65,10 +71,15 @@ record IndexRepair(Context context, Index index) {
                     rows.get(i)
                         .filter(row -> TableReader.hasEntry(index, row, keys.get(i)))
                         .isEmpty())
-            .mapToObj(keys::get)
+            .mapToObj(entries::get)
             .toList();
-    transaction.table(spec).write(Lists.transform(surplus, StoreTransaction.Write::delete));
-    return surplus;
+    Set<Key> deleted = new LinkedHashSet<>(Lists.transform(surplus, Row::key));
+    if (context.store().isOn(FormatFeature.NARROW_ERASURES)) {
+      surplus.forEach(
+          entry -> deleted.add(index.entries().repairMark(index.spec(), EntryCodec.rowOf(entry))));
+    }
+    transaction.table(spec).write(deleted.stream().map(StoreTransaction.Write::delete).toList());
+    return List.copyOf(deleted);
   }
 
   private List<Optional<@Nullable Object[]>> lock(SqlTransaction transaction, List<Key> rows) {

@@ -51,7 +51,7 @@ final class EntrySweep {
   /** The indexes that need no scan so far. */
   private final Set<Index> computable;
 
-  /** The entries that are computed, and not yet erased. */
+  /** The entries that are computed and not yet erased, and the repair marks to look for. */
   private final SetMultimap<Index, ScanRange> computed = HashMultimap.create();
 
   /** The batch has the last versions of the rows, by their identities. */
@@ -105,8 +105,12 @@ final class EntrySweep {
   }
 
   private void computeAndErase() {
-    List<ScanRange> rows =
-        Lists.transform(NamedRows.storedKeys(table, batch.keySet()), ScanRange::of);
+    List<Key> keys = NamedRows.storedKeys(table, batch.keySet());
+    for (Index index : computable) {
+      keys.forEach(
+          row -> computed.put(index, ScanRange.of(index.entries().repairMark(table.spec(), row))));
+    }
+    List<ScanRange> rows = Lists.transform(keys, ScanRange::of);
     Set<String> fields =
         computable.stream().flatMap(index -> fieldsOf(index).stream()).collect(Collectors.toSet());
     fields.add(table.spec().key().get(0).name()); // Without a field, leaders read no versions.
@@ -153,24 +157,32 @@ final class EntrySweep {
   private void eraseComputed() {
     Map<TableSpec, List<Key>> own = new HashMap<>();
     for (Index index : computed.keySet()) {
-      own.put(index.entries().spec(), Lists.newArrayList(listOwn(index, computed.get(index))));
+      List<Listed> deleted = Lists.newArrayList(listDeleted(index, computed.get(index)));
+      if (deleted.stream().map(Listed::key).anyMatch(EntryCodec::isRepairMark)) {
+        computable.remove(index);
+      } else {
+        own.put(index.entries().spec(), Lists.newArrayList(ownKeys(deleted.iterator())));
+      }
     }
     calls.eraseDeleted(own);
     computed.clear();
   }
 
   private void scanAndErase(Index index) {
-    Iterators.partition(listOwn(index, List.of(ScanRange.ALL)), ENTRIES_PER_STEP)
+    Iterators.partition(ownKeys(listDeleted(index, List.of(ScanRange.ALL))), ENTRIES_PER_STEP)
         .forEachRemaining(keys -> calls.eraseDeleted(Map.of(index.entries().spec(), keys)));
   }
 
-  private Iterator<Key> listOwn(Index index, Collection<ScanRange> ranges) {
-    var deleted =
-        calls.listDeleted(
-            index.entries().spec(),
-            ranges,
-            index.isUnique() ? HOLDERS_MAX : 0,
-            List.of(EntryCodec.ROW_FIELD));
+  private Iterator<Listed> listDeleted(Index index, Collection<ScanRange> ranges) {
+    return calls.listDeleted(
+        index.entries().spec(),
+        ranges,
+        index.isUnique() ? HOLDERS_MAX : 0,
+        List.of(EntryCodec.ROW_FIELD));
+  }
+
+  /** A repair mark names no row, so it stays for later erasures. */
+  private Iterator<Key> ownKeys(Iterator<Listed> deleted) {
     return Iterators.transform(Iterators.filter(deleted, this::isOnlyOfBatch), Listed::key);
   }
 
