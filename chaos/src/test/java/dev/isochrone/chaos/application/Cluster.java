@@ -272,6 +272,11 @@ final class Cluster implements AutoCloseable {
   /** Restarts a region that has failed over, and returns its rows to it. */
   void failBack(Region region, Region heir) throws IOException, RefusedException {
     restart(region);
+    failBackRunning(region, heir);
+  }
+
+  /** The same for a region that runs again already. */
+  void failBackRunning(Region region, Region heir) throws RefusedException {
     try (IsochroneClient client = connect(heir)) {
       patiently()
           .until(() -> client.refreshDirectory().overrides().versions().failovers().isEmpty());
@@ -292,10 +297,11 @@ final class Cluster implements AutoCloseable {
     overrides.traps.beforeRequest = onRequest;
   }
 
-  /** A counter of the metrics, over all nodes. */
+  /** A counter of the metrics, over all running nodes. */
   long sum(String counter) {
     return servers().nodes().stream()
-        .map(id -> servers().node(id).orElseThrow().metrics().registry())
+        .flatMap(id -> servers().node(id).stream())
+        .map(node -> node.metrics().registry())
         .mapToLong(meters -> (long) meters.get(counter).functionCounter().count())
         .sum();
   }
