@@ -4,21 +4,34 @@ import static dev.isochrone.chaos.application.Cluster.EU;
 import static dev.isochrone.chaos.application.Cluster.US;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.MoreCollectors;
 import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
 import dev.isochrone.api.internal.v1.FindConflictsRequest;
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.client.Feed;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
+import dev.isochrone.zone.partition.retention.RetentionConfig;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,13 +55,17 @@ import org.junit.jupiter.api.io.TempDir;
 class ErasureFallbacksTest {
   private static final Region ASIA = new Region("ap-south");
   private static final int ROWS = 100;
+  private static final Duration CONFLICTS_KEPT = Duration.ofMinutes(20);
 
   private Cluster cluster;
   private Sql sql;
 
   @BeforeAll
   void start(@TempDir Path dir) throws Exception {
-    cluster = new Cluster(dir, Set.of(EU, US, ASIA), 2);
+    var retention = new RetentionConfig(RetentionConfig.DEFAULT.deletedRows(), CONFLICTS_KEPT);
+    cluster =
+        new Cluster(
+            dir, Set.of(EU, US, ASIA), 2, node -> node.with(draft -> draft.retention = retention));
     sql = cluster.connectSql(EU);
   }
 
@@ -78,8 +95,45 @@ class ErasureFallbacksTest {
     assertThat(examinedByErasure("untouched")).isLessThan(ROWS);
   }
 
+  /** The heir deletes a lost entry when the region returns, which can be long after the cut. */
   @Test
   @Order(2)
+  void erase_conflictRecordsExpireWithinTheWindow_findsTheLostEntry() throws Exception {
+    try (Sql far = cluster.connectSql(US)) {
+      create(far, "expiring");
+      far.run("ALTER TABLE expiring SET (history = '30m')");
+      run("replication pause --from us-east --to eu-west");
+      run("replication pause --from us-east --to ap-south"); // Or the heir gets the write there.
+      far.run("UPDATE expiring SET name = 'lost' WHERE id = " + ROWS);
+    }
+    cluster.kill(US);
+    run("region failover us-east --isolated --to eu-west");
+    cluster.pause(Duration.ofMinutes(31));
+    HlcTimestamp returned = cluster.present();
+    cluster.restart(US);
+    run("replication resume --from us-east --to eu-west");
+    run("replication resume --from us-east --to ap-south");
+    try (var client = cluster.connect(EU)) {
+      Cluster.patiently()
+          .until(() -> client.refreshDirectory().overrides().versions().failovers().isEmpty());
+      cluster.pause(CONFLICTS_KEPT.plusMinutes(1));
+      Directory directory = client.refreshDirectory();
+      var all = directory.sqlTables().inUse().map(TableSpec::id).toList();
+      for (PartitionEntry partition : directory.region(EU).orElseThrow().layout().partitions()) {
+        Cluster.patiently().until(() -> findConflicts(partition, all).isEmpty());
+      }
+      assertThat(readIndexFeed(client, "expiring", returned)).isNotEmpty();
+
+      sql.run("SELECT erase('expiring', %s)".formatted(ROWS));
+
+      assertThat(readIndexFeed(client, "expiring", returned)).isEmpty();
+    } finally {
+      cluster.failBackRunning(US, EU);
+    }
+  }
+
+  @Test
+  @Order(3)
   void erase_failoverHasKeptAll_scansOlderIndexes() throws Exception {
     try (Sql far = cluster.connectSql(US)) {
       create(far, "before_failover");
@@ -95,7 +149,7 @@ class ErasureFallbacksTest {
   }
 
   @Test
-  @Order(3)
+  @Order(4)
   void erase_regionWasLost_scansOlderIndexes() throws Exception {
     create(sql, "before_loss");
     passWindow();
@@ -109,7 +163,7 @@ class ErasureFallbacksTest {
 
   /** The caller would not ask the partition's other half, so it must scan. */
   @Test
-  @Order(4)
+  @Order(5)
   void findConflicts_callerHasMissedASplit_namesAllTables() throws Exception {
     create(sql, "halved");
     Directory directory;
@@ -117,18 +171,12 @@ class ErasureFallbacksTest {
       directory = client.refreshDirectory();
     }
     int id = directory.table(TableName.parse("halved")).orElseThrow().id();
-    List<SlotRange> slots = directory.region(EU).orElseThrow().layout().partition(1).slots();
-    var request =
-        FindConflictsRequest.newBuilder()
-            .addTableId(id)
-            .setFirstSlot(slots.get(0).first())
-            .setSlots(slots.stream().mapToInt(SlotRange::size).sum())
-            .build();
-    assertThat(findConflicts(request)).isEmpty();
+    PartitionEntry whole = directory.region(EU).orElseThrow().layout().partition(1);
+    assertThat(findConflicts(whole, List.of(id))).isEmpty();
 
     cluster.split(EU);
 
-    assertThat(findConflicts(request)).containsExactly(id);
+    assertThat(findConflicts(whole, List.of(id))).containsExactly(id);
   }
 
   private static void create(Sql home, String table) throws SQLException {
@@ -151,7 +199,34 @@ class ErasureFallbacksTest {
     return cluster.sum("isochrone_erasures_examined_rows") - before;
   }
 
-  private List<Integer> findConflicts(FindConflictsRequest request) throws Exception {
+  private List<RowChange> readIndexFeed(IsochroneClient client, String table, HlcTimestamp since)
+      throws Exception {
+    TableSpec index =
+        client
+            .directory()
+            .sqlTables()
+            .inUse()
+            .filter(each -> each.attributes().links().isOwnedBy(TableName.parse(table)))
+            .collect(MoreCollectors.onlyElement());
+    Feed feed = client.backups().feed(index.name(), FeedScope.ALL, FeedStart.after(since));
+    HlcTimestamp end = cluster.present();
+    List<RowChange> changes = new ArrayList<>();
+    FeedPage page;
+    do {
+      page = feed.poll();
+      changes.addAll(page.changes());
+    } while (!page.upTo().isAfter(end));
+    return changes;
+  }
+
+  private List<Integer> findConflicts(PartitionEntry partition, List<Integer> tableIds)
+      throws Exception {
+    var request =
+        FindConflictsRequest.newBuilder()
+            .addAllTableId(tableIds)
+            .setFirstSlot(partition.slots().get(0).first())
+            .setSlots(partition.slots().stream().mapToInt(SlotRange::size).sum())
+            .build();
     try (var channels = Channels.open(ChannelConfig.DEFAULT, Ticker.system(), Optional.empty())) {
       return new ControllerClient(channels, List.of(Address.of(cluster.node(EU).internal())))
           .callAny(ErasureStepsGrpc.getFindConflictsMethod(), request)

@@ -177,7 +177,7 @@ public record ZoneNodeConfig(
         draft.store,
         draft.engine,
         draft.disk,
-        retention,
+        draft.retention,
         draft.tls,
         draft.observability,
         draft.security,
@@ -192,6 +192,7 @@ public record ZoneNodeConfig(
     public StoreConfig store = store();
     public EngineConfig engine = engine();
     public DiskWatermarks disk = disk();
+    public RetentionConfig retention = retention();
     public Optional<TlsConfig> tls = tls();
     public Observability observability = observability();
     public SecurityConfig security = security();

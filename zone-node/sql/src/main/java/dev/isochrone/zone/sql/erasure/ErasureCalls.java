@@ -6,6 +6,7 @@ import dev.isochrone.model.key.Key;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.schema.Table;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -56,6 +57,9 @@ public interface ErasureCalls {
 
   /** The ids of those tables that may have conflict records. It needs {@code NARROW_ERASURES}. */
   Set<Integer> findConflicts(List<TableSpec> tables);
+
+  /** Whether conflict records stay at least this long, by this node's settings. */
+  boolean keepsConflictsFor(Duration time);
 
   /** When the last failover has ended; MIN if there was none. */
   HlcTimestamp lastFailover();

@@ -58,13 +58,16 @@ final class IndexTrust {
 
   /**
    * A failover can revert an entry whose row has never arrived, and conflict records outlast the
-   * window. Torn transactions leave wrong entries, which a repair can delete at any later time.
+   * window. The heir also deletes lost entries whenever the failed region returns, and only their
+   * conflict records tell of that. Torn transactions leave wrong entries, which a repair can delete
+   * at any later time.
    */
   private boolean isUndisturbed(Index index, HlcTimestamp start) {
     TableSpec entries = index.entries().spec();
     HlcTimestamp builtAt = filledAt(index).orElse(HlcTimestamp.MIN).max(entries.load().loadedAt());
+    boolean keepsRecords = calls.keepsConflictsFor(entries.attributes().history());
     return isOn
-        && !calls.lastFailover().isAfter(start)
+        && !calls.lastFailover().isAfter(keepsRecords ? start : start.min(builtAt))
         && !calls.lastTornTransactions().isAfter(builtAt)
         && !withConflicts.get().contains(index.spec().id())
         && !withConflicts.get().contains(entries.id());

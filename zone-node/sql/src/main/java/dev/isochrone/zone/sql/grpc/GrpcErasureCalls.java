@@ -162,6 +162,12 @@ final class GrpcErasureCalls implements ErasureCalls {
   }
 
   @Override
+  public boolean keepsConflictsFor(Duration time) {
+    Duration kept = node.config().retention().conflicts();
+    return kept.isZero() || kept.compareTo(time) >= 0;
+  }
+
+  @Override
   public HlcTimestamp lastFailover() {
     return lastEnd(cut -> true);
   }
