@@ -1,6 +1,5 @@
 package dev.isochrone.cli.local;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Program;
 import dev.isochrone.local.NodeCommandLine;
@@ -37,14 +36,6 @@ public final class LocalClusterOption {
           "-XX:InlineSmallCode=700",
           "-XX:LoopOptsCount=8");
 
-  /** Leaves only the code for many rows to that compiler. A start calls no method so often. */
-  private static final List<String> SPARING_OPTIONS =
-      List.of(
-          "-XX:Tier4InvocationThreshold=50000",
-          "-XX:Tier4MinInvocationThreshold=10000",
-          "-XX:Tier4CompileThreshold=150000",
-          "-XX:Tier4BackEdgeThreshold=400000");
-
   /**
    * Makes starts with an ahead-of-time cache cheaper: the JVM does not compile the trained methods
    * in advance, and does not relocate the cache. Other versions may lack these flags.
@@ -80,17 +71,11 @@ public final class LocalClusterOption {
   }
 
   /**
-   * The same for so many servers. They get the optimizing compiler. Unless each has a core, they
-   * use it sparingly, because its work would delay their start.
+   * The further options of so many nodes. The optimizing compiler makes work on many rows a quarter
+   * faster, but delays the start if many nodes share a core.
    */
-  static NodeCommandLine commandLine(int servers, int cores) {
-    NodeCommandLine line = commandLine();
-    for (String option :
-        Iterables.concat(
-            OPTIMIZING_OPTIONS, servers <= cores ? List.<String>of() : SPARING_OPTIONS)) {
-      line = line.with(option);
-    }
-    return line;
+  static List<String> nodeOptions(int nodes, int cores) {
+    return nodes <= 2 * cores ? OPTIMIZING_OPTIONS : List.of();
   }
 
   /** Returns the names of a region's servers. */
@@ -114,10 +99,10 @@ public final class LocalClusterOption {
     return fit(LocalDeployment.open(dir, commandLine()));
   }
 
-  /** Chooses the compiler of a cluster's servers for this machine. */
+  /** Chooses the compiler of a cluster's nodes for this machine. */
   static LocalDeployment fit(LocalDeployment cluster) {
-    cluster.setProgram(
-        commandLine(cluster.servers().size(), Runtime.getRuntime().availableProcessors()));
+    cluster.setNodeOptions(
+        nodeOptions(cluster.nodes().size(), Runtime.getRuntime().availableProcessors()));
     return cluster;
   }
 }

@@ -65,12 +65,10 @@ class UpCommandTest {
   }
 
   @Test
-  void commandLine_fewerCoresThanServers_optimizesSparingly() {
-    assertThat(LocalClusterOption.commandLine(/* servers= */ 2, /* cores= */ 2).jvmOptions())
-        .containsSubsequence("-XX:TieredStopAtLevel=1", "-XX:TieredStopAtLevel=4")
-        .doesNotContain("-XX:Tier4InvocationThreshold=50000");
-    assertThat(LocalClusterOption.commandLine(/* servers= */ 3, /* cores= */ 2).jvmOptions())
-        .containsSubsequence("-XX:TieredStopAtLevel=4", "-XX:Tier4InvocationThreshold=50000");
+  void nodeOptions_atMostTwoNodesShareACore_optimize() {
+    assertThat(LocalClusterOption.nodeOptions(/* nodes= */ 4, /* cores= */ 2))
+        .contains("-XX:TieredStopAtLevel=4");
+    assertThat(LocalClusterOption.nodeOptions(/* nodes= */ 5, /* cores= */ 2)).isEmpty();
   }
 
   @Test

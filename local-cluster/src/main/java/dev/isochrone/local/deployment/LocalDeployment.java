@@ -55,6 +55,7 @@ public final class LocalDeployment {
   private final Optional<ProxyNetwork> network;
   private final Ticker ticker = Ticker.system();
   private volatile NodeCommandLine baseCommandLine;
+  private volatile List<String> nodeOptions = List.of();
   private volatile LocalDeploymentFile file;
   private volatile boolean endsWithThisProcess;
   private Optional<LocalCertificates> certificates;
@@ -279,6 +280,11 @@ public final class LocalDeployment {
     baseCommandLine = program;
   }
 
+  /** Sets JVM options that nodes get in addition from now on, and controllers don't. */
+  public void setNodeOptions(List<String> options) {
+    nodeOptions = List.copyOf(options);
+  }
+
   /**
    * Starts servers from now on as children of this process, which stop when it ends. New nodes also
    * get the default buffers of a server, so that a benchmark measures what users run.
@@ -336,11 +342,15 @@ public final class LocalDeployment {
             List.of(
                 server.isNode() ? "node" : "controller", "--config", config(server).toString()));
     Map<String, String> variables = ServerVariables.of(server, clock(name), baseCommandLine);
+    NodeCommandLine line = commandLine(name);
+    for (String option : server.isNode() ? nodeOptions : List.<String>of()) {
+      line = line.with(option);
+    }
     if (endsWithThisProcess) {
       arguments.add("--exit-on-stdin-close");
-      process(name).launchChild(commandLine(name).command(name, arguments), variables);
+      process(name).launchChild(line.command(name, arguments), variables);
     } else {
-      process(name).launch(commandLine(name).command(name, arguments), variables);
+      process(name).launch(line.command(name, arguments), variables);
     }
   }
 

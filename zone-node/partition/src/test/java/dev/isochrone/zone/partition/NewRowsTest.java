@@ -94,6 +94,19 @@ class NewRowsTest {
     assertThat(model.store.rowPuts()).isPositive();
   }
 
+  @Test
+  void commit_rowHasChangedAndWasFlushedSinceItsPrepare_readsItAgain() {
+    apply(Entries.INIT, Entries.INIT);
+    apply(Entries.RULE, Entries.RULE);
+    prepare(puts(0, 1));
+    receive(List.of(0L), List.of());
+    sorted.store.flush().join();
+
+    commitOldest();
+
+    assertThat(sorted.store.newest(key(0)).orElseThrow().origin()).isEqualTo(Entries.REMOTE);
+  }
+
   private static List<Mutation> puts(int from, int to) {
     return IntStream.range(from, to).mapToObj(id -> Entries.put(id, id)).toList();
   }

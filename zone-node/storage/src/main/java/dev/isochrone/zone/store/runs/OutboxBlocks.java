@@ -5,6 +5,7 @@ import com.google.common.primitives.Longs;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.ChecksummedFormat;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvBatch;
@@ -14,23 +15,25 @@ import dev.isochrone.zone.store.kv.KvEntry;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.StoreException;
 import dev.isochrone.zone.store.record.OutboxCodec;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.Optional;
 
 /**
  * Stores consecutive entries of the outbox as one record, because Xodus takes microseconds for each
- * put and deletion. Readers of the engine see the single entries.
+ * put and deletion. The entries are compressed like a block of a run. Readers of the engine see the
+ * single entries.
  *
  * <pre>
  *   key     the key of the last entry | 0
- *   value   format | the number of entries | the value of each, with its length
+ *   value   format | the number of entries | is compressed | the value of each, with its length | checksum
  * </pre>
  */
 final class OutboxBlocks {
-  private static final int FORMAT = 1;
+  private static final ChecksummedFormat FORMAT = new ChecksummedFormat("block of the outbox", 1);
 
   /** Fewer entries stay single records. */
   private static final int ENTRIES_MIN = 64;
@@ -56,7 +59,7 @@ final class OutboxBlocks {
    */
   static KvBatch translate(KvBatch batch, KvEngine records, boolean mayPack) {
     List<KvChange> changes = new ArrayList<>();
-    NavigableSet<Bytes> deleted = new TreeSet<>();
+    List<Bytes> deleted = new ArrayList<>();
     List<KvEntry> added = new ArrayList<>();
     for (KvChange change : batch.changes()) {
       if (change.family() != ColumnFamily.OUTBOX) {
@@ -69,7 +72,7 @@ final class OutboxBlocks {
     }
     if (!deleted.isEmpty() && !batch.emptied().contains(ColumnFamily.OUTBOX)) {
       try (KvSnapshot stored = records.snapshot()) {
-        delete(deleted, stored.from(ColumnFamily.OUTBOX, deleted.first()), changes);
+        delete(deleted, stored.from(ColumnFamily.OUTBOX, deleted.get(0)), changes);
       }
     }
     put(added, mayPack, changes);
@@ -77,17 +80,34 @@ final class OutboxBlocks {
   }
 
   private static void delete(
-      NavigableSet<Bytes> keys, Iterator<KvEntry> records, List<KvChange> changes) {
+      List<Bytes> ascending, Iterator<KvEntry> records, List<KvChange> changes) {
     for (boolean hasMore = true; hasMore && records.hasNext(); ) {
       KvEntry record = records.next();
-      List<KvEntry> all = entriesOf(record);
-      List<KvEntry> kept = all.stream().filter(entry -> !keys.contains(entry.key())).toList();
-      if (kept.size() < all.size()) {
+      int deleted = countAmong(ascending, record);
+      if (deleted > 0) {
         changes.add(new KvChange.Delete(ColumnFamily.OUTBOX, record.key()));
+      }
+      if (deleted > 0 && deleted < sizeOf(record)) {
+        List<KvEntry> kept =
+            entriesOf(record).stream()
+                .filter(entry -> Collections.binarySearch(ascending, entry.key()) < 0)
+                .toList();
         put(kept, /* mayPack= */ false, changes);
       }
-      hasMore = record.key().compareTo(keys.last()) < 0;
+      hasMore = record.key().compareTo(ascending.get(ascending.size() - 1)) < 0;
     }
+  }
+
+  /** The number of a record's entries that have one of these keys. It expands no block. */
+  private static int countAmong(List<Bytes> ascending, KvEntry record) {
+    if (!isBlock(record)) {
+      return Collections.binarySearch(ascending, record.key()) < 0 ? 0 : 1;
+    }
+    int first =
+        Collections.binarySearch(
+            ascending, OutboxCodec.key(sequenceOf(record.key()) - sizeOf(record) + 1));
+    int end = -Collections.binarySearch(ascending, record.key()) - 1;
+    return end - (first < 0 ? -first - 1 : first);
   }
 
   private static void put(List<KvEntry> ascending, boolean mayPack, List<KvChange> changes) {
@@ -111,29 +131,51 @@ final class OutboxBlocks {
   }
 
   private static KvEntry blockOf(List<KvEntry> entries) {
-    ByteWriter value = new ByteWriter().u8(FORMAT).varint(entries.size());
-    entries.forEach(entry -> value.bytes(entry.value()));
+    ByteWriter plain = new ByteWriter(BYTES_MAX);
+    entries.forEach(entry -> plain.bytes(entry.value()));
+    Optional<Bytes> compressed = plain.withBytes(BlockCompression::compress);
+    Bytes body = compressed.orElseGet(plain::toBytes);
+    Bytes value =
+        FORMAT.encode(out -> out.u32(entries.size()).u8(compressed.isPresent() ? 1 : 0).raw(body));
     Bytes key = new ByteWriter().raw(entries.get(entries.size() - 1).key()).u8(0).toBytes();
-    return new KvEntry(key, value.toBytes());
+    return new KvEntry(key, value);
   }
 
-  /** The checksum of each entry covers its key, so a block needs none. */
+  private static boolean isBlock(KvEntry record) {
+    return record.key().length() == Long.BYTES + 1;
+  }
+
+  private static int sizeOf(KvEntry record) {
+    try {
+      return isBlock(record) ? FORMAT.decode(record.value()).u32() : 1;
+    } catch (FormatException e) {
+      throw StoreException.damaged(ColumnFamily.OUTBOX, e);
+    }
+  }
+
   private static List<KvEntry> entriesOf(KvEntry record) {
-    if (record.key().length() != Long.BYTES + 1) {
+    if (!isBlock(record)) {
       return List.of(record);
     }
     try {
-      ByteReader in = new ByteReader(record.value());
-      in.checkFormat(FORMAT, "block of the outbox");
+      ByteReader block = FORMAT.decode(record.value());
+      int size = block.u32();
+      ByteReader in = block.u8() == 0 ? block : expand(block.rest());
       List<KvEntry> entries = new ArrayList<>();
-      for (int left = in.count(1); left > 0; left--) {
+      for (int left = size; left > 0; left--) {
         entries.add(new KvEntry(OutboxCodec.key(sequenceOf(record.key()) - left + 1), in.bytes()));
       }
-      in.checkEnd("block of the outbox");
+      in.checkEnd(FORMAT.name());
       return entries;
     } catch (FormatException e) {
       throw StoreException.damaged(ColumnFamily.OUTBOX, e);
     }
+  }
+
+  private static ByteReader expand(Bytes compressed) throws FormatException {
+    ByteBuffer plain =
+        BlockCompression.decompress(ByteBuffer.wrap(compressed.shared()), byte[]::new);
+    return new ByteReader(Bytes.wrap(plain.array()));
   }
 
   private static long sequenceOf(Bytes key) {
