@@ -78,6 +78,12 @@ public record ExprBinder(
         && !each.isAll()
         && each.left() instanceof Expr.Row) {
       return List.of(at(expr, () -> new SubqueryBinder(this).existsMatch(each)));
+    } else if (expr instanceof Expr.Not not
+        && not.operand() instanceof Expr.EachRow each
+        && !each.isAll()
+        && each.symbol().equals("=")
+        && each.left() instanceof Expr.Row) {
+      return List.of(at(each, () -> new SubqueryBinder(this).notIn(each)));
     }
     return Scalars.conjuncts(bool(expr, clause));
   }

@@ -12,6 +12,7 @@ import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Binds the queries within expressions. */
@@ -64,6 +65,25 @@ public record SubqueryBinder(ExprBinder exprs) {
             right.node(),
             Scalars.conjuncts(comparisons.compare(left, each.symbol(), right.values()))),
         Scalar.Constant.TRUE);
+  }
+
+  /**
+   * {@code NOT IN} for a row, where null counts as false: no row of the query may be equal. Such a
+   * row is equal, or one of the two has a null. The planner can search for these cases.
+   */
+  Scalar notIn(Expr.EachRow each) {
+    Comparisons comparisons = new Comparisons(exprs);
+    List<Scalar> left = comparisons.fields(each.left());
+    Rows right = rows(each.query()).project(exprs.binding(), "");
+    Scalar isEqual = comparisons.compare(left, "=", right.values());
+    List<Scalar> cases = new ArrayList<>(List.of(isEqual));
+    Scalars.conjuncts(isEqual).stream()
+        .flatMap(pair -> pair.operands().stream())
+        .forEach(value -> cases.add(Form.IS_NULL.test(value)));
+    List<Scalar> conditions =
+        List.of(Form.OR.of(Types.BOOL, cases), Form.COALESCE.test(isEqual, Scalar.Constant.TRUE));
+    return Form.NOT.test(
+        plan(Subquery.Kind.EXISTS, new Filter(right.node(), conditions), Scalar.Constant.TRUE));
   }
 
   /** The only row of a query as a record, or null without any. */

@@ -27,13 +27,21 @@ public record Fallback(Node search, Node loop) implements Node {
         AtomicBoolean isFirst = new AtomicBoolean(true);
         return () -> isFirst.getAndSet(false) || rows.next();
       } catch (SqlException e) {
-        if (!e.isOfData()) {
-          throw e;
-        }
+        requireOfValue(e);
         hasFailed.set(true);
       }
     }
     return loop.open(run);
+  }
+
+  /**
+   * Throws an error again, unless other values might have avoided it. That includes what a user's
+   * function raises.
+   */
+  static void requireOfValue(SqlException error) {
+    if (!error.isOfData() && !error.state().code().startsWith("P0")) {
+      throw error;
+    }
   }
 
   @Override

@@ -142,7 +142,7 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
     return true;
   }
 
-  private static int hash(List<Scalar> keys, @Nullable Object[] values) {
+  static int hash(List<Scalar> keys, @Nullable Object[] values) {
     int hash = 0;
     for (int i = 0; i < values.length; i++) {
       hash = mix(hash, hash(keys.get(i).type(), values[i]));

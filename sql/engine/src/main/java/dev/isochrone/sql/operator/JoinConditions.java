@@ -56,19 +56,18 @@ public record JoinConditions(
   }
 
   /**
-   * If only an {@code OR} has keys: the conditions for each of its branches, which no pair meets
-   * twice. Otherwise empty.
+   * If an {@code OR} has keys: the conditions for each of its branches, which no pair meets twice.
+   * Otherwise empty.
    */
   public static List<List<Scalar>> branches(List<Scalar> conditions, Collection<ValueSlot> own) {
-    JoinConditions divided = of(conditions, own);
-    for (Scalar or : divided.keys.isEmpty() ? divided.rest : List.<Scalar>of()) {
+    for (Scalar or : of(conditions, own).rest) {
       List<Scalar> parts = flatten(Form.OR, or);
       List<JoinConditions> all =
-          parts.stream().map(part -> of(flatten(Form.AND, part), own)).toList();
+          parts.stream().map(part -> withNullKeys(flatten(Form.AND, part), own)).toList();
       if (parts.size() > 1
           && parts.size() <= BRANCHES_MAX
-          && conditions.stream().noneMatch(each -> each.isVolatile() || Scalars.hasSubquery(each))
-          && all.stream().anyMatch(part -> !part.keys.isEmpty())
+          && conditions.stream().noneMatch(Scalar::isVolatile)
+          && all.stream().anyMatch(part -> part.hasKeys(own))
           && all.stream().noneMatch(part -> part.testsAllPairs(own))) {
         List<List<Scalar>> branches = new ArrayList<>();
         List<Scalar> before = new ArrayList<>(conditions);
@@ -85,8 +84,12 @@ public record JoinConditions(
     return List.of();
   }
 
+  private boolean hasKeys(Collection<ValueSlot> own) {
+    return !keys.isEmpty() || rest.stream().anyMatch(each -> isInOuterArray(each, own));
+  }
+
   private boolean testsAllPairs(Collection<ValueSlot> own) {
-    return keys.isEmpty() && rest.stream().anyMatch(each -> Scalars.readsAny(each, own));
+    return !hasKeys(own) && rest.stream().anyMatch(each -> Scalars.readsAny(each, own));
   }
 
   private static List<Scalar> flatten(Form junction, Scalar condition) {

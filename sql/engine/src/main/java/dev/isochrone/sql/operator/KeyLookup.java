@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Costs;
 import dev.isochrone.sql.plan.Execution;
@@ -123,8 +124,12 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
     int rows = 0;
     while (outer.next()) {
       rows++;
-      last = path().evaluate(run);
-      last.prefixes().forEach(prefix -> prefixes.put(hashKey(prefix), prefix));
+      try {
+        last = path().evaluate(run);
+        last.prefixes().forEach(prefix -> prefixes.put(hashKey(prefix), prefix));
+      } catch (SqlException e) {
+        Fallback.requireOfValue(e); // The row's own lookup fails, if the query comes to that.
+      }
     }
     Lookup all = last.with(List.copyOf(prefixes.values()));
     Progress progress = run.once(this, Progress::new);

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.operator;
 
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Node.Cursor;
@@ -18,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * them. That turns many small requests into few.
  *
  * @param inner a join's right side or a subquery, whose first leaf is a {@link Prefetcher}
+ * @param guards the inner node runs only for the rows that meet these conditions
  */
-public record ReadAhead(Node input, Node inner) implements Stage {
+public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements Stage {
   private static final int GROWTH = 8;
   private static final int BATCH_BYTES_MAX = 1 << 20;
 
@@ -28,6 +30,23 @@ public record ReadAhead(Node input, Node inner) implements Stage {
 
   /** The outer node, reading ahead if the inner one gains by that. */
   public static Node of(Node outer, Node inner) {
+    if (!(firstLeaf(inner) instanceof Alternatives either)) {
+      return of(outer, inner, List.of());
+    }
+    Node ahead = outer;
+    for (Node branch : either.inputs()) {
+      Node search = branch instanceof Fallback fallback ? fallback.search() : branch;
+      List<Scalar> guards = new ArrayList<>();
+      if (search instanceof Join guarded) {
+        guarded.left().allNodes().forEach(node -> guards.addAll(node.scalars()));
+        search = guarded.right();
+      }
+      ahead = firstLeaf(search) instanceof KeyLookup ? of(ahead, search, guards) : ahead;
+    }
+    return ahead;
+  }
+
+  private static Node of(Node outer, Node inner, List<Scalar> guards) {
     Node leaf = firstLeaf(inner);
     boolean gains =
         (leaf instanceof KeyLookup || (leaf instanceof Probe probe && probe.outerRowsMax() > 0))
@@ -40,7 +59,7 @@ public record ReadAhead(Node input, Node inner) implements Stage {
                         node instanceof Stage
                             || (node instanceof TableScan scan && scan.isOneRow()))
             && leaf instanceof KeyLookup;
-    return gains && !isOneRow && !outer.isVolatile() ? new ReadAhead(outer, inner) : outer;
+    return gains && !isOneRow && !outer.isVolatile() ? new ReadAhead(outer, inner, guards) : outer;
   }
 
   /** The node that sees the batches. */
@@ -97,6 +116,15 @@ public record ReadAhead(Node input, Node inner) implements Stage {
               && !memory.isFull());
     }
 
+    private boolean meetsGuards() {
+      try {
+        return run.holds(guards);
+      } catch (SqlException e) {
+        Fallback.requireOfValue(e);
+        return false;
+      }
+    }
+
     private boolean fill() {
       Memory.Account memory = run.memory().open(ReadAhead.this);
       boolean isLast = false;
@@ -107,9 +135,8 @@ public record ReadAhead(Node input, Node inner) implements Stage {
           memory.add(SeenRows.ENTRY_BYTES); // The prefetcher keeps a set of the keys.
         }
       }
-      boolean wantsMore =
-          !batch.isEmpty()
-              && prefetcher.prefetch(Cursors.over(batch.iterator(), slots, run), isLast, run);
+      Cursor wanted = Cursors.where(Cursors.over(batch.iterator(), slots, run), this::meetsGuards);
+      boolean wantsMore = !batch.isEmpty() && prefetcher.prefetch(wanted, isLast, run);
       batchRows =
           wantsMore && !isLast ? Math.min(GROWTH * batchRows, Prefetcher.BATCH_ROWS_MAX) : 0;
       replay = Cursors.over(batch.iterator(), slots, run);
@@ -124,7 +151,7 @@ public record ReadAhead(Node input, Node inner) implements Stage {
 
   @Override
   public Node withInput(Node other) {
-    return new ReadAhead(other, inner);
+    return new ReadAhead(other, inner, guards);
   }
 
   @Override

@@ -66,7 +66,7 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
     Map<Scalar, List<Scalar>> values = new LinkedHashMap<>();
     for (Scalar alternative : or.operands()) {
       Map<Scalar, Scalar> equal = new LinkedHashMap<>();
-      Scalars.conjuncts(alternative)
+      withoutGuarded(Scalars.conjuncts(alternative), slots)
           .forEach(
               part ->
                   of(part, slots)
@@ -87,6 +87,23 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
                     "=",
                     Form.ARRAY.of(each.getKey().type().array(), each.getValue()),
                     /* isAny= */ true));
+  }
+
+  /**
+   * The parts of a branch of an {@code OR} whose values an index may compute ahead. Earlier parts
+   * may guard a value that fails for some outer rows, as in {@code a.kind = 'id' AND b.id =
+   * a.target::int}.
+   */
+  static List<Scalar> withoutGuarded(List<Scalar> parts, Collection<ValueSlot> slots) {
+    return parts.stream()
+        .filter(
+            part ->
+                part.equals(parts.get(0))
+                    || of(part, slots).stream()
+                        .map(Comparison::other)
+                        .allMatch(
+                            value -> Scalars.isFixed(value) || Restrictions.isHarmless(value)))
+        .toList();
   }
 
   /** The other conditions that an index serves: tests of nulls and booleans, and patterns. */

@@ -207,33 +207,41 @@ final class Estimates {
         .filter(scan -> scan.outputs().containsAll(read));
   }
 
+  /** The same, if the planner can evaluate a scalar for the rows of its sample. */
+  private Optional<TableScan> sampledScanOf(Scalar value) {
+    return scanOf(value)
+        .filter(
+            scan ->
+                !sample(scan.table()).rows().isEmpty()
+                    && !value.isVolatile()
+                    && Scalars.parts(value)
+                        .noneMatch(
+                            part ->
+                                part instanceof Subquery
+                                    || (part instanceof Scalar.Parameter
+                                        && context.template().isEmpty())
+                                    || part instanceof UserCall
+                                    || part instanceof Scalar.Let));
+  }
+
+  private Execution runFor(Scalar value, TableScan scan) {
+    return new Execution(
+        context,
+        Memory.withoutFile(),
+        context.template().map(own -> own.parametersOf(value, context)).orElse(new Object[0]),
+        1 + scan.outputs().get(scan.outputs().size() - 1).id());
+  }
+
   /** The rows of a sample that meet a condition; empty if that can't be known yet. */
   private Optional<BitSet> test(Scalar condition) {
-    TableScan scan = scanOf(condition).orElse(null);
-    if (scan == null
-        || sample(scan.table()).rows().isEmpty()
-        || condition.isVolatile()
-        || Scalars.parts(condition)
-            .anyMatch(
-                part ->
-                    part instanceof Subquery
-                        || (part instanceof Scalar.Parameter && context.template().isEmpty())
-                        || part instanceof UserCall
-                        || part instanceof Scalar.Let)) {
+    TableScan scan = sampledScanOf(condition).orElse(null);
+    if (scan == null) {
       return Optional.empty();
     }
     List<@Nullable Object[]> sampled = sample(scan.table()).rows();
     BitSet found = new BitSet();
     try {
-      Execution run =
-          new Execution(
-              context,
-              Memory.withoutFile(),
-              context
-                  .template()
-                  .map(own -> own.parametersOf(condition, context))
-                  .orElse(new Object[0]),
-              1 + scan.outputs().get(scan.outputs().size() - 1).id());
+      Execution run = runFor(condition, scan);
       for (int i = 0; i < sampled.size(); i++) {
         run.load(scan.outputs(), sampled.get(i));
         found.set(i, Boolean.TRUE.equals(condition.evaluate(run)));
@@ -276,20 +284,38 @@ final class Estimates {
   }
 
   /**
-   * How many rows of its sample have the same value as an average row, in a column of a node.
-   * Infinite without a sample. It does not depend on the estimated size of the table.
+   * How many rows of its sample have the same value as an average row, in a column of a node or an
+   * expression of its columns. Infinite without a sample. It does not depend on the estimated size
+   * of the table.
    */
   double repeats(Node node, Scalar column) {
     double unused = rows(node);
-    Origin origin = origin(column).filter(any -> column.type().isOrdered()).orElse(null);
-    if (origin == null || sample(origin.scan().table()).rows().isEmpty()) {
-      return Double.POSITIVE_INFINITY;
-    }
-    Multiset<Optional<Object>> values = sampledValues(origin);
+    Multiset<Optional<Object>> values =
+        column.type().isOrdered()
+            ? origin(column).map(this::sampledValues).orElseGet(() -> computedValues(column))
+            : HashMultiset.create();
     return values.stream()
         .mapToInt(value -> value.isPresent() ? values.count(value) : 0)
         .average()
-        .orElseThrow();
+        .orElse(Double.POSITIVE_INFINITY);
+  }
+
+  /** The values of an expression in the sample of its table; none if they can't be known. */
+  private Multiset<Optional<Object>> computedValues(Scalar value) {
+    Multiset<Optional<Object>> values = HashMultiset.create();
+    try {
+      for (TableScan scan : sampledScanOf(value).stream().toList()) {
+        Execution run = runFor(value, scan);
+        for (@Nullable Object[] row : sample(scan.table()).rows()) {
+          run.load(scan.outputs(), row);
+          values.add(Optional.ofNullable(value.evaluate(run)).map(value.type()::hashKey));
+        }
+      }
+    } catch (SqlException e) {
+      context.checkCancelled();
+      values.clear();
+    }
+    return values;
   }
 
   private Multiset<Optional<Object>> sampledValues(Origin origin) {

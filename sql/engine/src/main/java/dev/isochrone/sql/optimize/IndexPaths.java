@@ -55,7 +55,14 @@ final class IndexPaths {
         Suppliers.memoize(
             () ->
                 conditions.stream()
-                    .map(each -> alternatives(each).stream().map(this::comparisons).toList())
+                    .map(
+                        each ->
+                            alternatives(each).stream()
+                                .map(
+                                    parts ->
+                                        comparisons(
+                                            Comparison.withoutGuarded(parts, scan.outputs())))
+                                .toList())
                     .toList());
   }
 

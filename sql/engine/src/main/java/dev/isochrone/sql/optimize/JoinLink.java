@@ -57,7 +57,7 @@ enum JoinLink {
     if (joining.stream()
             .anyMatch(each -> isKey(each, own) || JoinConditions.isInOuterArray(each, own))
         || isOneRow(input, conditions, indexes)
-        || (input instanceof TableScan && !JoinConditions.branches(conditions, own).isEmpty())) {
+        || !JoinConditions.branches(conditions, own).isEmpty()) {
       return DIRECT;
     }
     Node read = input instanceof TableScan scan ? indexes.apply(scan, conditions) : input;

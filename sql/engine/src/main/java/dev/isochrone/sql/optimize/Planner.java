@@ -182,8 +182,13 @@ public final class Planner {
   }
 
   private Node scan(TableScan scan, List<Scalar> conditions, boolean isRepeated) {
+    // In the other cases, the filter hashes by the branches once it has rejected many rows.
+    boolean canBranch =
+        isRepeated
+            && JoinConditions.of(conditions, scan.outputs()).keys().isEmpty()
+            && conditions.stream().noneMatch(Scalars::hasSubquery);
     List<List<Scalar>> branches =
-        isRepeated ? JoinConditions.branches(conditions, scan.outputs()) : List.of();
+        canBranch ? JoinConditions.branches(conditions, scan.outputs()) : List.of();
     return branches.isEmpty()
         ? scanWithoutBranches(scan, conditions, isRepeated)
         : new Alternatives(branches.stream().map(each -> branch(scan, each, conditions)).toList());

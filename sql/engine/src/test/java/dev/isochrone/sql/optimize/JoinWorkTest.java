@@ -41,6 +41,7 @@ class JoinWorkTest {
     CREATE INDEX ON t (tenant);
     CREATE INDEX ON t (at);
     INSERT INTO t SELECT g, g, g %% 2, g FROM generate_series(1, %s) g;
+    CREATE FUNCTION all_rows() RETURNS SETOF t LANGUAGE sql AS 'TABLE t';
     SET statement_timeout = '1h';
     SET isochrone.push_down = off"""
             .formatted(ROWS));
@@ -69,6 +70,18 @@ class JoinWorkTest {
 1000 | t a JOIN t b ON (b.tenant = a.tenant AND b.k = a.k + 0) OR b.at = -a.at
 1999 | t a LEFT JOIN t b ON a.k = 7 OR b.k = a.k / sign(abs(a.k - 7))::int
 1000 | t a, t b, t c WHERE a.k <= b.k AND (c.k = a.k OR c.at = -a.k) AND (b.k = c.k OR b.at = -c.k)
+1999 | t a LEFT JOIN generate_series(1, 1000) b ON b = a.k OR b = a.at + 1
+1999 | t a LEFT JOIN all_rows() b ON b.k = a.k OR b.at = a.at + 1
+1999 | t a LEFT JOIN (SELECT k, max(at) AS at FROM t GROUP BY k) b ON b.k = a.k OR b.at = a.at + 1
+1999 | (WITH w AS (TABLE t) SELECT FROM w a JOIN w b ON b.k = a.k OR b.at = a.at + 1) q
+1000 | (WITH w AS (TABLE t) SELECT FROM w a, w b, w c WHERE a.k <= b.k AND (c.k = a.k OR c.at = -a.k) AND (b.k = c.k OR b.at = -c.k)) q
+1998 | t a JOIN t b ON b.tenant = a.tenant AND (b.k = a.k OR b.k = a.at + 2)
+1998 | t a JOIN t b ON b.k % 2 = a.tenant AND (b.k = a.k OR b.k = a.at + 2)
+1999 | t a JOIN t b ON b.k = a.k OR b.k IN (SELECT min(k) FROM t)
+1999 | t a JOIN t b ON b.k IN (a.k, a.k + 1) OR b.at IS NOT DISTINCT FROM -a.at
+1000 | t a LEFT JOIN t b ON b.tenant = a.tenant AND b.k = a.k AND (b.k = a.at OR 0 / (b.k - 500) = a.at)
+499 | t WHERE (tenant, nullif(k, 7)) NOT IN (SELECT tenant, k FROM t WHERE k > 500)
+1000 | t a, t b, t c WHERE a.tenant = b.tenant AND a.k + 1 = c.k + 1 AND b.k + 2 = c.at + 2
 1000 | t a, t b, t c WHERE a.tenant = b.tenant AND a.k = c.k AND b.k = c.k
 1000 | t a, t b, t c WHERE a.tenant = b.tenant AND a.k = c.k AND b.k = c.at AND a.k + a.k = a.id * (SELECT 2) AND b.k + b.k = b.id * (SELECT 2)
 500 | t a, t b, t c WHERE a.tenant = 0 AND b.tenant = a.tenant AND a.at = c.at AND b.k = c.at
