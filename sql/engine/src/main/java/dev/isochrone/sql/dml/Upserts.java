@@ -6,6 +6,9 @@ import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Scalar;
+import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.plan.Subquery;
+import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
@@ -96,11 +99,26 @@ final class Upserts {
   private boolean canBatch() {
     return conflicts.canFind()
         && !inserts.isStepwise()
-        && clause.scalars().noneMatch(Scalar::isVolatile)
+        && clause.scalars().noneMatch(this::mayUseTables)
         && clause.begin(writer).filter(Triggers.Firing::isStepwise).isEmpty();
   }
 
+  /** Whether it has a volatile function that may read or write tables. */
+  private boolean mayUseTables(Scalar value) {
+    return Scalars.parts(DefaultValue.resolve(value, run.context()))
+        .anyMatch(
+            part ->
+                part instanceof Subquery query
+                    ? query.plan().isVolatile()
+                    : part instanceof UserCall call
+                        && call.isVolatile()
+                        && run.context().functions().usesTables(call.function()));
+  }
+
   private void insert(@Nullable Object[] row) {
+    if (conflicts.dependsOnUpdates(row)) {
+      flush();
+    }
     changed.add(row);
     newRows.add(row);
     if (!known.hasNext()) {
@@ -129,20 +147,20 @@ final class Upserts {
     }
     writer.homes().follow(table, existing, updated);
     changed.add(updated, /* isConflict= */ true);
+    boolean isAlone = !known.hasNext() && newVersions.isEmpty();
+    if (!isAlone && !conflicts.beforeUpdate(existing, updated, this::flush)) {
+      known = Collections.emptyIterator();
+    }
     oldVersions.add(existing);
     newVersions.add(updated);
     updatedBytes += Memory.sizeOf(Arrays.asList(updated));
-    if (!known.hasNext()) {
+    if (!known.hasNext() || updatedBytes > WAITING_BYTES_MAX) {
       flush();
-    } else if (updatedBytes > WAITING_BYTES_MAX
-        || !conflicts.keepsUniqueValues(existing, updated)) {
-      flush();
-      known = conflicts.keepsAnswers(existing, updated) ? known : Collections.emptyIterator();
     }
     updates.after(existing, updated);
   }
 
-  /** Only the last update can have changed unique values, so the inserts come first. */
+  /** No waiting insert depends on a waiting update, so the inserts come first. */
   private void flush() {
     if (!newRows.isEmpty()) {
       remember(writer.insert(table, newRows));
@@ -153,6 +171,7 @@ final class Upserts {
       oldVersions.clear();
       newVersions.clear();
       updatedBytes = 0;
+      conflicts.onFlush();
     }
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multimaps;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
@@ -13,22 +14,27 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.read.RowLocker;
 import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.transaction.UsedTable;
 import dev.isochrone.sql.write.Duplicates.Value;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,10 +49,17 @@ public final class BatchConflicts {
   private final RowChecks checks;
   private final Table table;
   private final List<Index> arbiters;
+  private final List<Index> uniqueIndexes;
   private final RowLockMode mode;
 
   /** Each gives back the new locks of one request of the running attempt. */
   private final List<Runnable> undo = new ArrayList<>();
+
+  /** The values by which the last batch has searched, {@linkplain #withoutHome without homes}. */
+  private final Set<Value> searched = new HashSet<>();
+
+  /** The unique values that the updates which are not written yet give up or take. */
+  private final Set<Value> changing = new HashSet<>();
 
   /** It locks the conflicting rows in this mode. */
   public BatchConflicts(
@@ -61,36 +74,77 @@ public final class BatchConflicts {
     this.checks = checks;
     this.table = table;
     this.arbiters = Duplicates.withClaims(arbiters);
+    this.uniqueIndexes =
+        Stream.concat(
+                Stream.of(table.primary()), table.allIndexes().stream().filter(Index::isUnique))
+            .toList();
     this.mode = mode;
   }
 
-  /** Whether the table's rows have locks. */
+  /** Whether the table's rows have locks, or would have them if it were not closed. */
   public boolean canFind() {
     return table.spec().attributes().isTransactional()
         && !table.spec().isMultiMaster()
-        && !table.spec().placement().isMerging()
-        && !context.transaction().table(table.spec()).isClosed();
+        && !table.spec().placement().isMerging();
+  }
+
+  /** Whether an insert must follow the updates that are not written yet. */
+  public boolean dependsOnUpdates(@Nullable Object[] row) {
+    return !changing.isEmpty()
+        && !Collections.disjoint(
+            changing,
+            valuesOf(
+                table.codec().withKey(row, () -> RowWriter.randomKey(context)), uniqueIndexes));
   }
 
   /**
-   * Whether an update keeps all unique values. Then it affects no other row of a batch, and its
-   * write can wait.
+   * Notes an update whose write will wait. If it shares a unique value with an update that waits
+   * already, their order matters, so this runs {@code flush} first.
+   *
+   * @return whether the answers for the later rows of the batch still hold
    */
-  public boolean keepsUniqueValues(@Nullable Object[] before, @Nullable Object[] after) {
+  public boolean beforeUpdate(@Nullable Object[] before, @Nullable Object[] after, Runnable flush) {
     checks.generate(after, context);
-    return keeps(table.allIndexes().stream().filter(Index::isUnique), before, after);
-  }
-
-  /** Whether the answers for the later rows of a batch still hold after an update. */
-  public boolean keepsAnswers(@Nullable Object[] before, @Nullable Object[] after) {
-    return keeps(arbiters.stream(), before, after);
-  }
-
-  private boolean keeps(
-      Stream<Index> indexes, @Nullable Object[] before, @Nullable Object[] after) {
     RowEdit edit = new RowEdit(before, after);
-    return !edit.affects(table.primary().inputs())
-        && indexes.noneMatch(index -> edit.affects(index.inputs()));
+    if (uniqueIndexes.stream().noneMatch(index -> edit.affects(index.inputs()))) {
+      return true;
+    }
+    @Nullable Object[] keyed = requireNonNull(writer.replace(table, before, after).after());
+    Set<Value> values =
+        Sets.symmetricDifference(valuesOf(before, uniqueIndexes), valuesOf(keyed, uniqueIndexes));
+    if (values.stream().anyMatch(changing::contains)) {
+      flush.run();
+    }
+    changing.addAll(values);
+    return Sets.difference(valuesOf(keyed, arbiters), valuesOf(before, arbiters)).stream()
+        .noneMatch(searched::contains);
+  }
+
+  /** Notes that all updates are written. */
+  public void onFlush() {
+    changing.clear();
+  }
+
+  private Set<Value> valuesOf(@Nullable Object[] keyed, List<Index> indexes) {
+    Set<Value> values = new HashSet<>();
+    for (Index index : indexes) {
+      Optional<Key> key =
+          index.isKey()
+              ? Optional.of(RowCodec.keyOf(keyed))
+              : new IndexWriter(index, context.transaction(), context)
+                  .oldEntry(keyed)
+                  .map(Row::key)
+                  .filter(EntryCodec::isUnique);
+      key.ifPresent(found -> values.add(withoutHome(new Value(index, found))));
+    }
+    return values;
+  }
+
+  /** Equal values conflict even if their rows have different homes. */
+  private Value withoutHome(Value value) {
+    return table.locality().isEmpty()
+        ? value
+        : new Value(value.index(), HomeKeys.withHome(value.key(), ""));
   }
 
   /**
@@ -105,6 +159,8 @@ public final class BatchConflicts {
       undo.forEach(Runnable::run);
       return List.of();
     }
+    searched.clear();
+    candidates.stream().flatMap(this::decidingValues).map(this::withoutHome).forEach(searched::add);
     return Streams.zip(
             rows.stream(),
             candidates.stream(),
@@ -166,11 +222,12 @@ public final class BatchConflicts {
     if (stored.values().stream().anyMatch(LockedRow::isSkipped)) {
       return false;
     }
+    Set<Value> present = takenAmong(stored);
     Map<Value, Value> named = new LinkedHashMap<>();
     Map<Candidate, Value> taken = new LinkedHashMap<>();
     for (Candidate each : candidates) {
       decidingValues(each)
-          .filter(value -> requireNonNull(stored.get(value)).document().isPresent())
+          .filter(present::contains)
           .findFirst()
           .ifPresent(value -> taken.put(each, value));
     }
@@ -201,6 +258,21 @@ public final class BatchConflicts {
     return true;
   }
 
+  /** The values that are stored, without the claims that are left over. */
+  private Set<Value> takenAmong(Map<Value, LockedRow> stored) {
+    Set<Value> taken = new HashSet<>();
+    Map<Value, Key> claims = new LinkedHashMap<>();
+    stored.forEach(
+        (value, row) -> {
+          row.document().ifPresent(any -> taken.add(value));
+          if (IndexWriter.mayLeaveBehind(value.index())) {
+            Duplicates.rowOf(value.key(), row).ifPresent(named -> claims.put(value, named));
+          }
+        });
+    taken.removeAll(new Duplicates(context.transaction(), table).leftOver(claims));
+    return taken;
+  }
+
   /** A batch of rows with large values might not fit the memory. */
   private static boolean isSmallRow(LockedRow row) {
     return !row.isSkipped()
@@ -228,10 +300,10 @@ public final class BatchConflicts {
       }
     }
     List<@Nullable Object[]> rows = Lists.transform(inserted, each -> each.row);
-    return lock(inserted.stream().flatMap(each -> each.values.stream()), RowLockMode.WRITE)
-            .values()
-            .stream()
-            .allMatch(row -> !row.isSkipped() && row.document().isEmpty())
+    Map<Value, LockedRow> locked =
+        lock(inserted.stream().flatMap(each -> each.values.stream()), RowLockMode.WRITE);
+    return locked.values().stream().noneMatch(LockedRow::isSkipped)
+        && takenAmong(locked).isEmpty()
         && arbiters.stream()
             .allMatch(
                 index ->

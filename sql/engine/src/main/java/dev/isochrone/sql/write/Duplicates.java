@@ -1,6 +1,7 @@
 package dev.isochrone.sql.write;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
@@ -13,12 +14,17 @@ import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.LockedRow;
+import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Row;
 import dev.isochrone.sql.transaction.SqlTransaction;
+import dev.isochrone.sql.transaction.UsedTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,6 +173,36 @@ record Duplicates(SqlTransaction transaction, Table table) {
       unlock(value);
     }
     return isLeftOver;
+  }
+
+  /**
+   * Those of some claims whose rows are gone, and are not being inserted. The answer lasts while
+   * the claim is locked.
+   *
+   * @param named the row that each claim names
+   */
+  <T> Set<T> leftOver(Map<T, Key> named) {
+    UsedTable rows = transaction.table(table.spec());
+    List<Key> keys = named.values().stream().distinct().toList();
+    if (!keys.isEmpty() && !rows.canUnlock()) {
+      // The writer of a row may be waiting for its claim, so this locks only rows that seem gone.
+      keys = where(keys, rows.get(keys, Guard.NONE), Optional::isEmpty);
+      keys = keys.isEmpty() ? keys : where(keys, rows.get(keys, Guard.LOCK), Optional::isEmpty);
+    } else if (!keys.isEmpty()) {
+      keys =
+          where(
+              keys,
+              rows.lock(keys, RowLockMode.NONE, LockWait.SKIP_LOCKED),
+              row -> !row.isSkipped() && row.document().isEmpty());
+    }
+    return Set.copyOf(Maps.filterValues(named, Set.copyOf(keys)::contains).keySet());
+  }
+
+  private static <T> List<Key> where(List<Key> keys, List<T> rows, Predicate<T> test) {
+    return IntStream.range(0, keys.size())
+        .filter(i -> test.test(rows.get(i)))
+        .mapToObj(keys::get)
+        .toList();
   }
 
   /** The newest version of a row, without waiting for its holder. */

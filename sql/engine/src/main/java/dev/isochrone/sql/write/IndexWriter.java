@@ -26,6 +26,7 @@ import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,7 +152,7 @@ public final class IndexWriter {
   /**
    * An index under construction has no entry for a row that is too large, or fails an expression.
    */
-  private Optional<Row> oldEntry(@Nullable Object[] row) {
+  Optional<Row> oldEntry(@Nullable Object[] row) {
     try {
       return index.entry(row, context::checkCancelled).filter(entry -> KeyValues.fits(entry.key()));
     } catch (SqlException e) {
@@ -223,6 +224,7 @@ public final class IndexWriter {
         provisional(entry).map(Row::key).ifPresent(batcher::delete);
       }
     }
+    forgetLeftOver(holders, added);
     Set<Key> taken = new HashSet<>();
     for (int i = 0; i < added.size(); i++) {
       Row entry = added.get(i);
@@ -242,6 +244,30 @@ public final class IndexWriter {
       batcher.put(entry);
     }
     batcher.flush();
+  }
+
+  /** Drops the holders of claims that are left over, so that no row must ask for its own. */
+  private void forgetLeftOver(Map<Key, Key> holders, List<Row> added) {
+    if (holders.size() < 2 || !mayLeaveBehind(index)) {
+      return;
+    }
+    Map<Key, Key> named = new LinkedHashMap<>();
+    for (Row entry : added) {
+      Key holder = holders.get(entry.key());
+      if (holder != null && !holder.equals(EntryCodec.rowOf(entry))) {
+        named.put(entry.key(), holder);
+      }
+    }
+    Set<Key> claims = new Duplicates(transaction, index.table()).leftOver(named);
+    named.keySet().retainAll(claims);
+    if (!named.isEmpty()) {
+      // The commit must depend on the holders' absence, or a failover could bring them back.
+      var unused =
+          transaction
+              .table(index.spec())
+              .get(named.values().stream().distinct().toList(), Guard.LOCK);
+      holders.keySet().removeAll(claims);
+    }
   }
 
   /**

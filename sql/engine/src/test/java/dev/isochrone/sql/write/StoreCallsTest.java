@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the calls of the store that work on many rows makes. */
@@ -66,6 +67,64 @@ class StoreCallsTest {
         "INSERT INTO c SELECT g, g, 1 FROM generate_series(1001, 3000) g ON CONFLICT (p, id) DO UPDATE SET n = 1");
     assertThat(session.run("SELECT n, count(*) FROM p GROUP BY 1 ORDER BY 1"))
         .containsExactly("0|1000", "1|1000", "2|2000", "3|499");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT",
+        "BEGIN; CREATE INDEX ON p (n)",
+        "ALTER TABLE p SET (locality = 'global')",
+        "ALTER TABLE p SET (locality = 'by-row')"
+      })
+  void onConflict_thatChangesUniqueValuesOrIsVolatile_makesFewCalls(String setup) {
+    session.run(
+        "DROP TABLE c; CREATE FUNCTION dice() RETURNS int LANGUAGE sql AS 'SELECT (6 * random())::int'");
+    session.run(setup);
+    String insert = "INSERT INTO p SELECT %s FROM generate_series(1001, 3000) g ON CONFLICT ";
+    assertFewCalls(
+        insert.formatted("g, -g") + "(id) DO UPDATE SET mail = excluded.mail",
+        insert.formatted("-g, -g") + "(mail) DO UPDATE SET id = excluded.id",
+        insert.formatted("-g, g") + "(id) DO UPDATE SET id = -p.id",
+        insert.formatted("g, g") + "(id) DO UPDATE SET mail = gen_random_uuid(), n = dice()");
+    assertThat(
+            session.run(
+                "SELECT count(*), min(id), count(*) FILTER (WHERE length(mail) = 36) FROM p"))
+        .containsExactly("3000|1|2000");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SELECT, ''",
+    "SELECT, ON CONFLICT DO NOTHING",
+    "SELECT, ON CONFLICT (u) DO UPDATE SET id = 0",
+    "BEGIN; CREATE INDEX ON r (id), ''",
+    "BEGIN; CREATE INDEX ON r (id), ON CONFLICT DO NOTHING"
+  })
+  void insert_overClaimsThatAreLeftOver_makesFewCalls(String setup, String clause) {
+    TestSession america = new TestSession(store.in("us-east"), TestSession.node(2));
+    session.run("CREATE TABLE r (id int PRIMARY KEY, u int UNIQUE) WITH (locality = 'by-row')");
+    america.run(
+        "INSERT INTO r SELECT g, g FROM generate_series(1, 2001) g; DELETE FROM r WHERE id <= 2000");
+    session.run(setup);
+
+    assertFewCalls("INSERT INTO r SELECT g, 2001 - g FROM generate_series(1, 2000) g " + clause);
+
+    assertThat(session.run("SELECT count(*) FROM r")).containsExactly("2001");
+    america.run(setup.equals("SELECT") ? "DELETE FROM r WHERE id = 1" : "SELECT");
+    assertThat(session.stateOf("INSERT INTO r VALUES (-1, 2000), (-2, 2001)")).isEqualTo("23505");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "c LEFT JOIN p ON p.id = c.p OR p.mail = c.id::text",
+        "c LEFT JOIN p ON (c.id > 1 AND p.id = 2000 / (c.id - 1)) OR p.id = -c.id",
+        "c WHERE EXISTS (SELECT FROM p WHERE p.id = -c.p OR p.id = c.id)"
+      })
+  void join_byAnOr_looksUpManyKeysAtOnce(String from) {
+    store.inflate(1_000);
+    assertFewCalls("SELECT count(*) FROM " + from);
   }
 
   @Test
