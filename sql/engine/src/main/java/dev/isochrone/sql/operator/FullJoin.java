@@ -11,6 +11,7 @@ import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.spill.Memory;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -27,7 +28,8 @@ public record FullJoin(Node left, Probe right, List<Scalar> scalars, ValueSlot p
   public Cursor open(Execution run) {
     HashTable table = build(run);
     BitSet matched = new BitSet();
-    Cursor lefts = left.open(run);
+    Cursor lefts =
+        new OuterRows(left.open(run), left, right.values(), () -> Optional.of(table), run);
     Cursor joined =
         Cursors.flatten(
             () ->

@@ -5,6 +5,7 @@ import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.batch.Batch;
 import dev.isochrone.sql.batch.Vector;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
@@ -16,6 +17,7 @@ import dev.isochrone.sql.type.Type;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,19 +31,6 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
 
   private static final int COLLISIONS_MAX = 1_000;
 
-  /** Collects the rows that pass through the slots. */
-  record Builder(RowIndex.Builder rows, List<ValueSlot> slots, List<Scalar> keys) {
-    void add(Execution run) {
-      rows.add(
-          hash(keys, run.evaluate(keys)),
-          ValueCodec.writeRow(new ByteWriter(), run.evaluate(slots)).toBytes());
-    }
-
-    HashTable build() {
-      return new HashTable(rows.build(), slots, keys);
-    }
-  }
-
   /** Takes all rows of a cursor. */
   public static HashTable build(
       Node.Cursor input,
@@ -49,11 +38,13 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
       List<Scalar> keys,
       Execution run,
       Memory.Account memory) {
-    Builder table = new Builder(new RowIndex.Builder(memory, Long.MAX_VALUE), slots, keys);
+    RowIndex.Builder rows = new RowIndex.Builder(memory, Long.MAX_VALUE);
     while (input.next()) {
-      table.add(run);
+      rows.add(
+          hash(keys, run.evaluate(keys)),
+          ValueCodec.writeRow(new ByteWriter(), run.evaluate(slots)).toBytes());
     }
-    return table.build();
+    return new HashTable(rows.build(), slots, keys);
   }
 
   /** The rows whose keys equal these values. Null equals nothing. */
@@ -78,11 +69,16 @@ public record HashTable(RowIndex rows, List<ValueSlot> slots, List<Scalar> keys)
     };
   }
 
-  /** Announces a search, unless a value is null. */
-  void announce(List<Scalar> values, PartitionedSearches searches, Execution run) {
-    @Nullable Object[] wanted = run.evaluate(values);
-    if (!Arrays.asList(wanted).contains(null)) {
-      searches.ask(hash(keys, wanted));
+  /** The hash that a later search will ask for; empty if a value is null or fails. */
+  OptionalInt hashOf(List<Scalar> values, Execution run) {
+    try {
+      @Nullable Object[] wanted = run.evaluate(values);
+      return Arrays.asList(wanted).contains(null)
+          ? OptionalInt.empty()
+          : OptionalInt.of(hash(keys, wanted));
+    } catch (SqlException e) {
+      Fallback.requireOfValue(e); // The search may never come.
+      return OptionalInt.empty();
     }
   }
 

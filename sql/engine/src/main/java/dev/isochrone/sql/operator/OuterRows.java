@@ -1,37 +1,71 @@
 package dev.isochrone.sql.operator;
 
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
+import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.spill.Memory;
-import dev.isochrone.sql.spill.RowSpool;
+import dev.isochrone.sql.spill.ValueCodec;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The outer rows of a hash join. Once its table has spilled, and is searched often, they are read
- * ahead, so that the searches can be {@linkplain PartitionedSearches partitioned}. A round has more
- * rows than the table, and as many as all earlier rounds. So a limit wastes little.
+ * ahead in rounds, each of which passes over the table once.
+ *
+ * <p>The rows of a table scan have no order. A round divides them by the parts of the hash table,
+ * and returns one part after another: a grace hash join. Other rows keep their order, and their
+ * searches are {@linkplain PartitionedSearches prepared}.
+ *
+ * <p>A round collects the next, larger one while it returns its own rows. So a limit wastes little,
+ * and the partitions scan while the gateway joins.
  */
 final class OuterRows implements Node.Cursor {
-  private static final int ROWS_PER_CHECK = 256;
+  private static final int ROWS_PER_CHECK = 16;
 
-  /** A round has one row for so many bytes of the table. */
-  private static final int TABLE_BYTES_PER_ROW = 4;
+  /** The first round has one row for so many of the table. */
+  private static final int TABLE_ROWS_PER_ROW = 2;
+
+  private static final int GROWTH = 4;
+
+  /** A round collects rows for the next one after so many of its own. */
+  private static final int ROWS_PER_STEP = 64;
 
   private final Node outer;
-  private final Probe probe;
+  private final List<Scalar> values;
+  private final Supplier<Optional<HashTable>> built;
   private final Execution run;
   private final Node.Cursor rows;
-  private Node.@Nullable Cursor round;
+  private @Nullable Rounds rounds;
   private long count;
-  private boolean isAtEnd;
 
-  private OuterRows(Node.Cursor rows, Node outer, Probe probe, Execution run) {
+  /** False once it is known whether there are rounds. */
+  private boolean maySpool = true;
+
+  /**
+   * The same rows, for searches in a table.
+   *
+   * @param values what each row searches for
+   * @param built gives the table once it is built
+   */
+  OuterRows(
+      Node.Cursor rows,
+      Node outer,
+      List<Scalar> values,
+      Supplier<Optional<HashTable>> built,
+      Execution run) {
     this.rows = rows;
     this.outer = outer;
-    this.probe = probe;
+    this.values = values;
+    this.built = built;
     this.run = run;
   }
 
@@ -40,39 +74,146 @@ final class OuterRows implements Node.Cursor {
     Node leaf = ReadAhead.firstLeaf(inner);
     Node hashed = leaf instanceof KeyLookup lookup ? ReadAhead.firstLeaf(lookup.byHash()) : leaf;
     return hashed instanceof Probe probe && !probe.keys().isEmpty() && run.memory().canSpill()
-        ? new OuterRows(rows, outer, probe, run)
+        ? new OuterRows(rows, outer, probe.values(), () -> probe.builtTable(run), run)
         : rows;
   }
 
   @Override
   public boolean next() {
-    if (++count % ROWS_PER_CHECK == 0 && round == null) {
-      probe.builtTable(run).ifPresent(this::spoolIfCheaper);
+    if (maySpool && ++count % ROWS_PER_CHECK == 0) {
+      built.get().ifPresent(this::spoolIfCheaper);
     }
-    if (round != null && round.next()) {
-      return true;
-    }
-    round = null;
-    return !isAtEnd && rows.next();
+    return rounds == null ? rows.next() : rounds.next();
   }
 
   private void spoolIfCheaper(HashTable table) {
-    if (table.rows() instanceof RowIndex.OnDisk spilled
-        && spilled.isWorthPartitioning()
-        && !outer.isVolatile()
-        && probe.values().stream().noneMatch(Scalars::isCorrelated)) {
-      List<ValueSlot> slots = outer.outputs();
-      Memory.Account parts = run.memory().open(spilled);
-      var searches = new PartitionedSearches(spilled, parts);
-      RowSpool spool = new RowSpool(run.memory(), /* owner= */ parts);
-      long size = Math.max(count, spilled.bytes() / TABLE_BYTES_PER_ROW);
-      while (spool.size() < size && rows.next()) {
-        spool.add(run.evaluate(slots));
-        table.announce(probe.values(), searches, run);
+    if (!(table.rows() instanceof SpilledIndex spilled)) {
+      maySpool = false;
+    } else if (spilled.isWorthPartitioning()) {
+      maySpool = false;
+      if (!values.isEmpty()
+          && !outer.outputs().isEmpty()
+          && !outer.isVolatile()
+          && values.stream().noneMatch(Scalars::isCorrelated)) {
+        rounds = new Rounds(table, spilled);
       }
-      isAtEnd = spool.size() < size;
-      searches.answerAll(run.environment()::checkCancelled);
-      round = Cursors.over(spool.iterator(), slots, run);
+    }
+  }
+
+  /** Whether a node only scans and combines tables, so that nothing can rely on its order. */
+  private static boolean isUnordered(Node node) {
+    return node.allNodes()
+        .allMatch(
+            each ->
+                each.inputs().isEmpty()
+                    ? each instanceof TableScan
+                    : !(each instanceof Sort || each instanceof Windowing));
+  }
+
+  /** The remaining rows. */
+  private final class Rounds {
+    private final HashTable table;
+    private final SpilledIndex spilled;
+    private final List<ValueSlot> outputs = outer.outputs();
+    private final ValueSlot[] slots = outputs.toArray(ValueSlot[]::new);
+    private final Memory.Account memory;
+    private final boolean keepsOrder = !isUnordered(outer);
+    private Round current;
+    private Round following;
+    private long returned;
+
+    /** The row that the input gave last, from which it continues; null at its end. */
+    private @Nullable Object @Nullable [] last = run.evaluate(outputs);
+
+    Rounds(HashTable table, SpilledIndex spilled) {
+      this.table = table;
+      this.spilled = spilled;
+      this.memory = run.memory().open(spilled);
+      this.current = new Round();
+      this.following = new Round();
+      collect(1 + spilled.rowCount() / TABLE_ROWS_PER_ROW);
+    }
+
+    boolean next() {
+      run.environment().checkCancelled();
+      ByteReader in = current.next();
+      if (in == null) {
+        current = following;
+        following = new Round();
+        returned = 0;
+        in = current.next();
+      }
+      if (in == null) {
+        return false;
+      } else if (returned++ % ROWS_PER_STEP == 0) {
+        collect(GROWTH * ROWS_PER_STEP);
+      }
+      try {
+        for (ValueSlot slot : slots) {
+          run.set(slot, ValueCodec.read(in));
+        }
+      } catch (FormatException e) {
+        throw ValueCodec.damaged();
+      }
+      return true;
+    }
+
+    /** Adds up to so many rows of the input to the next round. */
+    private void collect(long wanted) {
+      if (last == null) {
+        return;
+      }
+      run.load(outputs, last);
+      for (long i = 0; i < wanted; i++) {
+        if (!rows.next()) {
+          last = null;
+          return;
+        }
+        following.add();
+      }
+      last = run.evaluate(outputs);
+    }
+
+    private void write(ByteWriter out) {
+      for (ValueSlot slot : slots) {
+        ValueCodec.write(out, slot.evaluate(run));
+      }
+    }
+
+    /** Some rows: in one queue if they keep their order, and else in one for each part. */
+    private final class Round {
+      private final @Nullable PartitionedSearches searches =
+          keepsOrder ? new PartitionedSearches(spilled, memory) : null;
+      private final List<FileQueue> queues =
+          Stream.generate(() -> new FileQueue(memory))
+              .limit(keepsOrder ? 1 : spilled.partCount())
+              .toList();
+      private FileQueue.Reader reader = new FileQueue(memory).read();
+      private int next;
+
+      /** Adds the input's current row. */
+      void add() {
+        OptionalInt hash = table.hashOf(values, run);
+        if (searches != null && hash.isPresent()) {
+          searches.ask(hash.getAsInt());
+        }
+        queues.get(keepsOrder ? 0 : spilled.partOf(hash.orElse(0))).add(Rounds.this::write);
+      }
+
+      /** The next row, whose search is prepared; null at the end. */
+      @Nullable ByteReader next() {
+        ByteReader in = reader.next();
+        for (; in == null && next < queues.size(); next++) {
+          reader = queues.get(next).read();
+          in = reader.next();
+          if (in != null && searches != null) {
+            searches.answerAll(run.environment()::checkCancelled);
+          } else if (in != null) {
+            spilled.keep(next, memory);
+          }
+        }
+        return in;
+      }
     }
   }
 }

@@ -1,36 +1,23 @@
 package dev.isochrone.sql.operator;
 
-import static java.util.Objects.requireNonNull;
-
-import com.google.common.collect.AbstractIterator;
 import com.google.common.primitives.ImmutableIntArray;
-import com.google.common.primitives.ImmutableLongArray;
-import dev.isochrone.model.bytes.ByteReader;
-import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
-import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.spill.PackedBytes;
-import dev.isochrone.sql.spill.SpillFile;
-import dev.isochrone.sql.spill.ValueCodec;
-import java.util.Comparator;
 import java.util.Iterator;
-import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The encoded rows of a hash table, in the order of their arrival. If they don't fit its memory, it
- * sorts them by hash into the statement's file, and a search reads one small block. Many searches
- * are {@linkplain PartitionedSearches prepared together}. Once it is built, several threads may
- * search an index that is in memory.
+ * {@linkplain SpilledIndex spills}. Once it is built, several threads may search an index that is
+ * in memory.
  */
 public abstract class RowIndex {
   /** Its address and link, and one and a half places of the table. */
   private static final int ROW_BYTES = PackedBytes.OVERHEAD_BYTES + 4 * Integer.BYTES;
 
-  private RowIndex() {}
+  RowIndex() {}
 
   /** The rows with this hash, whose keys may still differ. */
   abstract Iterator<Bytes> find(int hash);
@@ -59,7 +46,7 @@ public abstract class RowIndex {
     private final long bytesMax;
     private ImmutableIntArray.Builder hashes = ImmutableIntArray.builder();
     private PackedBytes rows = new PackedBytes();
-    private @Nullable Sorter overflow;
+    private @Nullable SpilledIndex overflow;
 
     /** It spills beyond so many bytes, or earlier if its memory is full. */
     Builder(Memory.Account memory, long bytesMax) {
@@ -69,7 +56,7 @@ public abstract class RowIndex {
 
     void add(int hash, Bytes row) {
       if (overflow != null) {
-        overflow.add(new Object[] {(long) hash, row});
+        overflow.add(hash, row);
         return;
       }
       hold(hash, row);
@@ -78,15 +65,17 @@ public abstract class RowIndex {
       }
     }
 
-    private void hold(int hash, Bytes row) {
+    /** Adds a row without spilling. */
+    void hold(int hash, Bytes row) {
       hashes.add(hash);
       rows.add(row);
       memory.add(ROW_BYTES + row.length());
     }
 
     private void spill() {
+      long held = memory.bytes();
       memory.clear();
-      overflow = new Sorter(Comparator.comparingLong(row -> (Long) requireNonNull(row[0])), memory);
+      overflow = new SpilledIndex(memory, held);
       ImmutableIntArray earlier = hashes.build();
       for (int i = 0; i < rows.size(); i++) {
         add(earlier.get(i), rows.get(i));
@@ -96,9 +85,11 @@ public abstract class RowIndex {
     }
 
     RowIndex build() {
-      return overflow == null
-          ? new InMemory(hashes.build().toArray(), rows)
-          : new OnDisk(overflow.sorted(), memory);
+      if (overflow == null) {
+        return new InMemory(hashes.build().toArray(), rows);
+      }
+      overflow.finish();
+      return overflow;
     }
   }
 
@@ -140,7 +131,6 @@ public abstract class RowIndex {
 
     /** Where the table has a hash, or would have it. */
     private int placeOf(int hash) {
-      // The hashes of one part of a spilled table share their high bits.
       int at =
           (int)
               ((Integer.toUnsignedLong(hash * HashTable.SPREAD) * places.length) >>> Integer.SIZE);
@@ -196,154 +186,6 @@ public abstract class RowIndex {
     @Override
     boolean isEmpty() {
       return rows.isEmpty();
-    }
-  }
-
-  /** Blocks of rows, each row after its hash. Memory has the first hash of each block. */
-  static final class OnDisk extends RowIndex {
-    private static final int BLOCK_BYTES = 1 << 10;
-    private static final int READ_BYTES_MAX = 32 << 10;
-
-    private final SpillFile file;
-    private final ImmutableIntArray firstHashes;
-    private final ImmutableLongArray bounds;
-    private long searches;
-    private @Nullable PartitionedSearches prepared;
-
-    OnDisk(Iterator<@Nullable Object[]> sorted, Memory.Account memory) {
-      this.file = memory.file();
-      ImmutableIntArray.Builder firsts = ImmutableIntArray.builder();
-      ImmutableLongArray.Builder starts = ImmutableLongArray.builder();
-      for (long start = -BLOCK_BYTES; sorted.hasNext(); ) {
-        @Nullable Object[] row = sorted.next();
-        int hash = ((Long) requireNonNull(row[0])).intValue();
-        if (file.size() - start >= BLOCK_BYTES) {
-          start = file.size();
-          firsts.add(hash);
-          starts.add(start);
-        }
-        file.append(new ByteWriter().u32(hash).bytes((Bytes) requireNonNull(row[1])).toBytes());
-      }
-      this.firstHashes = firsts.build();
-      this.bounds = starts.add(file.size()).build();
-      memory.clear();
-      memory.add((long) bounds.length() * (Integer.BYTES + Long.BYTES));
-    }
-
-    /** Whether single searches have read so much that one pass over all rows pays. */
-    boolean isWorthPartitioning() {
-      return searches > firstHashes.length() / 2;
-    }
-
-    /** Divides the rows into parts of about this size, and returns the least hash of each. */
-    int[] divide(long partBytes) {
-      int blocks = (int) Math.max(1, partBytes * firstHashes.length() / bytes());
-      return IntStream.iterate(0, block -> block < firstHashes.length(), block -> block + blocks)
-          .map(block -> block == 0 ? Integer.MIN_VALUE : firstHashes.get(block))
-          .distinct()
-          .toArray();
-    }
-
-    long bytes() {
-      return bounds.get(bounds.length() - 1) - bounds.get(0);
-    }
-
-    /** The rows with these hashes; empty if they don't fit the memory. */
-    Optional<RowIndex> load(int least, int greatest, Memory.Account memory) {
-      Builder part = new Builder(memory, Long.MAX_VALUE);
-      for (Rows rows = new Rows(least, greatest); rows.hasNext(); ) {
-        Bytes row = requireNonNull(rows.next());
-        part.hold(rows.hash, row);
-        if (memory.isFull()) {
-          return Optional.empty();
-        }
-      }
-      return Optional.of(part.build());
-    }
-
-    /** Lets searches take their rows from there, as long as they come in the announced order. */
-    void use(PartitionedSearches next) {
-      prepared = next;
-      searches = 0;
-    }
-
-    @Override
-    Iterator<Bytes> find(int hash) {
-      List<Bytes> known = prepared == null ? null : prepared.find(hash);
-      if (known != null) {
-        return known.iterator();
-      }
-      searches++;
-      return new Rows(hash, hash);
-    }
-
-    private int firstBlockOf(int hash) {
-      int low = 0;
-      for (int high = firstHashes.length(); high - low > 1; ) {
-        int middle = (low + high) >>> 1;
-        if (firstHashes.get(middle) < hash) {
-          low = middle;
-        } else {
-          high = middle;
-        }
-      }
-      return low;
-    }
-
-    @Override
-    public Iterator<Bytes> all() {
-      return new Rows(Integer.MIN_VALUE, Integer.MAX_VALUE);
-    }
-
-    /** The rows in a range of hashes. */
-    private final class Rows extends AbstractIterator<Bytes> {
-      private final int least;
-      private final int greatest;
-      private int next;
-      private ByteReader block = new ByteReader(Bytes.EMPTY);
-
-      /** That of the last row that was read. */
-      private int hash;
-
-      Rows(int least, int greatest) {
-        this.least = least;
-        this.greatest = greatest;
-        this.next = firstBlockOf(least);
-      }
-
-      @Override
-      protected @Nullable Bytes computeNext() {
-        try {
-          while (block.remaining() > 0 || advance()) {
-            hash = block.u32();
-            if (hash >= least) {
-              return hash > greatest ? endOfData() : block.bytes();
-            }
-            block.skip(block.count(1));
-          }
-        } catch (FormatException e) {
-          throw ValueCodec.damaged();
-        }
-        return endOfData();
-      }
-
-      private boolean advance() {
-        int first = next;
-        while (next < firstHashes.length()
-            && firstHashes.get(next) <= greatest
-            && bounds.get(next) - bounds.get(first) < READ_BYTES_MAX) {
-          next++;
-        }
-        if (next > first) {
-          block = file.read(bounds.get(first), bounds.get(next));
-        }
-        return next > first;
-      }
-    }
-
-    @Override
-    boolean isEmpty() {
-      return false;
     }
   }
 }

@@ -94,6 +94,73 @@ class SpillTest {
   }
 
   @Test
+  void join_whoseTableSpills_writesEachRowOnce_andOneAnswerForNeighbours() {
+    session.run("SET work_mem = '2MB'");
+
+    assertThat(
+            session.run(
+                """
+                SELECT count(b) FROM generate_series(2, 200001) a LEFT JOIN generate_series(1, 100000) b ON b = a / 2"""))
+        .containsExactly("200000");
+
+    // Each key has a row of 9 bytes, two outer rows of 4, a question of 4 and an answer of 10.
+    assertThat(space.writtenBytes()).isBetween(900_000L, 3_500_000L);
+  }
+
+  @Test
+  void join_ofTablesThatSpill_writesEachSideOnce_andKeepsOnlyAnOrderThatWasAskedFor() {
+    session.run(
+        """
+        CREATE TABLE t AS SELECT g, nullif(g * 7 % 40000, 14) AS k FROM generate_series(1, 30000) g;
+        SET isochrone.push_down = off""");
+    String sums =
+        "SELECT count(*), count(b.g), sum(a.g::bigint * b.k) FROM (SELECT g, k FROM t) a LEFT JOIN t b ON b.g = a.k";
+    List<String> queries =
+        List.of(
+            sums,
+            sums.replace("LEFT", "FULL"),
+            sums + " LEFT JOIN t c ON c.k = b.g WHERE c.g % 3 = 0 OR c.g IS NULL",
+            "SELECT a.g, b.k FROM (TABLE t ORDER BY g DESC) a LEFT JOIN t b ON b.g = a.k");
+    List<List<String>> inMemory = queries.stream().map(session::run).toList();
+    session.run("SET work_mem = '2MB'");
+    long written = space.writtenBytes();
+    long read = space.readBytes();
+
+    session.run(sums);
+    // A row of either side takes at most 12 bytes.
+    assertThat(space.writtenBytes() - written).isBetween(30_000L * 12, 2 * 30_000L * 12);
+    assertThat(space.readBytes() - read).isLessThan(5 * 30_000L * 12);
+    assertThat(queries.stream().map(session::run).toList()).isEqualTo(inMemory);
+  }
+
+  @Test
+  void join_whoseTableSpills_withFrequentKeysOrSingleSearches_findsAllRows() {
+    session.run("SET work_mem = '2MB'");
+    String table =
+        "(SELECT CASE WHEN g % 2 = 0 THEN 0 ELSE g END AS k, repeat('x', 50) AS s FROM generate_series(1, 100000) g OFFSET 0) b";
+
+    assertThat(
+            session.run(
+                "SELECT count(s) FROM generate_series(-9000, 9000) a LEFT JOIN "
+                    + table
+                    + " ON k = a"))
+        .containsExactly("54500");
+    assertThat(
+            session.run(
+                "SELECT count(s) FROM generate_series(-9000, 9000) a FULL JOIN "
+                    + table
+                    + " ON k = a"))
+        .containsExactly("100000");
+    assertThat(space.readBytes()).isLessThan(5 * space.writtenBytes());
+    assertThat(
+            session.run(
+                "SELECT count(s) FROM (SELECT a, random() FROM generate_series(-9000, 9000) a) q LEFT JOIN "
+                    + table
+                    + " ON k = a"))
+        .containsExactly("54500");
+  }
+
+  @Test
   void join_whoseTableSpills_underALimit_endsDespiteEndlessOuterRows() {
     session.run("SET work_mem = '2MB'");
 

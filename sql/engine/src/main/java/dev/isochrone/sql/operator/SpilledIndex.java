@@ -1,0 +1,189 @@
+package dev.isochrone.sql.operator;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.sql.spill.Memory;
+import dev.isochrone.sql.spill.ValueCodec;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link RowIndex} in the statement's file. The hashes divide its rows into parts, each of which
+ * has its rows in the order of their arrival. A search takes the first of these ways that applies:
+ *
+ * <ol>
+ *   <li>A join has {@linkplain #keep loaded} its part.
+ *   <li>A join has {@linkplain PartitionedSearches prepared} its answer.
+ *   <li>It scans its part, until such scans have read half of the table.
+ *   <li>It reads one block of a {@linkplain SortedPart sorted copy} of its part.
+ * </ol>
+ */
+final class SpilledIndex extends RowIndex {
+  private static final int PARTS_MAX = 256;
+
+  /** Odd, and not {@link HashTable#SPREAD}, by which a loaded part places its rows. */
+  private static final int SPREAD = 0x85EBCA6B;
+
+  private final Memory.Account memory;
+  private final List<FileQueue> parts;
+  private final @Nullable SortedPart[] sorted;
+  private long rowCount;
+  private long bytes;
+  private long searches;
+  private long scannedBytes;
+  private boolean hasHadRound;
+  private @Nullable PartitionedSearches prepared;
+  private @Nullable RowIndex kept;
+  private int keptPart;
+
+  /** Until it is filled, it takes about so many bytes of memory. */
+  SpilledIndex(Memory.Account memory, long bufferBytes) {
+    int count = (int) Math.max(1, Math.min(PARTS_MAX, bufferBytes / FileQueue.PIECE_BYTES));
+    this.memory = memory;
+    this.parts = Stream.generate(() -> new FileQueue(memory)).limit(count).toList();
+    this.sorted = new SortedPart[count];
+    memory.add((long) count * FileQueue.PIECE_BYTES);
+  }
+
+  void add(int hash, Bytes row) {
+    parts.get(partOf(hash)).add(out -> out.u32(hash).bytes(row));
+    rowCount++;
+  }
+
+  /** Ends the rows. */
+  void finish() {
+    parts.forEach(FileQueue::flush);
+    bytes = parts.stream().mapToLong(FileQueue::bytes).sum();
+    memory.clear();
+    parts.forEach(part -> memory.add(part.directoryBytes()));
+  }
+
+  long rowCount() {
+    return rowCount;
+  }
+
+  int partCount() {
+    return parts.size();
+  }
+
+  int partOf(int hash) {
+    return (int) ((Integer.toUnsignedLong(hash * SPREAD) * parts.size()) >>> Integer.SIZE);
+  }
+
+  /** Whether single searches have read so much that one pass over all rows pays. */
+  boolean isWorthPartitioning() {
+    return searches > (hasHadRound ? bytes / SortedPart.BLOCK_BYTES / 2 : parts.size() / 4);
+  }
+
+  /** The rows of a part; empty if they don't fit the memory. */
+  Optional<RowIndex> load(int part, Memory.Account room) {
+    Builder loaded = new Builder(room, Long.MAX_VALUE);
+    for (Rows rows = new Rows(parts.get(part)); rows.hasNext(); ) {
+      Bytes row = requireNonNull(rows.next());
+      loaded.hold(rows.hash, row);
+      if (room.isFull()) {
+        room.clear();
+        return Optional.empty();
+      }
+    }
+    return Optional.of(loaded.build());
+  }
+
+  /** Lets searches take their rows from there, as long as they come in the announced order. */
+  void use(PartitionedSearches next) {
+    prepared = next;
+    onRound();
+  }
+
+  /** Has a part in this memory, if it fits, instead of the one before. */
+  void keep(int part, Memory.Account room) {
+    onRound();
+    room.clear();
+    kept = load(part, room).orElse(null);
+    keptPart = part;
+  }
+
+  private void onRound() {
+    kept = null;
+    hasHadRound = true;
+    searches = 0;
+  }
+
+  @Override
+  Iterator<Bytes> find(int hash) {
+    int part = partOf(hash);
+    if (kept != null && part == keptPart) {
+      return kept.find(hash);
+    }
+    List<Bytes> known = prepared == null ? null : prepared.find(hash);
+    if (known != null) {
+      return known.iterator();
+    }
+    searches++;
+    SortedPart copy = sorted[part];
+    if (copy == null && scannedBytes + parts.get(part).bytes() < bytes / 2) {
+      scannedBytes += parts.get(part).bytes();
+      Rows rows = new Rows(parts.get(part));
+      return Iterators.filter(rows, any -> rows.hash == hash);
+    } else if (copy == null) {
+      copy = sort(parts.get(part));
+      sorted[part] = copy;
+    }
+    return copy.find(hash);
+  }
+
+  private SortedPart sort(FileQueue part) {
+    long held = memory.bytes();
+    memory.clear();
+    Rows rows = new Rows(part);
+    SortedPart copy =
+        new SortedPart(
+            Iterators.transform(rows, row -> new Object[] {(long) rows.hash, row}), memory);
+    memory.add(held);
+    return copy;
+  }
+
+  @Override
+  public Iterator<Bytes> all() {
+    return Iterators.concat(Iterators.transform(parts.iterator(), Rows::new));
+  }
+
+  @Override
+  boolean isEmpty() {
+    return false;
+  }
+
+  /** The rows of a part. */
+  private static final class Rows extends AbstractIterator<Bytes> {
+    private final FileQueue.Reader records;
+
+    /** That of the last row that was read. */
+    private int hash;
+
+    Rows(FileQueue part) {
+      this.records = part.read();
+    }
+
+    @Override
+    protected @Nullable Bytes computeNext() {
+      ByteReader in = records.next();
+      if (in == null) {
+        return endOfData();
+      }
+      try {
+        hash = in.u32();
+        return in.bytes();
+      } catch (FormatException e) {
+        throw ValueCodec.damaged();
+      }
+    }
+  }
+}
