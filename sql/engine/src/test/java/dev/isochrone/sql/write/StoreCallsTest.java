@@ -111,7 +111,10 @@ class StoreCallsTest {
     assertFewCalls("INSERT INTO r SELECT g, 2001 - g FROM generate_series(1, 2000) g " + clause);
 
     assertThat(session.run("SELECT count(*) FROM r")).containsExactly("2001");
-    america.run(setup.equals("SELECT") ? "DELETE FROM r WHERE id = 1" : "SELECT");
+    assertThat(
+            session.run(
+                "INSERT INTO r SELECT -g, g FROM generate_series(1990, 2002) g ON CONFLICT DO NOTHING RETURNING u"))
+        .containsExactly("2002");
     assertThat(session.stateOf("INSERT INTO r VALUES (-1, 2000), (-2, 2001)")).isEqualTo("23505");
   }
 
