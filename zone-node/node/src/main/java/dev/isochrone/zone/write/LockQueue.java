@@ -1,7 +1,11 @@
 package dev.isochrone.zone.write;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.model.SharedMemory;
 import dev.isochrone.model.key.StoredKey;
@@ -15,6 +19,7 @@ import dev.isochrone.zone.partition.rows.Mutation;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,6 +50,9 @@ public final class LockQueue {
   private static final int LOCK_BYTES = 224;
 
   private static final int MEMORY_BLOCK_BYTES = 8 << 10;
+
+  /** Each request searches all blocks, so only large commits get one. */
+  private static final int BLOCK_WRITES_MIN = 1_000;
 
   /**
    * A request that waits.
@@ -110,6 +118,12 @@ public final class LockQueue {
   @GuardedBy("this") private final Map<StoredKey, List<Place>> queues = new HashMap<>();
 
   @GuardedBy("this") private final Map<TransactionId, Places> byOwner = new LinkedHashMap<>();
+
+  /**
+   * The ascending writes of large commits, by their owners. They are locked, but get a place only
+   * when a request meets them.
+   */
+  @GuardedBy("this") private final ListMultimap<TransactionId, List<Mutation>> blocks = LinkedListMultimap.create();
 
   /** The owners that have kept another one from a row, with the id of its table. */
   @GuardedBy("this") private final Map<TransactionId, Integer> blockers = new HashMap<>();
@@ -182,8 +196,28 @@ public final class LockQueue {
     if (Iterables.any(missing, each -> isBlocked(owner, each.key(), modeOf(each)))) {
       return false;
     }
-    missing.forEach(each -> restore(owner, each.key(), modeOf(each)));
+    if (missing.size() >= BLOCK_WRITES_MIN
+        && Comparators.isInStrictOrder(missing, Comparator.comparing(Mutation::key))) {
+      blocks.put(owner, missing);
+    } else {
+      missing.forEach(each -> restore(owner, each.key(), modeOf(each)));
+    }
     return true;
+  }
+
+  /** The places of a row; null if there are none. */
+  private synchronized @Nullable List<Place> queueOf(StoredKey key) {
+    if (!blocks.isEmpty()) {
+      for (Map.Entry<TransactionId, List<Mutation>> block : blocks.entries()) {
+        List<StoredKey> keys = Lists.transform(block.getValue(), Mutation::key);
+        int found =
+            key.compareTo(keys.get(keys.size() - 1)) > 0 ? -1 : Collections.binarySearch(keys, key);
+        if (found >= 0) {
+          restore(block.getKey(), key, modeOf(block.getValue().get(found)));
+        }
+      }
+    }
+    return queues.get(key);
   }
 
   private static RowLockMode modeOf(Mutation write) {
@@ -198,7 +232,7 @@ public final class LockQueue {
   /** The owners for which this request must wait. */
   public synchronized List<TransactionId> holders(
       TransactionId owner, StoredKey key, RowLockMode mode) {
-    List<Place> queue = queues.get(key);
+    List<Place> queue = queueOf(key);
     if (queue == null || holds(owner, key, mode)) {
       return List.of();
     }
@@ -212,12 +246,12 @@ public final class LockQueue {
   }
 
   public synchronized boolean isLocked(StoredKey key) {
-    return queues.containsKey(key);
+    return queueOf(key) != null;
   }
 
   /** All that hold a lock or wait for one. */
   public synchronized List<TransactionId> owners() {
-    return List.copyOf(byOwner.keySet());
+    return List.copyOf(Sets.union(byOwner.keySet(), blocks.keySet()));
   }
 
   /** The id of the table in which an owner has last kept another one from a row. */
@@ -286,6 +320,11 @@ public final class LockQueue {
   }
 
   private synchronized void remove(TransactionId owner, Predicate<StoredKey> rows) {
+    for (List<Mutation> block : blocks.removeAll(owner)) {
+      block.stream()
+          .filter(write -> !rows.test(write.key()))
+          .forEach(write -> restore(owner, write.key(), modeOf(write)));
+    }
     for (StoredKey key : List.copyOf(placesOf(owner).keySet())) {
       if (rows.test(key)) {
         weaken(owner, key, RowLockMode.NONE);
@@ -345,7 +384,7 @@ public final class LockQueue {
    * Plain writes don't queue behind each other, or a busy row would never return to group commit.
    */
   private synchronized boolean hasTransaction(StoredKey key) {
-    List<Place> queue = queues.get(key);
+    List<Place> queue = queueOf(key);
     return queue != null && !plainWrites.containsAll(Lists.transform(queue, place -> place.owner));
   }
 

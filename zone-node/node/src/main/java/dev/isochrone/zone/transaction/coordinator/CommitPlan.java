@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,25 +102,33 @@ record CommitPlan(
         partition ->
             shares.computeIfAbsent(
                 partition, any -> new Share(new ArrayList<>(), new ArrayList<>()));
+    List<StoredKey> unwritten =
+        Sets.union(reads.rows().keySet(), reads.needed().keySet()).stream()
+            .filter(key -> !writes.contains(key))
+            .toList();
     Map<BufferedWrite, Bytes> spilled = writes.readSpilled();
-    for (StoredKey key :
-        Sets.union(writes.keys(), Sets.union(reads.rows().keySet(), reads.needed().keySet()))) {
-      BufferedWrite write = writes.find(key, WriteBuffer.NEWEST);
-      LocatedRow row = write == null ? routes.locate(key) : writes.locate(write, routes);
+    for (Iterator<BufferedWrite> all = writes.lastWrites(); all.hasNext(); ) {
+      BufferedWrite write = all.next();
+      LocatedRow row = writes.locate(write, routes);
       shareOf
           .apply(routes.partition(row))
           .mutations()
           .add(
-              write == null
-                  ? Mutation.check(key, reads.condition(key), Routes.routedBy(row))
-                  : new Mutation(
-                      key,
-                      Optional.ofNullable(spilled.getOrDefault(write, write.payload)),
-                      reads.condition(key),
-                      Routes.routedBy(row),
-                      write.target.writtenBy(),
-                      Optional.empty(),
-                      effect(key, write, reads, writes)));
+              new Mutation(
+                  write.key,
+                  Optional.ofNullable(write.isSpilled() ? spilled.get(write) : write.payload),
+                  reads.condition(write.key),
+                  Routes.routedBy(row),
+                  write.target.writtenBy(),
+                  Optional.empty(),
+                  effect(write, reads, writes)));
+    }
+    for (StoredKey key : unwritten) {
+      LocatedRow row = routes.locate(key);
+      shareOf
+          .apply(routes.partition(row))
+          .mutations()
+          .add(Mutation.check(key, reads.condition(key), Routes.routedBy(row)));
     }
     for (ScannedRange range : reads.ranges()) {
       shareOf.apply(range.partition(routes)).ranges().add(range.restated(routes));
@@ -162,8 +171,8 @@ record CommitPlan(
     return table.attributes().links().kind() == Links.Kind.INDEX;
   }
 
-  private static Mutation.Effect effect(
-      StoredKey key, BufferedWrite write, Reads reads, WriteBuffer writes) {
+  private static Mutation.Effect effect(BufferedWrite write, Reads reads, WriteBuffer writes) {
+    StoredKey key = write.key;
     boolean isUpdatedParent = !write.isDeletion() && reads.parents().searchedAt().containsKey(key);
     return isUpdatedParent || writes.formerKeys().contains(key)
         ? Mutation.Effect.KEY_CHANGE

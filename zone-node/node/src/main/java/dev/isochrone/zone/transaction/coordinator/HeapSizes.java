@@ -11,6 +11,9 @@ final class HeapSizes {
   /** A {@link BufferedWrite} in a list. */
   static final long WRITE = 56;
 
+  /** The places of a write in the arrays of {@link PackedWrites}, which may be half empty. */
+  static final long PACKED_WRITE = 40;
+
   /** The entry of a written row in the order of tuples. */
   static final long ORDERED_ROW = 40;
 
@@ -20,7 +23,7 @@ final class HeapSizes {
   static final long MARK = 256;
 
   /** A lock in {@link HeldLocks}. Its leader counts its own part. */
-  static final long LOCK = 80;
+  static final long LOCK = 48;
 
   /** A row of a commit: in its plan, its prepare, and the state of a participant. */
   static final long COMMITTED_ROW = 512;

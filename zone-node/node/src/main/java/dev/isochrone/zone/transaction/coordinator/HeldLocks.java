@@ -49,9 +49,9 @@ final class HeldLocks {
   private static final Duration WEAKENING_MAX = Duration.ofSeconds(3);
 
   /**
-   * The lock of a row.
+   * The lock of a row. The new locks of one call share an object.
    *
-   * @param mark the number of earlier grants
+   * @param mark the number of grants before its call
    * @param before the weaker lock that it replaces
    */
   private record Held(RowLockMode mode, Origin region, int mark, @Nullable Held before) {}
@@ -183,12 +183,16 @@ final class HeldLocks {
       return false;
     }
     Set<StoredKey> skipped = new HashSet<>(reply.skipped());
+    Held shared = new Held(mode, batch.partition().origin(), grants.size(), null);
     for (StoredKey key : batch.keys()) {
-      RowLockMode before = modeOf(key);
-      if (!before.covers(mode) && !skipped.contains(key)) {
+      Held before = held.get(key);
+      if (!(before == null ? RowLockMode.NONE : before.mode()).covers(mode)
+          && !skipped.contains(key)) {
         held.put(
             key,
-            new Held(before.and(mode), batch.partition().origin(), grants.size(), held.get(key)));
+            before == null
+                ? shared
+                : new Held(before.mode().and(mode), shared.region(), shared.mark(), before));
         grants.add(key);
       }
     }

@@ -444,7 +444,7 @@ public final class Transaction {
   }
 
   public boolean hasWritten(TableSpec table) {
-    return !writes.ofTable(table.id()).isEmpty();
+    return writes.hasWrites(table.id());
   }
 
   /** Reports the replies from now on to this listener, or to none. */
@@ -497,7 +497,7 @@ public final class Transaction {
 
   /** The rows that its commit must write or validate. */
   public long rowCount() {
-    return Math.max(writes.keys().size(), isReadOnly() ? 0 : reads.count());
+    return Math.max(writes.size(), isReadOnly() ? 0 : reads.count());
   }
 
   /** The work of its commit, in rows. Each KiB of its writes counts as a further row. */
@@ -507,7 +507,7 @@ public final class Transaction {
 
   /** The rows that count against its limit. */
   public long limitedRows() {
-    return Longs.max(reads.count(), writes.keys().size(), locks.count());
+    return Longs.max(reads.count(), writes.size(), locks.count());
   }
 
   public long writtenBytes() {
@@ -535,6 +535,11 @@ public final class Transaction {
       throws RefusedException {
     WriteBuffer.Write write = statements.write(placed, document);
     StoredKey key = placed.stored();
+    if (!locksAll && CommitPlan.isIndex(placed.table()) && writes.takesBlock(key.tableId())) {
+      requireRoom(1, write.bytes(), /* willWrite= */ true);
+      writes.putInBlock(write, placed.directory());
+      return Step.done(placed.key());
+    }
     BufferedWrite replaced = statements.findOwn(key);
     boolean isNew = replaced == null && !reads.rows().containsKey(key);
     requireRoom(

@@ -36,7 +36,7 @@ final class TransactionMemory {
 
   /** Runs one attempt to commit, which has all writes on the heap, or refuses it for now. */
   <T> Step<T> committing(Reads reads, WriteBuffer writes, Step.Start<T> attempt) {
-    long rows = Math.max(writes.keys().size(), reads.rows().size() + reads.needed().size());
+    long rows = Math.max(writes.size(), reads.rows().size() + reads.needed().size());
     SharedMemory.Share share = committing.newShare();
     return share.tryResize(rows * HeapSizes.COMMITTED_ROW + COMMITTED_COPIES * writes.bytes())
         ? Step.OK.then(any -> writes.payloads().reading(attempt)).always(share::close)

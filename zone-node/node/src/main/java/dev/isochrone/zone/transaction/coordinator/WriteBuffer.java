@@ -2,6 +2,10 @@ package dev.isochrone.zone.transaction.coordinator;
 
 import static dev.isochrone.model.request.TransactionLimits.REPLACED_WRITES_MAX;
 
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
@@ -22,6 +26,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -30,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +45,10 @@ import org.jspecify.annotations.Nullable;
  * a number: a read as of the mark skips the writes from that number on, and a rollback removes
  * them. Whenever the buffer has grown by a quarter, a sweep drops the replaced writes that no open
  * mark sees. Keys stay on the heap; payloads move to a {@link PayloadFile}.
+ *
+ * <p>A large transaction seldom reads its index entries again, so these wait in a block of {@link
+ * PackedWrites} for each index. A read of that index, a rollback, or a buffer near its limits
+ * unpacks the block.
  */
 final class WriteBuffer {
   /** The number of a mark after all writes. */
@@ -46,6 +56,11 @@ final class WriteBuffer {
 
   static final int HEAP_PAYLOAD_BYTES_MAX = 1 << 20;
   private static final int SWEPT_WRITES_MIN = 64;
+
+  /** The first writes of a transaction stay single. */
+  private static final int WRITES_BEFORE_BLOCKS = 256;
+
+  private static final int BLOCK_BYTES_MAX = 2 << 20;
 
   /**
    * A new write.
@@ -76,10 +91,18 @@ final class WriteBuffer {
   /** The written rows by tuple, for the tables that were read in this order. */
   private final Map<Integer, NavigableSet<StoredKey>> byTuple = new HashMap<>();
 
+  /** By the ids of their tables. A block is newer than its table's single writes. */
+  private final Map<Integer, PackedWrites> blocks = new HashMap<>();
+
+  /** The tables whose blocks were unpacked. They get no further ones. */
+  private final Set<Integer> unpacked = new HashSet<>();
+
   private long nextNumber;
   private int nextSweepSize = SWEPT_WRITES_MIN;
   private long bytes;
   private long keyBytes;
+  private long blockWrites;
+  private long blockBytes;
   private long heapPayloadBytes;
   private long nextSpillBytes = HEAP_PAYLOAD_BYTES_MAX;
 
@@ -108,13 +131,44 @@ final class WriteBuffer {
     return schemas;
   }
 
-  /** The written rows, in the order of their keys. */
-  Set<StoredKey> keys() {
-    return newest.keySet();
+  /** The last write of each row, in the order of the keys. Lazy. */
+  Iterator<BufferedWrite> lastWrites() {
+    if (blocks.isEmpty()) {
+      return newest.values().iterator();
+    }
+    List<Iterator<BufferedWrite>> all = new ArrayList<>();
+    blocks.values().forEach(block -> all.add(block.ascending().iterator()));
+    all.add(newest.values().iterator());
+    Iterator<BufferedWrite> merged =
+        Iterators.mergeSorted(
+            all,
+            Comparator.<BufferedWrite, StoredKey>comparing(write -> write.key)
+                .thenComparingLong(write -> -write.number));
+    return new AbstractIterator<>() {
+      private @Nullable StoredKey last;
+
+      @Override
+      protected @Nullable BufferedWrite computeNext() {
+        while (merged.hasNext()) {
+          BufferedWrite write = merged.next();
+          if (!write.key.equals(last)) {
+            last = write.key;
+            return write;
+          }
+        }
+        return endOfData();
+      }
+    };
+  }
+
+  /** The number of written rows. Below half of the limit, it may count a row repeatedly. */
+  long size() {
+    return newest.size() + blockWrites;
   }
 
   /** The written rows of a range that is not empty, in its order. */
   NavigableSet<StoredKey> within(StoredKeyRange range) {
+    unpack(range.tableId());
     NavigableSet<StoredKey> all =
         range.isByTuple()
             ? byTuple.computeIfAbsent(range.tableId(), this::sortByTuple)
@@ -133,11 +187,16 @@ final class WriteBuffer {
   }
 
   boolean isEmpty() {
-    return newest.isEmpty();
+    return newest.isEmpty() && blocks.isEmpty();
   }
 
   boolean contains(StoredKey key) {
-    return newest.containsKey(key);
+    return find(key, NEWEST) != null;
+  }
+
+  boolean hasWrites(int tableId) {
+    StoredKey first = newest.ceilingKey(new StoredKey(StoredKeyRange.ofTable(tableId).from()));
+    return blocks.containsKey(tableId) || (first != null && first.tableId() == tableId);
   }
 
   NavigableSet<StoredKey> ofTable(int id) {
@@ -148,12 +207,13 @@ final class WriteBuffer {
   List<TableSpec> closedTables(Directory directory) {
     return schemas.tableIds().stream()
         .flatMap(id -> directory.table(id).stream())
-        .filter(table -> table.isClosed() && (table.isSealed() || !ofTable(table.id()).isEmpty()))
+        .filter(table -> table.isClosed() && (table.isSealed() || hasWrites(table.id())))
         .toList();
   }
 
   /** The last write of a row before the open mark with this number. */
   @Nullable BufferedWrite find(StoredKey key, long mark) {
+    unpack(key.tableId());
     BufferedWrite write = newest.get(key);
     while (write != null && write.number >= mark) {
       write = write.replaced;
@@ -161,14 +221,16 @@ final class WriteBuffer {
     return write;
   }
 
-  /** The size of the keys and payloads that a commit would write. */
+  /** The size of the keys and payloads that a commit would write, counted like {@link #size}. */
   long bytes() {
-    return bytes;
+    return bytes + blockBytes;
   }
 
   long heapBytes() {
     return newest.size() * HeapSizes.WRITTEN_ROW
         + keyBytes
+        + blockWrites * HeapSizes.PACKED_WRITE
+        + 2 * blockBytes
         + (byTuple.isEmpty() ? 0 : newest.size() * HeapSizes.ORDERED_ROW)
         + inOrder.size() * HeapSizes.WRITE
         + heapPayloadBytes
@@ -190,21 +252,64 @@ final class WriteBuffer {
 
   /** Adds a write whose home is from this directory. */
   void put(Write write, Directory directory) {
-    placedBy = isEmpty() || isPlacedBy(new Routes(directory)) ? directory : null;
-    BufferedWrite replaced = newest.get(write.key());
-    BufferedWrite added =
+    notePlacement(directory);
+    StoredKey key = write.key();
+    BufferedWrite replaced = find(key, NEWEST);
+    add(
         new BufferedWrite(
-            replaced == null ? write.key() : replaced.key,
+            replaced == null ? key : replaced.key,
             share(write.target()),
             nextNumber++,
-            write.payload());
-    added.replaced = replaced;
-    newest.put(added.key, added);
-    inOrder.add(added);
-    count(added, 1);
+            write.payload()));
     if (inOrder.size() >= nextSweepSize) {
       sweep();
     }
+  }
+
+  /** Whether the next entries of an index should go to {@link #putInBlock}. */
+  boolean takesBlock(int tableId) {
+    return nextNumber >= WRITES_BEFORE_BLOCKS && !unpacked.contains(tableId) && !isHalfFull();
+  }
+
+  /** Like {@link #put}. The table must {@linkplain #takesBlock take a block}. */
+  void putInBlock(Write write, Directory directory) {
+    notePlacement(directory);
+    blocks
+        .computeIfAbsent(write.key().tableId(), any -> new PackedWrites())
+        .add(write, targets.computeIfAbsent(write.target(), first -> first), nextNumber++);
+    blockWrites++;
+    blockBytes += write.bytes();
+  }
+
+  private void notePlacement(Directory directory) {
+    placedBy = isEmpty() || isPlacedBy(new Routes(directory)) ? directory : null;
+  }
+
+  private boolean isHalfFull() {
+    return size() >= TransactionLimits.ROWS_MAX / 2 || bytes() >= TransactionLimits.BYTES_MAX / 2;
+  }
+
+  private void unpackIf(Predicate<PackedWrites> isDue) {
+    if (!blocks.isEmpty()) {
+      List.copyOf(Maps.filterValues(blocks, isDue::test).keySet()).forEach(this::unpack);
+    }
+  }
+
+  private void unpack(int tableId) {
+    PackedWrites block = blocks.isEmpty() ? null : blocks.remove(tableId);
+    if (block != null) {
+      unpacked.add(tableId);
+      blockWrites -= block.size();
+      blockBytes -= block.bytes();
+      Lists.reverse(block.ascending()).forEach(this::add);
+      inOrder.sort(Comparator.comparingLong(write -> write.number));
+    }
+  }
+
+  private void add(BufferedWrite write) {
+    write.replaced = newest.put(write.key, write);
+    inOrder.add(write);
+    count(write, 1);
   }
 
   /** An equal target. Sharing one pays only in a large buffer. */
@@ -220,6 +325,7 @@ final class WriteBuffer {
 
   /** Removes the writes after an open mark. */
   void rollBackTo(WriteMark mark) {
+    unpackIf(block -> block.reaches(mark.number()));
     for (int i = inOrder.size() - 1; i >= 0 && inOrder.get(i).number >= mark.number(); i--) {
       BufferedWrite undone = inOrder.remove(i);
       newest.compute(undone.key, (key, same) -> undone.replaced);
@@ -247,6 +353,7 @@ final class WriteBuffer {
 
   /** Frees the heap before a statement writes. After a refusal, all writes are as they were. */
   Step<Step.Ok> makeRoom() {
+    unpackIf(block -> block.bytes() > BLOCK_BYTES_MAX || isHalfFull());
     if (heapPayloadBytes < nextSpillBytes && replacedCount() <= REPLACED_WRITES_MAX) {
       return Step.OK;
     }

@@ -2,6 +2,8 @@ package dev.isochrone.zone.transaction.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Slot;
@@ -16,8 +18,10 @@ import dev.isochrone.zone.partition.TwoRegions;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -96,6 +100,57 @@ class WriteBufferTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+  void putInBlock_amongSingleWritesAndMarks_endsLikeThem(long seed) {
+    Random random = new Random(seed);
+    WriteBuffer singles = new WriteBuffer(new PayloadFile(files, files));
+    List<WriteMark> marks = List.of();
+    for (int step = 0; step < 1_000; step++) {
+      var key = StoredKey.row(random.nextInt(1, 4), Slot.FIRST, KEYS.get(step % 19).tuple());
+      var payload =
+          Optional.of(PAYLOADS.get(random.nextInt(5))).filter(any -> random.nextBoolean());
+      var write = new WriteBuffer.Write(key, TARGET, payload);
+      singles.put(write, DIRECTORY);
+      if (key.tableId() != 2 && buffer.takesBlock(key.tableId())) {
+        buffer.putInBlock(write, DIRECTORY);
+      } else {
+        buffer.put(write, DIRECTORY);
+      }
+      marks = step == 100 * seed - 50 ? List.of(buffer.mark(), singles.mark()) : marks;
+    }
+    assertThat(buffer.size()).isGreaterThan(singles.size());
+    assertThat(describe(buffer.lastWrites())).isEqualTo(describe(singles.lastWrites()));
+
+    assertThat(describe(Iterators.forArray(buffer.find(KEYS.get(0), marks.get(0).number()))))
+        .isEqualTo(describe(Iterators.forArray(singles.find(KEYS.get(0), marks.get(1).number()))));
+    buffer.rollBackTo(marks.get(0));
+    singles.rollBackTo(marks.get(1));
+
+    assertThat(describe(buffer.lastWrites())).isEqualTo(describe(singles.lastWrites()));
+    assertThat(buffer.bytes()).isEqualTo(singles.bytes());
+  }
+
+  @Test
+  void makeRoom_blockRepeatsItsRows_countsThemOnceNearTheLimit() {
+    var write = new WriteBuffer.Write(KEYS.get(0), TARGET, Optional.empty());
+    for (int i = 0; i < TransactionLimits.ROWS_MAX / 2; i++) {
+      buffer.putInBlock(write, DIRECTORY);
+    }
+
+    var unused = buffer.makeRoom();
+
+    assertThat(buffer.size()).isOne();
+    assertThat(buffer.takesBlock(1)).isFalse();
+  }
+
+  private static List<String> describe(Iterator<BufferedWrite> writes) {
+    return Streams.stream(writes)
+        .filter(Objects::nonNull)
+        .map(write -> write.key.bytes().toHex() + " " + write.number + " " + write.payload)
+        .toList();
+  }
+
   @Test
   void put_sameRowsUnderReleasedSavepoints_fillsNeitherHeapNorFile() {
     Savepoints savepoints = new Savepoints(buffer);
@@ -154,7 +209,7 @@ class WriteBufferTest {
     Step.Start<Map<StoredKey, Optional<Bytes>>> read =
         () -> {
           Map<StoredKey, Optional<Bytes>> rows = new HashMap<>();
-          for (StoredKey key : buffer.keys()) {
+          for (StoredKey key : buffer.ofTable(1)) {
             BufferedWrite write = buffer.find(key, mark);
             if (write != null) {
               rows.put(key, buffer.payloads().read(write));

@@ -1,0 +1,51 @@
+package dev.isochrone.zone.transaction.coordinator;
+
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.bytes.SortBuffer;
+import dev.isochrone.model.key.StoredKey;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** Writes to one table that nothing has read so far, packed into a few arrays. Not thread-safe. */
+final class PackedWrites {
+  private final SortBuffer writes = new SortBuffer();
+  private final List<BufferedWrite.Target> targets = new ArrayList<>();
+  private long[] numbers = new long[1];
+  private long bytes;
+
+  void add(WriteBuffer.Write write, BufferedWrite.Target target, long number) {
+    numbers = size() < numbers.length ? numbers : Arrays.copyOf(numbers, 2 * numbers.length);
+    numbers[size()] = number;
+    targets.add(target);
+    writes.add(write.key().bytes(), write.payload().orElse(Bytes.EMPTY));
+    bytes += write.bytes();
+  }
+
+  /** The number of writes. Some may be of the same row. */
+  int size() {
+    return writes.size();
+  }
+
+  /** The size of all keys and payloads. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Whether a write has this number or a higher one. */
+  boolean reaches(long number) {
+    return numbers[size() - 1] >= number;
+  }
+
+  /** The writes by key, and those of one row from new to old. Each read makes a new object. */
+  List<BufferedWrite> ascending() {
+    return writes.ascending(
+        (index, key, payload) ->
+            new BufferedWrite(
+                new StoredKey(key),
+                targets.get(index),
+                numbers[index],
+                payload.isEmpty() ? Optional.empty() : Optional.of(payload)));
+  }
+}
