@@ -11,6 +11,7 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.store.PartitionStore;
+import dev.isochrone.zone.write.LockQueue;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -166,6 +167,29 @@ class ManyRowsTest {
                   "CREATE TABLE other (); UPDATE customers SET sql_home = 'us-east' WHERE id > 400"))
           .isBetween(2L * 1_900, 7L * 1_900);
       assertThat(sql.rows("SELECT DISTINCT sql_home FROM lines")).containsExactly("us-east");
+    }
+  }
+
+  @Test
+  void insert_ofDeletedIdsInAnotherHome_takesOverTheirClaimsInBatches(@TempDir Path dir)
+      throws Exception {
+    try (Cluster cluster = new Cluster(dir, Set.of(EU, US), 1);
+        Sql sql = cluster.connectSql(EU)) {
+      String insert = "INSERT INTO t (id, sql_home) SELECT generate_series(%s), '%s'";
+      sql.run(
+          "CREATE TABLE t (id bigserial PRIMARY KEY) WITH (locality = 'by-row')",
+          insert.formatted("1, 1000", "eu-west"),
+          "DELETE FROM t WHERE id <= 900");
+
+      assertThat(sql.state(insert.formatted("1, 1000", "us-east"))).isEqualTo("23505");
+      try (var calls = new CallCounter(LockQueue.class, "reserve")) {
+        assertThat(count(calls, sql, insert.formatted("1, 450", "us-east"))).isBetween(1L, 30L);
+        String upsert = insert.formatted("1, 1000", "us-east") + " ON CONFLICT DO NOTHING";
+        assertThat(count(calls, sql, upsert)).isBetween(1L, 100L);
+      }
+
+      assertThat(sql.rows("SELECT sql_home, count(*), min(id) FROM t GROUP BY 1 ORDER BY 1"))
+          .containsExactly("eu-west 100 901", "us-east 900 1");
     }
   }
 

@@ -2,7 +2,6 @@ package dev.isochrone.zone.transaction.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -21,10 +20,10 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,8 +121,8 @@ class WriteBufferTest {
     assertThat(buffer.size()).isGreaterThan(singles.size());
     assertThat(describe(buffer.lastWrites())).isEqualTo(describe(singles.lastWrites()));
 
-    assertThat(describe(Iterators.forArray(buffer.find(KEYS.get(0), marks.get(0).number()))))
-        .isEqualTo(describe(Iterators.forArray(singles.find(KEYS.get(0), marks.get(1).number()))));
+    assertThat(describe(buffer.find(KEYS.get(0), marks.get(0).number())))
+        .isEqualTo(describe(singles.find(KEYS.get(0), marks.get(1).number())));
     buffer.rollBackTo(marks.get(0));
     singles.rollBackTo(marks.get(1));
 
@@ -145,10 +144,13 @@ class WriteBufferTest {
   }
 
   private static List<String> describe(Iterator<BufferedWrite> writes) {
-    return Streams.stream(writes)
-        .filter(Objects::nonNull)
-        .map(write -> write.key.bytes().toHex() + " " + write.number + " " + write.payload)
-        .toList();
+    return Streams.stream(writes).map(WriteBufferTest::describe).toList();
+  }
+
+  private static String describe(@Nullable BufferedWrite write) {
+    return write == null
+        ? ""
+        : write.key.bytes().toHex() + " " + write.number + " " + write.payload;
   }
 
   @Test

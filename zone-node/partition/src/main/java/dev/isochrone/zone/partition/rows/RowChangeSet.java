@@ -1,6 +1,5 @@
 package dev.isochrone.zone.partition.rows;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.isochrone.conflict.merge.LostValues;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -36,6 +35,10 @@ public final class RowChangeSet {
     List<StoredKey> keys() {
       return Lists.transform(rows, KeyedRow::key);
     }
+
+    StoredKey last() {
+      return rows.get(rows.size() - 1).key();
+    }
   }
 
   private final PartitionRows rows;
@@ -70,8 +73,7 @@ public final class RowChangeSet {
   /** Whether ascending keys of one table have no versions, and lie apart from the other blocks. */
   boolean areNew(List<StoredKey> keys) {
     Map.Entry<StoredKey, Block> before = blocks.floorEntry(keys.get(keys.size() - 1));
-    return (before == null
-            || Iterables.getLast(before.getValue().keys()).compareTo(keys.get(0)) < 0)
+    return (before == null || before.getValue().last().compareTo(keys.get(0)) < 0)
         && (rowChanges.isEmpty() || keys.stream().noneMatch(rowChanges::containsKey))
         && rows.areNew(keys);
   }
