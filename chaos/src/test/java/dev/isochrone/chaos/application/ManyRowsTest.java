@@ -175,11 +175,12 @@ class ManyRowsTest {
       throws Exception {
     try (Cluster cluster = new Cluster(dir, Set.of(EU, US), 1);
         Sql sql = cluster.connectSql(EU)) {
-      String insert = "INSERT INTO t (id, sql_home) SELECT generate_series(%s), '%s'";
+      // Ids that are so far apart have their claims in both regions.
+      String insert = "INSERT INTO t (id, sql_home) SELECT generate_series(%s) * 100003, '%s'";
       sql.run(
           "CREATE TABLE t (id bigserial PRIMARY KEY) WITH (locality = 'by-row')",
           insert.formatted("1, 1000", "eu-west"),
-          "DELETE FROM t WHERE id <= 900");
+          "DELETE FROM t WHERE id <= 900 * 100003");
 
       assertThat(sql.state(insert.formatted("1, 1000", "us-east"))).isEqualTo("23505");
       try (var calls = new CallCounter(LockQueue.class, "reserve")) {
@@ -188,7 +189,8 @@ class ManyRowsTest {
         assertThat(count(calls, sql, upsert)).isBetween(1L, 100L);
       }
 
-      assertThat(sql.rows("SELECT sql_home, count(*), min(id) FROM t GROUP BY 1 ORDER BY 1"))
+      assertThat(
+              sql.rows("SELECT sql_home, count(*), min(id) / 100003 FROM t GROUP BY 1 ORDER BY 1"))
           .containsExactly("eu-west 100 901", "us-east 900 1");
     }
   }
