@@ -270,7 +270,7 @@ public final class LockQueue {
     if (place == null) {
       return;
     }
-    List<Place> queue = Objects.requireNonNull(queues.get(key));
+    List<Place> queue = Objects.requireNonNull(queueOf(key));
     endTurn(place, /* isGranted= */ false);
     if (kept == RowLockMode.NONE || place.held == null) {
       queue.remove(place);

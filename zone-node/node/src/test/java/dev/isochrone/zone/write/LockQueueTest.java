@@ -41,6 +41,21 @@ class LockQueueTest {
   }
 
   @Test
+  void acquire_waitingSinceBeforeTheBlock_waitsUntilItsRelease() {
+    locks.release(LARGE);
+    TransactionId child = id(4);
+    locks.restore(child, key(8), RowLockMode.KEY_SHARE);
+    var turn = locks.acquire(OTHER, List.of(key(8)), RowLockMode.KEY_WRITE).orElseThrow();
+    lockEvenRows();
+
+    locks.release(child);
+    assertThat(turn.isGranted()).isNotDone();
+
+    locks.release(LARGE);
+    assertThat(turn.isGranted()).isCompletedWithValue(true);
+  }
+
+  @Test
   void clear_someRowsOfTheBlock_keepsTheOthers() {
     locks.clear(key(8)::equals);
 
