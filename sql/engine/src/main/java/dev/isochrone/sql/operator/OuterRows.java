@@ -47,7 +47,7 @@ final class OuterRows implements Node.Cursor {
   private @Nullable Rounds rounds;
   private long count;
 
-  /** False once it is known whether there are rounds. */
+  /** True until it has decided whether to spill the outer rows. */
   private boolean maySpool = true;
 
   /**

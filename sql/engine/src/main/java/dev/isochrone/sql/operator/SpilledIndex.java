@@ -103,7 +103,7 @@ final class SpilledIndex extends RowIndex {
     onRound();
   }
 
-  /** Has a part in this memory, if it fits, instead of the one before. */
+  /** Loads a part into this memory if it fits, and drops the part that was there. */
   void keep(int part, Memory.Account room) {
     onRound();
     room.clear();

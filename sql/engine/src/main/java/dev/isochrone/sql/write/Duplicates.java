@@ -176,8 +176,8 @@ record Duplicates(SqlTransaction transaction, Table table) {
   }
 
   /**
-   * Those of some claims whose rows are gone, and are not being inserted. The answer lasts while
-   * the claim is locked.
+   * Finds the claims whose rows are gone, and are not being inserted. The answer lasts while the
+   * claim is locked.
    *
    * @param named the row that each claim names
    */

@@ -205,7 +205,7 @@ public final class LockQueue {
     return true;
   }
 
-  /** The places of a row; null if there are none. */
+  /** The places of a row; null if there are none. A block that has the row first gets its place. */
   private synchronized @Nullable List<Place> queueOf(StoredKey key) {
     if (!blocks.isEmpty()) {
       for (Map.Entry<TransactionId, List<Mutation>> block : blocks.entries()) {

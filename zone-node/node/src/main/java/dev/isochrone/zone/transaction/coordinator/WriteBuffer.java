@@ -161,12 +161,14 @@ final class WriteBuffer {
     };
   }
 
-  /** The number of written rows. Below half of the limit, it may count a row repeatedly. */
+  /**
+   * The number of written rows. A block counts each write, so it is unpacked long before the limit.
+   */
   long size() {
     return newest.size() + blockWrites;
   }
 
-  /** The written rows of a range that is not empty, in its order. */
+  /** The written rows of a range that is not empty, in its order. It unpacks the table's block. */
   NavigableSet<StoredKey> within(StoredKeyRange range) {
     unpack(range.tableId());
     NavigableSet<StoredKey> all =
@@ -211,7 +213,9 @@ final class WriteBuffer {
         .toList();
   }
 
-  /** The last write of a row before the open mark with this number. */
+  /**
+   * The last write of a row before the open mark with this number. It unpacks the table's block.
+   */
   @Nullable BufferedWrite find(StoredKey key, long mark) {
     unpack(key.tableId());
     BufferedWrite write = newest.get(key);

@@ -24,47 +24,47 @@ import java.util.function.Predicate;
  * stays together in history and store. Whatever is no block takes the path of single rows. Both
  * ways give the same state, so replicas may judge differently.
  *
- * @param areNew whether the keys of a run have no versions
+ * @param areNew whether some ascending keys have no versions
  */
 record NewRows(Predicate<List<StoredKey>> areNew, RoutingRules rules) {
   /** From so many rows, one seek in their range is cheaper than a get of each. */
   private static final int ROWS_MIN = 64;
 
-  /** Divides a list into runs, whose keys are of one table and ascend. Few items stay together. */
-  static <T> List<List<T>> runs(List<T> all, Function<T, StoredKey> keyOf) {
+  /** Divides a list into parts whose keys are of one table and ascend. A short list is one part. */
+  static <T> List<List<T>> divide(List<T> all, Function<T, StoredKey> keyOf) {
     if (all.size() < ROWS_MIN) {
       return List.of(all);
     }
-    List<List<T>> runs = new ArrayList<>();
+    List<List<T>> parts = new ArrayList<>();
     for (int from = 0, to = 1; from < all.size(); from = to++) {
       while (to < all.size() && follows(keyOf.apply(all.get(to - 1)), keyOf.apply(all.get(to)))) {
         to++;
       }
-      runs.add(all.subList(from, to));
+      parts.add(all.subList(from, to));
     }
-    return runs;
+    return parts;
   }
 
   private static boolean follows(StoredKey last, StoredKey next) {
     return last.tableId() == next.tableId() && last.compareTo(next) < 0;
   }
 
-  /** The rows that a run of puts creates. Empty unless all of them would succeed. */
+  /** The rows that some ascending puts create. Empty unless all of them would succeed. */
   Optional<List<KeyedRow>> ofPuts(
-      List<Mutation> run, RowVersion.CauseOf cause, HlcTimestamp at, RowLocks locks) {
-    if (run.size() < ROWS_MIN
-        || rules.checkRouting(run.get(0)).isPresent()
-        || !run.stream().allMatch(put -> isPutLike(run.get(0), put) && !locks.blocks(put))
-        || !isBlock(Lists.transform(run, Mutation::key))) {
+      List<Mutation> part, RowVersion.CauseOf cause, HlcTimestamp at, RowLocks locks) {
+    if (part.size() < ROWS_MIN
+        || rules.checkRouting(part.get(0)).isPresent()
+        || !part.stream().allMatch(put -> isPutLike(part.get(0), put) && !locks.blocks(put))
+        || !isBlock(Lists.transform(part, Mutation::key))) {
       return Optional.empty();
     }
-    Mutation first = run.get(0);
+    Mutation first = part.get(0);
     Version version = rules.versionAt(first, at);
     BiFunction<StoredKey, Bytes, Bytes> encoder =
         RecordCodec.encoderLike(
             first.key(), RowApplier.newVersion(first, version, cause, Optional.empty(), rules));
-    List<KeyedRow> rows = new ArrayList<>(run.size());
-    for (Mutation put : run) {
+    List<KeyedRow> rows = new ArrayList<>(part.size());
+    for (Mutation put : part) {
       Bytes record = encoder.apply(put.key(), put.document().orElseThrow());
       rows.add(new KeyedRow(put.key(), new StoredRow(version, record)));
     }
@@ -79,16 +79,16 @@ record NewRows(Predicate<List<StoredKey>> areNew, RoutingRules rules) {
         && next.writtenBy().equals(first.writtenBy());
   }
 
-  /** The rows that a run of another region's changes brings. */
-  Optional<List<KeyedRow>> ofChanges(List<Change> run) throws FormatException {
-    if (run.size() < ROWS_MIN
-        || !run.stream()
+  /** The rows that ascending changes of another region bring. */
+  Optional<List<KeyedRow>> ofChanges(List<Change> part) throws FormatException {
+    if (part.size() < ROWS_MIN
+        || !part.stream()
             .allMatch(each -> each.kind() == Change.Kind.ROW || each.kind() == Change.Kind.COPY)
-        || !isBlock(Lists.transform(run, Change::key))) {
+        || !isBlock(Lists.transform(part, Change::key))) {
       return Optional.empty();
     }
-    List<KeyedRow> rows = new ArrayList<>(run.size());
-    for (Change change : run) {
+    List<KeyedRow> rows = new ArrayList<>(part.size());
+    for (Change change : part) {
       Version version = RecordCodec.decode(change.key(), change.record()).version();
       rows.add(new KeyedRow(change.key(), new StoredRow(version, change.record())));
     }

@@ -39,7 +39,7 @@ public final class PartitionRows {
   private static final Stamp BEFORE_ALL = new Stamp(HlcTimestamp.MIN, new Origin(1));
   private static final int PAGE = 16;
 
-  /** Kept rows thus take about as much memory as the objects of their mutations. */
+  /** A prepare keeps at most about as much memory for a row as for its mutation. */
   private static final int KEPT_BYTES_PER_ROW_MAX = 256;
 
   /** Returns {@link #newest} for the mutation at a position of a command. */
@@ -74,7 +74,9 @@ public final class PartitionRows {
     return (key, position) -> newest(key);
   }
 
-  /** Also keeps the rows of so many mutations, for the entry that commits them. */
+  /**
+   * Also keeps what it reads for a prepare with so many mutations. The commit then reads no file.
+   */
   public Lookup keepingLookup(int mutations) {
     KeptRows kept = store.keepRows(mutations * KEPT_BYTES_PER_ROW_MAX);
     return (key, position) -> isDetached(key) ? Optional.empty() : kept.newest(key, position);

@@ -53,11 +53,11 @@ public record RowApplier(
     List<Mutation> mutations = write.mutations();
     NewRows newRows = new NewRows(changes::areNew, rules);
     int end = 0;
-    for (List<Mutation> run : NewRows.runs(mutations, Mutation::key)) {
-      end += run.size();
-      Optional<List<KeyedRow>> block = newRows.ofPuts(run, RowVersion.CauseOf.WRITE, at, locks);
+    for (List<Mutation> part : NewRows.divide(mutations, Mutation::key)) {
+      end += part.size();
+      Optional<List<KeyedRow>> block = newRows.ofPuts(part, RowVersion.CauseOf.WRITE, at, locks);
       block.ifPresent(changes::putLocalBlock);
-      for (int i = end - run.size(); block.isEmpty() && i < end; i++) {
+      for (int i = end - part.size(); block.isEmpty() && i < end; i++) {
         Optional<ApplyResult.Refused> refused =
             addMutation(changes, write, i, rules, at, mutations.get(i).cause());
         if (refused.isPresent()) {
@@ -268,11 +268,11 @@ public record RowApplier(
     NewRows newRows = new NewRows(changes::areNew, rules);
     events.onWrites(mutations, at);
     int end = 0;
-    for (List<Mutation> run : NewRows.runs(mutations, Mutation::key)) {
-      end += run.size();
-      Optional<List<KeyedRow>> block = newRows.ofPuts(run, cause, at, any -> false);
+    for (List<Mutation> part : NewRows.divide(mutations, Mutation::key)) {
+      end += part.size();
+      Optional<List<KeyedRow>> block = newRows.ofPuts(part, cause, at, any -> false);
       block.ifPresent(changes::putLocalBlock);
-      for (int i = end - run.size(); block.isEmpty() && i < end; i++) {
+      for (int i = end - part.size(); block.isEmpty() && i < end; i++) {
         Mutation mutation = mutations.get(i);
         events.onCommit(mutation, at);
         if (!mutation.isCheck() && !rules.forRow(mutation.key()).orElseThrow().isDropped()) {
@@ -418,9 +418,9 @@ public record RowApplier(
             && sender.compareTo(rules.identity().self().origin()) < 0
             && OriginFrontier.of(before, sender).frontier().equals(HlcTimestamp.MIN);
     NewRows newRows = new NewRows(changes::areNew, rules);
-    for (List<Change> run : NewRows.runs(arrived, Change::key)) {
-      Optional<List<KeyedRow>> block = newRows.ofChanges(run);
-      for (Change change : run) {
+    for (List<Change> part : NewRows.divide(arrived, Change::key)) {
+      Optional<List<KeyedRow>> block = newRows.ofChanges(part);
+      for (Change change : part) {
         boolean isCopied =
             (isPartOfCopy && isMultiMaster(change, rules)) ? isFirstCopy : isPartOfCopy;
         noteSkippedVersions(changes, rules, change, block.isPresent(), isCopied, at);

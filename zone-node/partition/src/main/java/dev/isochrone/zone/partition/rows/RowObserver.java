@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps state that follows from the rows of a partition. It sees every change of a row, also those
- * of splits and merges, on the apply thread and in the same order on all replicas. A start or an
- * installed state repeats no changes, so an observer's state must be stored with the rows.
+ * of splits and merges, on the apply thread. Within one command, the order of rows can differ
+ * between replicas. A start or an installed state repeats no changes, so an observer's state must
+ * be stored with the rows.
  */
 public interface RowObserver {
 

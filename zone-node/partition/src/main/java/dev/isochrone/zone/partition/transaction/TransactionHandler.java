@@ -57,7 +57,7 @@ public final class TransactionHandler {
   private final RowApplier rows;
   private final OpenTransactions open;
 
-  /** The rows that prepares have read, by the times of these. A start forgets them. */
+  /** The rows that each prepare has read, by the prepare's time. A restart loses them. */
   private final Map<HlcTimestamp, PartitionRows.Lookup> keptRows = new HashMap<>();
 
   /** Fills {@code open} with the records of the store. */

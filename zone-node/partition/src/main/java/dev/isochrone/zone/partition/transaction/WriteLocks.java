@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exclusive locks of prepares. The sorted writes of a large prepare are one entry, unless they
- * lie among those of another one. Only the apply thread changes them; any thread may read.
+ * The exclusive locks of prepares. The sorted writes of a large prepare are one entry, unless their
+ * * range overlaps another such block. Only the apply thread changes them; any thread may read.
  */
 final class WriteLocks {
   private static final int BLOCK_WRITES_MIN = 64;

@@ -78,7 +78,7 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
       return entry;
     }
 
-    /** Skips the entries below a key that fail a test. Returns whether another one is below it. */
+    /** Moves to the next wanted entry below {@code end}. Returns false if there is none. */
     boolean skipTo(Predicate<KvEntry> isWanted, Bytes end) {
       for (; head != null && key().compareTo(end) < 0; take()) {
         if (isWanted.test(head)) {
