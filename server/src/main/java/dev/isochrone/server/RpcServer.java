@@ -1,21 +1,15 @@
 package dev.isochrone.server;
 
-import dev.isochrone.server.ListenConfig.Limits;
 import io.grpc.BindableService;
-import io.grpc.Server;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,41 +23,18 @@ import org.slf4j.LoggerFactory;
 public final class RpcServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RpcServer.class);
 
-  /** How long to wait for the sockets to close after all calls were cancelled. */
-  private static final long CANCEL_MILLIS = 1_000;
-
-  /**
-   * A connection that has not begun HTTP/2 after this time is closed. A TLS handshake around the
-   * world takes about a second.
-   */
-  private static final long HANDSHAKE_MAX_SECONDS = 10;
-
-  /**
-   * A silent connection is pinged after this time, and closed if the same time passes without an
-   * answer. That ends the calls of a caller whose machine has vanished, and frees their locks.
-   */
-  private static final long PING_SECONDS = 15;
-
   private final ListenConfig config;
-  private final Server server;
-  private final int port;
+  private final NettyPort port;
   private final Health health;
   private final ScheduledExecutorService deadlines;
-  private final Optional<TlsServerSockets> sockets;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private RpcServer(
-      ListenConfig config,
-      Server server,
-      Health health,
-      ScheduledExecutorService deadlines,
-      Optional<TlsServerSockets> sockets) {
+      ListenConfig config, NettyPort port, Health health, ScheduledExecutorService deadlines) {
     this.config = config;
-    this.server = server;
-    this.port = server.getPort();
+    this.port = port;
     this.health = health;
     this.deadlines = deadlines;
-    this.sockets = sockets;
   }
 
   /** The health of the whole server (the empty name) and of each service. */
@@ -95,53 +66,32 @@ public final class RpcServer implements AutoCloseable {
       Optional<CallGuard> guard,
       ConnectionLimit connections)
       throws CannotListenException {
-    InetSocketAddress address = config.socketAddress();
-    Limits limits = config.limits();
-    ScheduledThreadPoolExecutor deadlines = Threads.scheduler("rpc-deadlines");
-    deadlines.setRemoveOnCancelPolicy(
-        true); // Otherwise every finished call would stay queued until its deadline.
-    MessageSizeInterceptor sizeInterceptor = new MessageSizeInterceptor(limits.messageBytesMax());
-    NettyServerBuilder builder = applyLimits(limits, NettyServerBuilder.forAddress(address));
-    guard.ifPresent(builder::intercept);
-    builder
-        .directExecutor()
-        .intercept(new DefaultDeadlineInterceptor(limits.deadlineDefault(), deadlines))
-        .addStreamTracerFactory(sizeInterceptor)
-        .intercept(sizeInterceptor); // The last interceptor runs first.
-    Optional<TlsServerSockets> sockets =
-        config
-            .tls()
-            .map(
-                tls ->
-                    TlsServerSockets.open(
-                        tls, () -> guard.isPresent() && guard.get().isCertificateOptional()));
-    sockets.ifPresentOrElse(
-        opened -> opened.configure(builder, connections),
-        () -> LimitedSockets.configurePlaintext(builder, connections));
-    List<String> names = new ArrayList<>();
-    for (BindableService service : services) {
-      ServerServiceDefinition definition = service.bindService();
-      names.add(definition.getServiceDescriptor().getName());
-      builder.addService(definition);
-    }
-    Health health = new Health(new HealthStatusManager(), List.copyOf(names));
+    List<ServerServiceDefinition> all =
+        new ArrayList<>(services.stream().map(BindableService::bindService).toList());
+    Health health =
+        new Health(
+            new HealthStatusManager(),
+            all.stream().map(service -> service.getServiceDescriptor().getName()).toList());
     health.announce(ServingStatus.NOT_SERVING);
-    builder.addService(health.manager().getHealthService());
-    builder.addService(ProtoReflectionServiceV1.newInstance());
-    try {
-      Server server = builder.build().start();
-      LOG.info("listening on {}:{}", config.host(), server.getPort());
-      return new RpcServer(config, server, health, deadlines, sockets);
-    } catch (IOException e) {
-      deadlines.shutdownNow();
-      sockets.ifPresent(TlsServerSockets::close);
-      throw CannotListenException.cannotBind(config, e);
-    }
+    all.add(health.manager().getHealthService().bindService());
+    all.add(ProtoReflectionServiceV1.newInstance().bindService());
+    ScheduledExecutorService deadlines = Threads.scheduler("rpc-deadlines");
+    List<ServerInterceptor> interceptors = new ArrayList<>(guard.stream().toList());
+    interceptors.add(new DefaultDeadlineInterceptor(config.limits().deadlineDefault(), deadlines));
+    NettyPort port =
+        new NettyPort(
+            config,
+            all,
+            interceptors,
+            () -> guard.isPresent() && guard.get().isCertificateOptional(),
+            connections);
+    LOG.info("listening on {}:{}", config.host(), port.number());
+    return new RpcServer(config, port, health, deadlines);
   }
 
   /** The port of the server; available after close, too. */
   public int port() {
-    return port;
+    return port.number();
   }
 
   /** Sets the health to {@code SERVING}. */
@@ -170,20 +120,8 @@ public final class RpcServer implements AutoCloseable {
       return;
     }
     health.manager().enterTerminalState();
-    server.shutdown();
-    try {
-      if (!server.awaitTermination(config.closeGrace().toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.info("port {}: cancelling calls that still run after {}", port, config.closeGrace());
-        server.shutdownNow();
-        server.awaitTermination(CANCEL_MILLIS, TimeUnit.MILLISECONDS);
-      }
-    } catch (InterruptedException e) {
-      server.shutdownNow();
-      Thread.currentThread().interrupt();
-    } finally {
-      deadlines.shutdownNow();
-      sockets.ifPresent(TlsServerSockets::close);
-    }
+    port.close(config.closeGrace());
+    deadlines.shutdownNow();
   }
 
   /** Cancels all calls immediately, like a crash. A later {@link #close} does nothing. */
@@ -191,26 +129,7 @@ public final class RpcServer implements AutoCloseable {
     if (closed.getAndSet(true)) {
       return;
     }
-    server.shutdownNow();
-    try {
-      server.awaitTermination(CANCEL_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      deadlines.shutdownNow();
-      sockets.ifPresent(TlsServerSockets::close);
-    }
-  }
-
-  private static NettyServerBuilder applyLimits(Limits limits, NettyServerBuilder builder) {
-    return builder
-        .handshakeTimeout(HANDSHAKE_MAX_SECONDS, TimeUnit.SECONDS)
-        .maxInboundMessageSize(limits.messageBytesMax())
-        .maxInboundMetadataSize(limits.metadataBytesMax())
-        .maxConcurrentCallsPerConnection(limits.callsPerConnectionMax())
-        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
-        .permitKeepAliveTime(limits.pingPermitted().toMillis(), TimeUnit.MILLISECONDS)
-        .permitKeepAliveWithoutCalls(true);
+    port.cancelAll();
+    deadlines.shutdownNow();
   }
 }

@@ -8,23 +8,12 @@ import dev.isochrone.wire.tls.Revocations;
 import io.grpc.ClientInterceptor;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
-import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -37,20 +26,11 @@ import java.util.function.UnaryOperator;
  * <p>Thread-safe. Closing ends all calls in progress.
  */
 public final class Channels implements AutoCloseable {
-  /**
-   * How long the event loop stays alive after a close, to notify the calls that the close ended.
-   */
-  private static final long LOOP_QUIET_MILLIS = 20;
-
-  private static final long LOOP_END_MILLIS = 1_000;
-
   private final ChannelConfig config;
   private final Ticker ticker;
-  private final Optional<SslContext> tls;
-  private final Revocations revocations;
+  private final NettyConnector connector;
   private final Supplier<String> token;
   private final Optional<Delegate> delegate;
-  private final EventLoopGroup eventLoop;
   private final ConcurrentHashMap<Address, CachedChannel> cachedChannels =
       new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -58,21 +38,14 @@ public final class Channels implements AutoCloseable {
   private Channels(
       ChannelConfig config,
       Ticker ticker,
-      Optional<SslContext> tls,
-      Revocations revocations,
+      NettyConnector connector,
       Supplier<String> token,
       Optional<Delegate> delegate) {
-    this.delegate = delegate;
-    this.revocations = revocations;
-    this.token = token;
     this.config = config;
     this.ticker = ticker;
-    this.tls = tls;
-    this.eventLoop =
-        new MultiThreadIoEventLoopGroup(
-            /* nThreads= */ 1,
-            new DefaultThreadFactory("isochrone-channels", /* daemon= */ true),
-            Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    this.connector = connector;
+    this.token = token;
+    this.delegate = delegate;
   }
 
   /** A channel and the time of its last forced reconnect. */
@@ -88,8 +61,10 @@ public final class Channels implements AutoCloseable {
     return new Channels(
         config,
         ticker,
-        credentials.map(TlsContexts::forClient),
-        credentials.map(Credentials::revocations).orElse(Revocations.NONE),
+        new NettyConnector(
+            config,
+            credentials.map(TlsContexts::forClient),
+            credentials.map(Credentials::revocations).orElse(Revocations.NONE)),
         () -> "",
         Optional.empty());
   }
@@ -106,7 +81,7 @@ public final class Channels implements AutoCloseable {
    * New channels with the credentials of these, whose calls are made for a caller with this token.
    */
   public Channels delegating(Delegate to, String callerToken) {
-    return new Channels(config, ticker, tls, revocations, () -> callerToken, Optional.of(to));
+    return new Channels(config, ticker, connector.copy(), () -> callerToken, Optional.of(to));
   }
 
   /**
@@ -117,7 +92,8 @@ public final class Channels implements AutoCloseable {
    */
   public static Channels open(
       ChannelConfig config, Ticker ticker, Optional<SslContext> tls, Supplier<String> token) {
-    return new Channels(config, ticker, tls, Revocations.NONE, token, Optional.empty());
+    return new Channels(
+        config, ticker, new NettyConnector(config, tls, Revocations.NONE), token, Optional.empty());
   }
 
   /** The caller's current token; empty text if it has none. */
@@ -155,8 +131,7 @@ public final class Channels implements AutoCloseable {
   public void close() {
     closed.set(true);
     cachedChannels.values().forEach(cached -> cached.channel().shutdownNow());
-    var unused =
-        eventLoop.shutdownGracefully(LOOP_QUIET_MILLIS, LOOP_END_MILLIS, TimeUnit.MILLISECONDS);
+    connector.close();
   }
 
   /**
@@ -164,7 +139,7 @@ public final class Channels implements AutoCloseable {
    * between the channels' events, and must not block.
    */
   public ScheduledExecutorService eventLoop() {
-    return eventLoop.next();
+    return connector.eventLoop();
   }
 
   public Ticker ticker() {
@@ -175,47 +150,11 @@ public final class Channels implements AutoCloseable {
     if (cachedChannels.size() >= config.channelsMax()) {
       throw new IllegalStateException("more than " + config.channelsMax() + " channels");
     }
-    NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address.host(), address.port());
-    tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-    delegate.map(Delegate::naming).ifPresent(builder::intercept);
-    ManagedChannel channel =
-        builder
-            .eventLoopGroup(eventLoop)
-            .channelFactory(this::newSocket)
-            .executor(this::runOnEventLoop)
-            .intercept(BearerToken.interceptor(token))
-            .disableRetry()
-            .disableServiceConfigLookUp()
-            .maxInboundMessageSize(config.messageBytesMax())
-            .maxInboundMetadataSize(config.metadataBytesMax())
-            .keepAliveTime(config.keepAlive().toMillis(), TimeUnit.MILLISECONDS)
-            .keepAliveTimeout(config.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
-            .keepAliveWithoutCalls(true)
-            .build();
+    List<ClientInterceptor> interceptors = new ArrayList<>();
+    delegate.map(Delegate::naming).ifPresent(interceptors::add);
+    interceptors.add(BearerToken.interceptor(token));
+    ManagedChannel channel = connector.connect(address, interceptors);
     return new CachedChannel(channel, new AtomicLong(ticker.nanos()));
-  }
-
-  private Channel newSocket() {
-    Channel socket = Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
-    RevocationGuard.install(socket, revocations);
-    return socket;
-  }
-
-  /**
-   * Runs a callback on the event loop. Most callbacks already are on it; failed name lookups and
-   * closes come from other threads.
-   */
-  private void runOnEventLoop(Runnable callback) {
-    EventLoop loop = eventLoop.next();
-    if (loop.inEventLoop()) {
-      callback.run();
-      return;
-    }
-    try {
-      loop.execute(callback);
-    } catch (RejectedExecutionException e) {
-      callback.run(); // The loop has run its last task, so nothing runs concurrently.
-    }
   }
 
   /** Reconnects a channel in back-off, so that a server that came back is usable at once. */

@@ -116,6 +116,7 @@ public final class SentDirectories {
     return Caffeine.newBuilder()
         .expireAfterAccess(KEPT)
         .maximumWeight(BYTES_MAX)
+        .executor(Runnable::run)
         .<K, V>weigher((key, value) -> bytes.applyAsInt(value))
         .build();
   }

@@ -33,7 +33,8 @@ public final class TrafficMeter {
   private final Sampler<WriterCounts.Write> followed;
 
   /** The keys of the reported tenants, by their tokens. */
-  private final Cache<Bytes, Key> tenants = Caffeine.newBuilder().maximumSize(TENANTS_MAX).build();
+  private final Cache<Bytes, Key> tenants =
+      Caffeine.newBuilder().maximumSize(TENANTS_MAX).executor(Runnable::run).build();
 
   public TrafficMeter(Ticker ticker) {
     this.ticker = ticker;
