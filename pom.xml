@@ -85,6 +85,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
+    <jimfs.version>1.3.2</jimfs.version>
     <caffeine.version>3.3.1</caffeine.version>
     <checker-qual.version>3.55.1</checker-qual.version>
     <commons-compress.version>1.28.0</commons-compress.version>

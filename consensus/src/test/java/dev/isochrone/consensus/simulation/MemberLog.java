@@ -2,7 +2,6 @@ package dev.isochrone.consensus.simulation;
 
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.MemberId;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -92,10 +91,11 @@ final class MemberLog {
 
   /** The size of the entries' content. A real log is slightly larger. */
   long bytes() {
-    return entries.stream()
-        .flatMap(entry -> entry.content().stream())
-        .mapToLong(ByteBuffer::remaining)
-        .sum();
+    long bytes = 0;
+    for (SimulatedLogEntry entry : entries) { // Nodes ask often, and a stream would allocate.
+      bytes += entry.content().isPresent() ? entry.content().get().remaining() : 0;
+    }
+    return bytes;
   }
 
   void append(SimulatedLogEntry entry) {
@@ -116,6 +116,12 @@ final class MemberLog {
     if (positionAt(upTo.index()).equals(Optional.of(upTo))) {
       synced = Math.max(synced, Math.toIntExact(upTo.index() - base.index()));
     }
+  }
+
+  void clear() {
+    entries.clear();
+    synced = 0;
+    base = LogPosition.START;
   }
 
   void crash() {

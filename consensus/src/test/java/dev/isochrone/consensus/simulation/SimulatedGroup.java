@@ -6,6 +6,7 @@ import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
+import dev.isochrone.consensus.Member;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.PeerTermClient;
 import dev.isochrone.consensus.Proposal;
@@ -17,10 +18,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A complete Raft group in memory, for deterministic simulation. Its events run as actions of the
@@ -29,7 +32,7 @@ import java.util.function.LongConsumer;
  */
 public final class SimulatedGroup<P extends Proposal> {
   private final SimulatedMember.Shared shared;
-  private final MemberFactory<P> memberFactory;
+  private final @Nullable MemberFactory<P> memberFactory;
   private final Map<MemberId, MemberLog> logs = new TreeMap<>();
   private final Map<MemberId, RunningMember<P>> runningMembers = new TreeMap<>();
 
@@ -41,10 +44,15 @@ public final class SimulatedGroup<P extends Proposal> {
       List<MemberId> members,
       GroupConfig config,
       SimulatedNetwork network,
-      MemberFactory<P> memberFactory) {
+      @Nullable MemberFactory<P> memberFactory) {
     this.shared =
         new SimulatedMember.Shared(
-            id, new ArrayList<>(new TreeSet<>(members)), config, network, this::changeMembers);
+            id,
+            new ArrayList<>(new TreeSet<>(members)),
+            new TreeMap<>(),
+            config,
+            network,
+            this::changeMembers);
     this.memberFactory = memberFactory;
   }
 
@@ -83,6 +91,22 @@ public final class SimulatedGroup<P extends Proposal> {
       SimulatedNetwork network,
       MemberFactory<P> memberFactory) {
     return new SimulatedGroup<>(id, members, config, network, memberFactory);
+  }
+
+  /** Creates a group of real servers, which {@link #join} it with their own states. */
+  public static SimulatedGroup<Proposal> create(
+      GroupId id, List<Member> founders, GroupConfig config, SimulatedNetwork network) {
+    SimulatedGroup<Proposal> group = new SimulatedGroup<>(id, List.of(), config, network, null);
+    group.foundIfEmpty(founders);
+    return group;
+  }
+
+  /** Sets the first members, unless the group has some. */
+  public void foundIfEmpty(List<Member> founders) {
+    if (shared.ids().isEmpty()) {
+      founders.forEach(member -> shared.addresses().put(member.id(), member));
+      shared.ids().addAll(founders.stream().map(Member::id).sorted().toList());
+    }
   }
 
   /** The present members, ascending. */
@@ -169,20 +193,60 @@ public final class SimulatedGroup<P extends Proposal> {
     if (before != null) {
       before.member().end("restarted");
     }
-    ReplicatedStateMachine<P> state = memberFactory.createState(member);
+    ReplicatedStateMachine<P> state = factory().createState(member);
+    FailureListener onFailure = factory().failureListener(member);
+    Group<P> unused =
+        start(
+            member,
+            state,
+            new GroupContext(peerTermsFor(member), stateTransferTo(member), onFailure));
+  }
+
+  private MemberFactory<P> factory() {
+    return Objects.requireNonNull(memberFactory, "the members of this group join by themselves");
+  }
+
+  /** Starts a member. As in Ratis, a log that ends before the state's checkpoint begins anew. */
+  public Group<P> join(MemberId member, ReplicatedStateMachine<P> state, GroupContext context) {
+    if (log(member).last().index() < state.checkpointedUpTo().index()) {
+      log(member).startAfter(state.checkpointedUpTo());
+    }
+    return start(member, state, context);
+  }
+
+  private Group<P> start(MemberId member, ReplicatedStateMachine<P> state, GroupContext context) {
     SimulatedMember<P> next =
         new SimulatedMember<>(
             shared,
             member,
             state,
-            new GroupContext(
-                peerTermsFor(member),
-                stateTransferTo(member),
-                memberFactory.failureListener(member)),
+            context,
             log(member),
             (to, message) -> send(member, to, message));
     runningMembers.put(member, new RunningMember<>(next, state));
     next.start();
+    return next;
+  }
+
+  /** Like {@link #crash}, but the member's process is gone, so nothing that waits is told. */
+  public void halt(MemberId member) {
+    Optional.ofNullable(runningMembers.get(member)).ifPresent(running -> running.member().halt());
+    log(member).crash();
+  }
+
+  /** Deletes the log of a stopped member. Its vote stays. */
+  public void deleteEntries(MemberId member) {
+    log(member).clear();
+  }
+
+  /** Purges a running member's log, if it has more entries than this. */
+  public void purgeBeyond(MemberId member, long keptEntriesMax) {
+    LogPosition upTo = runningMember(member).state().checkpointedUpTo();
+    if (!runningMember(member).member().hasEnded()
+        && log(member).last().index() - log(member).base().index() > keptEntriesMax
+        && upTo.index() <= runningMember(member).member().status().appliedIndex()) {
+      purge(member);
+    }
   }
 
   /** Purges the member's log up to the last checkpoint of its state. */
@@ -217,7 +281,7 @@ public final class SimulatedGroup<P extends Proposal> {
           || shared.network().isCut(from, member)) {
         throw new IOException(from + " is not reachable");
       }
-      return memberFactory.fetch(member, from, runningMember(from).state());
+      return factory().fetch(member, from, runningMember(from).state());
     };
   }
 

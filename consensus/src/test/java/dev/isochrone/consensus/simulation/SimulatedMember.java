@@ -47,16 +47,18 @@ final class SimulatedMember<P extends Proposal>
    * What all members of the group share.
    *
    * @param ids the present members, ascending; only the group changes the list
+   * @param addresses of the members that have one
    */
   record Shared(
       GroupId id,
       List<MemberId> ids,
+      Map<MemberId, Member> addresses,
       GroupConfig config,
       SimulatedNetwork network,
       MemberChange change) {
     List<Member> members() {
       return ids.stream()
-          .map(member -> new Member(member, "simulated", ids.indexOf(member) + 1))
+          .map(id -> addresses.getOrDefault(id, new Member(id, "simulated", ids.indexOf(id) + 1)))
           .toList();
     }
   }
@@ -121,7 +123,17 @@ final class SimulatedMember<P extends Proposal>
   }
 
   void onMembersChanged() {
-    raft.onMembersChanged();
+    var unused = onOwnThread(raft::onMembersChanged);
+  }
+
+  private CompletableFuture<Void> onOwnThread(Runnable action) {
+    return shared.network().scheduler().runOn(self, action);
+  }
+
+  /** Ends this run together with its process, so nothing that waits is told. */
+  void halt() {
+    ended = true;
+    raft.stop();
   }
 
   /** Whether this run has ended, by a crash, a close or a failure. */
@@ -218,7 +230,7 @@ final class SimulatedMember<P extends Proposal>
     shared
         .network()
         .scheduler()
-        .after(0, () -> context.failureListener().onStopped(shared.id(), cause));
+        .after(self, 0, () -> context.failureListener().onStopped(shared.id(), cause));
   }
 
   /**
@@ -245,6 +257,10 @@ final class SimulatedMember<P extends Proposal>
 
   @Override
   public void close() {
+    onOwnThread(this::closeNow).join();
+  }
+
+  private void closeNow() {
     if (!ended) {
       long led = servingTerm;
       end("closed");
@@ -402,13 +418,16 @@ final class SimulatedMember<P extends Proposal>
 
   @Override
   public CompletableFuture<Optional<String>> changeMembers(List<Member> target) {
-    return CompletableFuture.completedFuture(
-        shared.change().apply(this, target.stream().map(Member::id).sorted().toList()));
+    target.forEach(member -> shared.addresses().put(member.id(), member));
+    List<MemberId> next = target.stream().map(Member::id).sorted().toList();
+    CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
+    var unused = onOwnThread(() -> failure.complete(shared.change().apply(this, next)));
+    return failure;
   }
 
   @Override
   public void resign() {
-    raft.stepDown();
+    var unused = onOwnThread(raft::stepDown);
   }
 
   @Override

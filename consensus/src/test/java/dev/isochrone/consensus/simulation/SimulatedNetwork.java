@@ -80,9 +80,9 @@ public final class SimulatedNetwork {
     if (lost) {
       return;
     }
-    scheduler.after(to, delay(), arrival);
+    scheduler.send(from, to, delay(), arrival);
     if (chance(faultProfile.duplicatePercent())) {
-      scheduler.after(to, delay(), arrival);
+      scheduler.send(from, to, delay(), arrival);
     }
   }
 

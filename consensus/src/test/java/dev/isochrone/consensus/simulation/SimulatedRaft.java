@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,13 +222,14 @@ final class SimulatedRaft {
     long wait =
         network.randomMillis(
             config.electionTimeoutMin().toMillis(), config.electionTimeoutMax().toMillis());
-    later(
-        wait,
+    BooleanSupplier isOutdated = () -> stopped || timerId != electionTimerId || isLeader();
+    Runnable onTimeout =
         () -> {
-          if (timerId == electionTimerId && !isLeader()) {
+          if (!isOutdated.getAsBoolean()) {
             startElection();
           }
-        });
+        };
+    network.scheduler().afterUnless(self, wait, isOutdated, onTimeout);
   }
 
   private void startElection() {

@@ -303,17 +303,20 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
         .forEach(
             (id, commit) -> {
               if (commit.isDecided()) {
-                mark(next, id, part -> part.withSeal(Optional.empty()));
-                int fence = next.homes.versions().current();
-                next.commits =
-                    next.commits.with(
-                        id,
-                        new OpenCommit(
-                            commit.step() + 1, fence, /* isSealed= */ false, commit.decision()));
+                unseal(next, id, commit);
               } else {
                 rollBack(next, id);
               }
             });
+  }
+
+  private static void unseal(GlobalDraft next, String id, OpenCommit decided) {
+    mark(next, id, part -> part.withSeal(Optional.empty()));
+    int fence = next.homes.versions().current();
+    next.commits =
+        next.commits.with(
+            id,
+            new OpenCommit(decided.step() + 1, fence, /* isSealed= */ false, decided.decision()));
   }
 
   /** Drops a patch whose rows have no heir, so that its commit can end. Refuses other tables. */

@@ -146,13 +146,16 @@ public final class UsedTable implements TableRows {
     }
     if ((guard != Guard.NONE || transaction.isValidated()) && spec.attributes().isTransactional()) {
       use.isValidated = true;
-      // Written tables go first, which leaves room for the parents of their rows.
-      long rowsMax = use.isHeld ? ROWS_BEFORE_CLOSING_MAX : TransactionLimits.ROWS_MAX;
       if (transaction.mayCloseTables()
-          && transaction.stored().size().rows() + ranges.size() > rowsMax) {
+          && transaction.stored().size().rows() + ranges.size() > rowsMax(use.isHeld)) {
         liftLimits();
       }
     }
+  }
+
+  /** Written tables close first, which leaves room for the parents of their rows. */
+  private static int rowsMax(boolean isHeld) {
+    return isHeld ? ROWS_BEFORE_CLOSING_MAX : TransactionLimits.ROWS_MAX;
   }
 
   @Override

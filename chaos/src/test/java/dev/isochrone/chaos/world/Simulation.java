@@ -1,0 +1,200 @@
+package dev.isochrone.chaos.world;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.chaos.world.application.Bank;
+import dev.isochrone.chaos.world.application.Counter;
+import dev.isochrone.chaos.world.application.Diary;
+import dev.isochrone.chaos.world.application.Erasures;
+import dev.isochrone.chaos.world.application.Lists;
+import dev.isochrone.chaos.world.application.Payments;
+import dev.isochrone.chaos.world.application.Promises;
+import dev.isochrone.chaos.world.application.Secrets;
+import dev.isochrone.chaos.world.application.Session;
+import dev.isochrone.chaos.world.application.Shop;
+import dev.isochrone.chaos.world.application.Workload;
+import dev.isochrone.chaos.world.cluster.Commands;
+import dev.isochrone.chaos.world.cluster.Draws;
+import dev.isochrone.chaos.world.cluster.Failovers;
+import dev.isochrone.chaos.world.cluster.Outage;
+import dev.isochrone.chaos.world.cluster.Patience;
+import dev.isochrone.chaos.world.cluster.Servers;
+import dev.isochrone.chaos.world.cluster.Shape;
+import dev.isochrone.chaos.world.cluster.ShortFaults;
+import dev.isochrone.chaos.world.cluster.Story;
+import dev.isochrone.chaos.world.kernel.Scheduler;
+import dev.isochrone.chaos.world.machine.Machine;
+import dev.isochrone.chaos.world.machine.Network;
+import dev.isochrone.chaos.world.machine.Program;
+import dev.isochrone.model.Region;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * One seed. It starts a cluster and the application, plays short faults, and in most seeds the loss
+ * of a region. Then it repairs what the manual says, and checks the result.
+ */
+final class Simulation {
+  private static final Duration THINKING_MAX = Duration.ofMillis(500);
+  private static final int SESSIONS_PER_REGION = 2;
+
+  private final Scheduler scheduler = Scheduler.current();
+  private final Story story;
+  private final Network network;
+  private final Shape shape;
+  private final Servers servers;
+  private final Commands commands;
+  private final Failovers failovers = new Failovers();
+  private final Promises promises = new Promises(region -> session("probe", region));
+  private final List<Workload> workloads;
+  private final List<Thread> sessions = new ArrayList<>();
+  private List<Region> regions = Shape.REGIONS;
+  private boolean isOver;
+
+  private Simulation(Network network, Shape shape, Story story) {
+    this.story = story;
+    this.network = network;
+    this.shape = shape;
+    this.servers = new Servers(network, shape);
+    this.commands = new Commands(servers, story);
+    List<Workload> all =
+        List.of(
+            new Shop(),
+            new Bank(),
+            new Lists(failovers),
+            new Payments(failovers, commands),
+            new Counter(),
+            new Diary(failovers, commands),
+            new Erasures(),
+            new Secrets(servers, commands, region -> session("admin", region)));
+    // Few workloads, so that their sessions meet often. The shop has the most features.
+    this.workloads =
+        Stream.generate(() -> Draws.oneIn(4) ? all.get(0) : Draws.oneOf(all))
+            .limit(1 + Draws.below(3))
+            .distinct()
+            .toList();
+  }
+
+  /** Plays the scheduler's seed, and returns the first failure. */
+  static Optional<Throwable> run(Scheduler scheduler, Story story) {
+    Shape shape = Shape.draw(scheduler.random());
+    Network network = new Network(scheduler, shape.distance());
+    Machine desk = network.add("operator", Shape.REGIONS.get(0).name());
+    Program unused =
+        desk.run(
+            () -> {
+              new Simulation(network, shape, story).play();
+              scheduler.end();
+            });
+    return scheduler.run();
+  }
+
+  private void play() throws InterruptedException, SQLException {
+    story.step(shape.toString());
+    install();
+    startApplication();
+    playShortFaults(Draws.below(5));
+    if (!Draws.oneIn(4)) {
+      playOutage();
+    }
+    playShortFaults(1 + Draws.below(3));
+    isOver = true;
+    for (Thread session : sessions) {
+      session.join();
+    }
+    check();
+  }
+
+  private void install() throws SQLException {
+    servers.found();
+    commands.insist(regions.get(0), "status");
+    if (shape.hasAutomaticFailover()) {
+      commands.insist(regions.get(0), "region leases --failover automatic");
+    }
+    try (Session admin = session("admin", Draws.oneOf(regions))) {
+      promises.create(admin);
+      for (Workload workload : workloads) {
+        workload.create(admin);
+      }
+    }
+  }
+
+  private void startApplication() {
+    story.step("play " + workloads.stream().map(each -> each.getClass().getSimpleName()).toList());
+    for (Region region : regions) {
+      Program application = network.add(region + "-app", region.name()).run(() -> {});
+      for (int i = 0; i < SESSIONS_PER_REGION; i++) {
+        Session session = session("s" + sessions.size(), region);
+        sessions.add(application.start("session", () -> work(session)));
+      }
+    }
+  }
+
+  private void work(Session session) {
+    try (session) {
+      while (!isOver) {
+        var unused =
+            session.attempt(
+                Draws.oneIn(12)
+                    ? () -> promises.changePrice(session)
+                    : () -> Draws.oneOf(workloads).play(session));
+        Draws.pause(THINKING_MAX);
+      }
+    }
+  }
+
+  private void playShortFaults(int count) {
+    ShortFaults faults = new ShortFaults(servers, commands, story);
+    for (int i = 0; i < count; i++) {
+      Draws.pause(Duration.ofSeconds(5));
+      faults.play(regions);
+    }
+  }
+
+  private void playOutage() {
+    awaitHealth();
+    Draws.pause(Duration.ofSeconds(5));
+    Outage outage = new Outage(servers, commands, story, failovers);
+    outage.begin();
+    if (!shape.hasAutomaticFailover() && Draws.oneIn(2)) {
+      promises.checkWithout(outage.healthy());
+      if (Draws.oneIn(2)) {
+        outage.recover();
+        return;
+      }
+    }
+    outage.failOver(shape.hasAutomaticFailover());
+    promises.checkAll(outage.healthy());
+    if (Draws.oneIn(4)) {
+      outage.forget();
+      regions = outage.healthy();
+    } else {
+      outage.failBack();
+    }
+  }
+
+  private void awaitHealth() {
+    commands.insist(Draws.oneOf(regions), "status");
+  }
+
+  private void check() {
+    story.step("check");
+    promises.checkAll(regions);
+    try (Session admin = session("admin", Draws.oneOf(regions))) {
+      workloads.forEach(
+          workload -> admin.insist("the check", Patience.USUAL, () -> workload.check(admin)));
+    }
+    Commands.Result verified =
+        commands.insist(Draws.oneOf(regions), "verify", result -> result.exit() != 3);
+    assertThat(verified.exit()).as(verified.output()).isZero();
+    awaitHealth();
+  }
+
+  private Session session(String name, Region region) {
+    return new Session(name, region, servers, story);
+  }
+}

@@ -1,0 +1,82 @@
+package dev.isochrone.chaos.world.application;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Joiner;
+import com.google.common.primitives.Bytes;
+import dev.isochrone.chaos.world.cluster.Commands;
+import dev.isochrone.chaos.world.cluster.Draws;
+import dev.isochrone.chaos.world.cluster.Patience;
+import dev.isochrone.chaos.world.cluster.Servers;
+import dev.isochrone.chaos.world.cluster.Shape;
+import dev.isochrone.chaos.world.machine.Machine;
+import dev.isochrone.model.Region;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Function;
+
+/** A table with a residency. No message to a server outside of its domain may have a row's text. */
+public final class Secrets implements Workload {
+  private static final String SECRET = "a resident text";
+
+  private final Region outside = Draws.oneOf(Shape.REGIONS);
+  private final List<Region> domain =
+      Shape.REGIONS.stream().filter(region -> !region.equals(outside)).toList();
+  private final Servers servers;
+  private final Commands commands;
+  private final Function<Region, Session> sessions;
+
+  public Secrets(Servers servers, Commands commands, Function<Region, Session> sessions) {
+    this.servers = servers;
+    this.commands = commands;
+    this.sessions = sessions;
+  }
+
+  @Override
+  public void create(Session unusedSession) throws SQLException {
+    byte[] secret = SECRET.getBytes(StandardCharsets.UTF_8);
+    for (Machine server : servers.of(outside)) {
+      server.setWiretap(
+          message ->
+              assertThat(Bytes.indexOf(message, secret))
+                  .as("a secret in a message to %s", server)
+                  .isNegative());
+    }
+    commands.insist(outside, "residency create inside --regions " + Joiner.on(',').join(domain));
+    try (Session inside = sessions.apply(domain.get(0))) {
+      inside.insist(
+          "a table with a residency",
+          Patience.USUAL,
+          () ->
+              inside.run(
+                  """
+              CREATE TABLE secrets (id serial PRIMARY KEY, words text) WITH (locality = 'by-row', residency = 'inside');
+              CREATE INDEX ON secrets (words)"""));
+    }
+  }
+
+  @Override
+  public void play(Session session) throws SQLException {
+    if (session.region().equals(outside)) {
+      assertThatThrownBy(() -> session.run("SELECT words FROM secrets"))
+          .isInstanceOf(SQLException.class);
+    } else {
+      session.run(
+          Draws.oneOf(
+              List.of(
+                  "INSERT INTO secrets (words) VALUES ('" + SECRET + "')",
+                  "UPDATE secrets SET sql_home = '%s' WHERE id %% 3 = 0"
+                      .formatted(Draws.oneOf(domain)),
+                  "SELECT count(*) FROM secrets WHERE words = '" + SECRET + "'",
+                  "DELETE FROM secrets WHERE id % 5 = 0",
+                  "REINDEX TABLE secrets")));
+    }
+  }
+
+  @Override
+  public void check(Session session) {
+    commands.insist(session.region(), "residency check secrets");
+  }
+}

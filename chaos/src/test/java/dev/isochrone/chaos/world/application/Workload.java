@@ -1,0 +1,15 @@
+package dev.isochrone.chaos.world.application;
+
+import java.sql.SQLException;
+
+/** A part of the application: its tables, its requests, and what must hold for them. */
+public interface Workload {
+  /** Creates the tables in a healthy cluster. */
+  void create(Session session) throws SQLException;
+
+  /** Sends one random request, and checks its answer. Sessions call this concurrently. */
+  void play(Session session) throws SQLException;
+
+  /** Checks the tables, after all sessions have ended and the cluster is healthy. */
+  void check(Session session) throws SQLException;
+}

@@ -1,0 +1,113 @@
+package dev.isochrone.chaos.world.cluster;
+
+import dev.isochrone.chaos.world.machine.Machine;
+import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The loss of a region, and the steps that docs/operating/failover.md gives for it. */
+public final class Outage {
+  private final Failovers failovers;
+  private final Servers servers;
+  private final Commands commands;
+  private final Story story;
+  private final Region victim = Draws.oneOf(Shape.REGIONS);
+  private final List<Region> healthy =
+      Shape.REGIONS.stream().filter(region -> !region.equals(victim)).toList();
+  private final Region office = Draws.oneOf(healthy);
+  private final List<Runnable> cuts = new ArrayList<>();
+
+  public Outage(Servers servers, Commands commands, Story story, Failovers failovers) {
+    this.failovers = failovers;
+    this.servers = servers;
+    this.commands = commands;
+    this.story = story;
+  }
+
+  public List<Region> healthy() {
+    return healthy;
+  }
+
+  /** The region dies or is cut off, often after some of its routes have failed. */
+  public void begin() {
+    failovers.onTrouble();
+    if (Draws.oneIn(2)) {
+      Region other = Draws.oneOf(healthy);
+      story.step("cut the route from " + victim + " to " + other);
+      cuts.add(servers.network().cut(servers.of(victim), servers.of(other)));
+      Draws.pause(Duration.ofSeconds(3));
+    }
+    switch (Draws.below(3)) {
+      case 0 -> stop("kill ", Machine::kill);
+      case 1 -> stop("cut the power of ", Machine::cutPower);
+      default -> {
+        story.step("isolate " + victim);
+        cuts.add(servers.network().cut(servers.of(victim), servers.all(healthy)));
+        cuts.add(servers.network().cut(servers.all(healthy), servers.of(victim)));
+      }
+    }
+  }
+
+  private void stop(String how, Consumer<Machine> end) {
+    story.step(how + "all servers of " + victim);
+    servers.of(victim).forEach(end);
+  }
+
+  /** Fails the region over, or waits until the controllers have done so. */
+  public void failOver(boolean isAutomatic) {
+    if (isAutomatic) {
+      Patience.await("the automatic failover of " + victim, this::isFailoverOpen);
+      story.step(victim + " is failed over automatically");
+    } else {
+      stop("cut the power of ", Machine::cutPower);
+      perform("region failover " + victim + " --isolated");
+    }
+    failovers.onFailedOver();
+  }
+
+  /** The region returns without a failover. */
+  public void recover() {
+    end();
+    failovers.onRecovered();
+  }
+
+  private void end() {
+    story.step(victim + " returns");
+    cuts.forEach(Runnable::run);
+    servers.of(victim).forEach(servers::start);
+  }
+
+  /** The region returns after its failover, and gets its rows back. */
+  public void failBack() {
+    end();
+    Patience.await("the end of the failover of " + victim, () -> !isFailoverOpen());
+    perform("region failback " + victim);
+    failovers.onReturned();
+  }
+
+  /** The region never returns. */
+  public void forget() {
+    stop("cut the power of ", Machine::cutPower);
+    perform("region forget " + victim + " --lost --yes");
+    failovers.onForgotten();
+  }
+
+  private void perform(String command) {
+    story.step(command);
+    commands.insist(office, command);
+  }
+
+  private boolean isFailoverOpen() {
+    String endpoint = servers.nodes(office).get(0).host() + ":" + Servers.CLIENT_PORT;
+    try (IsochroneClient client = IsochroneClient.connect(ClientConfig.forEndpoints(endpoint))) {
+      return !client.directory().overrides().versions().failovers().isEmpty();
+    } catch (RefusedException e) {
+      throw new AssertionError("a healthy region does not answer", e);
+    }
+  }
+}

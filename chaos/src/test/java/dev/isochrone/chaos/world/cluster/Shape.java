@@ -1,0 +1,57 @@
+package dev.isochrone.chaos.world.cluster;
+
+import dev.isochrone.consensus.GroupConfig;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.request.TransactionLimits;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+/**
+ * What a seed draws before its cluster starts.
+ *
+ * @param nodes by region, each in its own zone
+ * @param distance the time of a packet between two regions
+ * @param flushInterval of the stores
+ * @param keptEntriesMax a replica that misses more entries of its log fetches a whole state
+ * @param transactionRowsMax a transaction with more rows and index entries is large
+ */
+public record Shape(
+    SortedMap<Region, Integer> nodes,
+    int partitions,
+    Duration distance,
+    boolean hasAutomaticFailover,
+    Duration flushInterval,
+    long keptEntriesMax,
+    int transactionRowsMax) {
+  public static final List<Region> REGIONS =
+      List.of(new Region("ap-south"), new Region("eu-west"), new Region("us-east"));
+
+  public static Shape draw(RandomGenerator random) {
+    SortedMap<Region, Integer> nodes = new TreeMap<>();
+    REGIONS.forEach(region -> nodes.put(region, random.nextInt(4) == 0 ? 3 : 1));
+    return new Shape(
+        nodes,
+        random.nextInt(1, 4),
+        Duration.ofMillis(random.nextInt(2, 60)),
+        random.nextBoolean(),
+        Duration.ofSeconds(random.nextBoolean() ? 2 : 30),
+        random.nextBoolean() ? 50 : GroupConfig.DEFAULT.keptEntriesMax(),
+        random.nextInt(3) == 0
+            ? random.nextInt(10, 40)
+            : TransactionLimits.ROWS_BEFORE_CLOSING_MAX);
+  }
+
+  @Override
+  public String toString() {
+    return "nodes %s, %s partitions, %s ms apart, %s failover, large from %s rows"
+        .formatted(
+            nodes,
+            partitions,
+            distance.toMillis(),
+            hasAutomaticFailover ? "automatic" : "manual",
+            transactionRowsMax);
+  }
+}
