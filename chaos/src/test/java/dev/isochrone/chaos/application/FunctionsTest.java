@@ -57,6 +57,27 @@ class FunctionsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "TABLE altered",
+        "BEGIN; UPDATE altered SET n = 2 RETURNING *; COMMIT",
+        "SELECT sum_of_altered()"
+      })
+  void statement_thatWaitsForAMigration_getsTheNewColumns(String statement) throws Exception {
+    eu.run(
+        """
+        DROP TABLE IF EXISTS altered; CREATE TABLE altered (id int PRIMARY KEY, n int); INSERT INTO altered VALUES (1, 1);
+        CREATE OR REPLACE FUNCTION sum_of_altered() RETURNS bigint LANGUAGE sql AS 'SELECT sum(n) FROM altered'""");
+    eu.run("BEGIN; ALTER TABLE altered ALTER n TYPE bigint, ADD note text");
+    try (Sql other = cluster.connectSql(Cluster.EU)) {
+      CompletableFuture<String> state = cluster.startBlocked(other, statement);
+      eu.run("COMMIT");
+
+      assertThat(state.join()).isEqualTo("00000");
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"SELECT bump()", "CALL bumping()"})
   void conflict_inAFunction_isRepeatedWithoutHandlersOrDoubleEffects(String call) throws Exception {
     eu.run(

@@ -152,6 +152,7 @@ public final class ForwardedRun {
                         statement.text(),
                         Optional.of(statements.parse(statement.text())),
                         Lists.transform(oids, statements::type)));
+    prepared.fixColumns();
     statements.lockTables(prepared);
     transactions.onQuery(prepared.command().isWrite(), /* isOneRead= */ false);
     Bytes answer = transactions.attempt(() -> run(prepared.command()), context.memory()::release);

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A parsed statement with its plan. Its types never change; its plan follows the schema. */
+/**
+ * A parsed statement with its plan, which follows the schema. The types of its parameters never
+ * change, nor do its columns once a client knows them.
+ */
 public final class Prepared {
   /**
    * What planning a statement yields.
@@ -50,6 +53,7 @@ public final class Prepared {
 
   private Plan plan;
   private Basis basis;
+  private boolean hasFixedColumns;
 
   Prepared(String text, Optional<Parsed> parsed, Plan plan, Basis basis) {
     this.text = text;
@@ -148,9 +152,14 @@ public final class Prepared {
     return basis.schema().equals(schema);
   }
 
+  /** From now on, a plan with other columns is an error. */
+  void fixColumns() {
+    hasFixedColumns = true;
+  }
+
   /** The next plan is that of a statement with its literals, and not with parameters for them. */
   void replace(Optional<Parsed> statement, Plan next, Basis now) {
-    if (!shape(next).equals(shape(plan))) {
+    if (hasFixedColumns && !shape(next).equals(shape(plan))) {
       // Drivers prepare the statement again if they see this state and routine.
       throw SqlState.FEATURE_NOT_SUPPORTED
           .error("cached plan must not change result type")

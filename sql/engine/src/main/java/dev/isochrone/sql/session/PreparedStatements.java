@@ -199,6 +199,7 @@ final class PreparedStatements {
   }
 
   void add(String name, Prepared prepared) {
+    prepared.fixColumns();
     if (byName.containsKey(name)) {
       throw SqlState.DUPLICATE_PREPARED_STATEMENT.error(
           "prepared statement \"%s\" already exists", name);

@@ -184,7 +184,23 @@ public final class Session implements AutoCloseable {
     // A named statement is planned once anyway, so it keeps its literals.
     Optional<Literals> literals =
         name.isEmpty() && parameterOids.isEmpty() ? plans.literalsOf(text) : Optional.empty();
-    statements.add(name, prepare(literals.orElseGet(() -> Literals.none(text)), parameterOids));
+    Prepared prepared = prepare(literals.orElseGet(() -> Literals.none(text)), parameterOids);
+    awaitMigrations(prepared);
+    statements.add(name, prepared);
+  }
+
+  /**
+   * Waits for migrations of a new statement's tables, as PostgreSQL does. Otherwise the client
+   * would learn columns that the tables no longer have when the statement runs.
+   */
+  private void awaitMigrations(Prepared prepared) {
+    if (prepared.columns().isPresent()
+        && !prepared.locks().isEmpty()
+        && prepared.parsed().asOf().isEmpty()
+        && transactions.readsPresentAnyway(prepared.command().isWrite())) {
+      report("active", Optional.of(context.statementStart()), prepared.parsed().shape());
+      statements.lockTables(prepared);
+    }
   }
 
   private Prepared prepare(Literals literals, List<Integer> parameterOids) {
@@ -258,6 +274,8 @@ public final class Session implements AutoCloseable {
       throw SqlState.UNDEFINED_PARAMETER.error(
           "there is no parameter $%s", prepared.parameterTypes().size());
     }
+    awaitMigrations(prepared);
+    prepared.fixColumns();
     Formats formats =
         prepared.parsed().statement() instanceof Control.Fetch fetch
             ? portals.get(fetch.cursor()).formats()

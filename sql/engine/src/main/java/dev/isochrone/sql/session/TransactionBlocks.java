@@ -250,6 +250,12 @@ final class TransactionBlocks {
     return asOf.isEmpty() && StoreTransaction.isStrong(level(isWrite));
   }
 
+  /** The same before it is known whether the statement is alone in its transaction. */
+  boolean readsPresentAnyway(boolean isWrite) {
+    return asOf.isEmpty()
+        && (settings.get(Setting.CONSISTENCY).equals("strong") || (isWrite && !isReadOnly()));
+  }
+
   /** A transaction that may write reads strongly. */
   private ReadLevel level(boolean isWrite) {
     boolean mayWrite = isAlone ? isWrite : !isReadOnly();
