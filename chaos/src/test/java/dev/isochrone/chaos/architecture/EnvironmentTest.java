@@ -11,6 +11,7 @@ import java.lang.reflect.Executable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,18 @@ class EnvironmentTest {
               "org.apache.ratis..*",
               "jetbrains.exodus..*"));
 
+  /** Members of that kind whose results don't differ between two runs of a seed. */
+  private static final Set<String> HARMLESS =
+      Set.of(
+          "java.lang.management.ManagementFactory.getThreadMXBean",
+          "java.lang.management.ManagementFactory.getOperatingSystemMXBean",
+          "java.lang.ProcessHandle.current",
+          "java.lang.ProcessHandle.info",
+          // The heap of a simulation never gets so full that the collector clears one.
+          "java.lang.ref.SoftReference.<init>",
+          // Without Netty's loops, it finds none.
+          "io.grpc.netty.shaded.io.netty.util.internal.ThreadExecutorMap.currentExecutor");
+
   /** Classes that the simulator leaves out. Add one only with its reason. */
   private static final Pattern NOT_SIMULATED =
       Pattern.compile(
@@ -61,7 +74,11 @@ class EnvironmentTest {
   void servers_reachTheOutside_onlyThroughTheEnvironment() {
     assertThat(
             accesses()
-                .filter(access -> OUTSIDE.matcher(member(access)).matches() && !isReplaced(access))
+                .filter(
+                    access ->
+                        OUTSIDE.matcher(member(access)).matches()
+                            && !isReplaced(access)
+                            && !HARMLESS.contains(member(access)))
                 .map(JavaAccess::getDescription))
         .isEmpty();
   }

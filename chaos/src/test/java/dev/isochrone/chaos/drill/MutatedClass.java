@@ -167,6 +167,25 @@ public enum MutatedClass {
   OWN_PREPARES_SAFE(
       "SafeTime", "filter(own -> home.former().containsKey(own))", "filter(any -> false)"),
 
+  /** Writes that an heir has completed are listed as lost. */
+  COMPLETED_WRITES_LISTED(
+      "CompletedWrites",
+      "return record.state() == State.RECORDED",
+      "return record.state() == null"),
+  /** A commit does not wait until the standbys of other regions have what it has read there. */
+  FOREIGN_READS_UNAWAITED(
+      "coordinator/Commit", "reads.sources().awaitSafe(routes, regions, deadline)", "Step.OK"),
+  /** Functions look for the children of a moving row only in its new home. */
+  STRAYS_UNSEARCHED(
+      "Strays", "(awaited.isEmpty() && Collections.disjoint(homes, some))", "awaited.isEmpty()"),
+  /** New tables lack the homes of regions that have left. */
+  FORMER_HOMES_OMITTED(
+      "HomeNames", "store.formerHomes(planned).forEach(regions::putIfAbsent);", ""),
+  /** A commit in doubt waits for its region. */
+  DOUBTS_UNRULED("CommitPlan", "deputy.isPresent() && isOn.test(FormatFeature.RULINGS)", "false"),
+  /** Listeners in a third region don't follow a failover. */
+  LISTENERS_STAY("StoreFeature", "parts.feeds()::readHereOrAtHeir", "parts.feeds()::read"),
+
   /** A feed takes the bound of its fastest partition, and so skips changes of the others. */
   FEEDS_PASS_PARTITIONS(
       "FeedPart",

@@ -40,6 +40,7 @@ import java.util.stream.Stream;
  */
 final class Simulation {
   private static final Duration THINKING_MAX = Duration.ofMillis(500);
+  private static final Duration LENGTH_MAX = Duration.ofMinutes(10);
   private static final int SESSIONS_PER_REGION = 2;
 
   private final Scheduler scheduler = Scheduler.current();
@@ -84,13 +85,25 @@ final class Simulation {
     Shape shape = Shape.draw(scheduler.random());
     Network network = new Network(scheduler, shape.distance());
     Machine desk = network.add("operator", Shape.REGIONS.get(0).name());
-    Program unused =
-        desk.run(
-            () -> {
-              new Simulation(network, shape, story).play();
-              scheduler.end();
-            });
-    return scheduler.run();
+    Thread main =
+        desk.run(() -> {})
+            .start(
+                "operator",
+                () -> {
+                  new Simulation(network, shape, story).play();
+                  scheduler.end();
+                });
+    var unusedTimer = scheduler.after(LENGTH_MAX.toNanos(), () -> scheduler.fail(stuck(main)));
+    try (network) {
+      return scheduler.run();
+    }
+  }
+
+  private static AssertionError stuck(Thread operator) {
+    AssertionError error =
+        new AssertionError("the operator still waits after " + LENGTH_MAX.toMinutes() + " minutes");
+    error.setStackTrace(operator.getStackTrace());
+    return error;
   }
 
   private void play() throws InterruptedException, SQLException {
@@ -161,7 +174,8 @@ final class Simulation {
     Outage outage = new Outage(servers, commands, story, failovers);
     outage.begin();
     if (!shape.hasAutomaticFailover() && Draws.oneIn(2)) {
-      promises.checkWithout(outage.healthy());
+      promises.checkWithout(
+          outage.healthy(), workloads.stream().noneMatch(Secrets.class::isInstance));
       if (Draws.oneIn(2)) {
         outage.recover();
         return;

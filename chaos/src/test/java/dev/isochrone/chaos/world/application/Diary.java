@@ -75,12 +75,11 @@ public final class Diary implements Workload {
 
   private static Moment readMoment(Session session) throws SQLException {
     Instant time = Instant.ofEpochMilli(Program.current().millis());
-    return new Moment(Scheduler.current().nanos(), time, notesAt(session, time));
+    return new Moment(Scheduler.current().nanos(), time, session.run(notesAt(time)));
   }
 
-  private static List<String> notesAt(Session session, Instant time) throws SQLException {
-    return session.run(
-        "SELECT id, author FROM notes AS OF SYSTEM TIME '%s' ORDER BY id".formatted(time));
+  private static String notesAt(Instant time) {
+    return "SELECT id, author FROM notes AS OF SYSTEM TIME '%s' ORDER BY id".formatted(time);
   }
 
   /** The command can be refused during a fault. The notes then stay deleted. */
@@ -114,17 +113,21 @@ public final class Diary implements Workload {
             .filter(moment -> !failovers.concerns(moment.nanos(), moment.nanos()))
             .toList();
     for (Moment moment : lasting) {
-      assertThat(notesAt(session, moment.time()))
-          .as("the notes of %s", moment.time())
-          .isEqualTo(moment.notes());
+      session
+          .runAsOf(notesAt(moment.time()))
+          .ifPresent(
+              notes ->
+                  assertThat(notes).as("the notes of %s", moment.time()).isEqualTo(moment.notes()));
     }
     if (!lasting.isEmpty()) {
       Moment moment = Draws.oneOf(lasting);
       backUp(session.region());
       session.run("DROP TABLE IF EXISTS restored");
+      String map =
+          failovers.forgotten().map(lost -> " --map " + lost + "=" + session.region()).orElse("");
       commands.insist(
           session.region(),
-          "restore --at " + moment.time() + " --table notes --as restored --from" + BACKUP);
+          "restore --at " + moment.time() + " --table notes --as restored --from" + BACKUP + map);
       assertThat(session.run("SELECT id, author FROM restored ORDER BY id"))
           .as("the restore of %s", moment.time())
           .isEqualTo(moment.notes());

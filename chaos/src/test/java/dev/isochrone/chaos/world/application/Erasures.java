@@ -14,6 +14,7 @@ import java.util.List;
  * People with letters in all regions. Once a person is erased, no read of any moment finds either.
  */
 public final class Erasures implements Workload {
+
   /** Those who are not erased yet, nor being erased. */
   private final List<Person> people = new ArrayList<>();
 
@@ -62,14 +63,15 @@ public final class Erasures implements Workload {
 
   private static void checkErased(Session session, Person person) throws SQLException {
     for (String when : List.of("", "AS OF SYSTEM TIME '" + person.moment() + "'")) {
-      assertThat(session.run("SELECT id FROM people %s WHERE id = %s".formatted(when, person.id())))
-          .as("erased people %s", when)
-          .isEmpty();
-      assertThat(
-              session.run(
-                  "SELECT id FROM letters %s WHERE person = %s".formatted(when, person.id())))
-          .as("erased letters %s", when)
-          .isEmpty();
+      for (String query :
+          List.of(
+              "SELECT id FROM people %s WHERE id = %s",
+              "SELECT id FROM letters %s WHERE person = %s")) {
+        String sql = query.formatted(when, person.id());
+        assertThat(session.runAsOf(sql).orElse(List.of()))
+            .as("after an erasure: %s", sql)
+            .isEmpty();
+      }
     }
   }
 

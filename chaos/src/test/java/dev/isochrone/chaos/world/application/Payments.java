@@ -102,7 +102,7 @@ public final class Payments implements Workload {
     }
     assertThat(present).as("the payments").doesNotHaveDuplicates();
     assertThat(present).filteredOn(refused::contains).as("payments that were refused").isEmpty();
-    if (!failovers.hasForgotten()) {
+    if (failovers.forgotten().isEmpty()) {
       assertThat(Sets.difference(acknowledged, Set.copyOf(present)))
           .as("payments that have vanished")
           .isEmpty();

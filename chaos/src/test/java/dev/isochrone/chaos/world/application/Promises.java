@@ -43,12 +43,18 @@ public final class Promises {
     session.run("UPDATE prices SET price = price + 1");
   }
 
-  /** Before a failover. */
-  public void checkWithout(List<Region> healthy) {
+  /**
+   * Before a failover.
+   *
+   * @param hasStandbys whether each table has a standby among the healthy regions
+   */
+  public void checkWithout(List<Region> healthy, boolean hasStandbys) {
     for (Region region : healthy) {
       try (Session session = sessions.apply(region)) {
         require(session, "a local write", update(List.of(region)));
-        require(session, "a commit in two regions", update(healthy));
+        if (hasStandbys) {
+          require(session, "a commit in two regions", update(healthy));
+        }
         require(session, "a read of a global table", "SELECT sum(price) FROM prices");
         requireNotification(session);
       }
@@ -57,7 +63,7 @@ public final class Promises {
 
   /** After a failover, or in a healthy cluster. */
   public void checkAll(List<Region> healthy) {
-    checkWithout(healthy);
+    checkWithout(healthy, /* hasStandbys= */ true);
     try (Session session = sessions.apply(Draws.oneOf(healthy))) {
       require(session, "a commit in all homes", update(Shape.REGIONS));
       require(session, "an advisory lock", "SELECT pg_advisory_xact_lock(1)");

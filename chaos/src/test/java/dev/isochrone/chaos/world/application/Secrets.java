@@ -11,13 +11,23 @@ import dev.isochrone.chaos.world.cluster.Patience;
 import dev.isochrone.chaos.world.cluster.Servers;
 import dev.isochrone.chaos.world.cluster.Shape;
 import dev.isochrone.chaos.world.machine.Machine;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.ResidencyCheck;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.wire.cluster.ResidencyCount;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Function;
 
-/** A table with a residency. No message to a server outside of its domain may have a row's text. */
+/**
+ * A table with a residency. No server outside of its domain may receive a row's text, or store a
+ * record.
+ */
 public final class Secrets implements Workload {
   private static final String SECRET = "a resident text";
 
@@ -77,6 +87,17 @@ public final class Secrets implements Workload {
 
   @Override
   public void check(Session session) {
-    commands.insist(session.region(), "residency check secrets");
+    try (IsochroneClient client = servers.connect(session.region())) {
+      TableSpec table = client.directory().table(client.table("secrets").name()).orElseThrow();
+      for (RegionEntry region : client.directory().regions().values()) {
+        for (NodeEntry node : region.nodes().values()) {
+          assertThat(new ResidencyCheck(client).count(node, table))
+              .as("the records of %s", node.id())
+              .noneMatch(ResidencyCount::isOutside);
+        }
+      }
+    } catch (RefusedException e) {
+      throw new AssertionError(e);
+    }
   }
 }

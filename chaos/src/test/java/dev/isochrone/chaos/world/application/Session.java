@@ -101,6 +101,18 @@ public final class Session implements AutoCloseable {
     }
   }
 
+  /** Reads the past. Empty if a failover or a restart has taken that part of the history. */
+  Optional<List<String>> runAsOf(String query) throws SQLException {
+    try {
+      return Optional.of(run(query));
+    } catch (SQLException e) {
+      if (String.valueOf(e.getMessage()).contains("HISTORY_GONE")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
   /** Runs a query with one row and one number. */
   long number(String query) throws SQLException {
     List<String> rows = run(query);

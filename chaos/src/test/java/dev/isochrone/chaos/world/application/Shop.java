@@ -75,7 +75,7 @@ public final class Shop implements Workload {
 
   private void send(Session session) throws SQLException {
     long customer = recent(customers);
-    switch (Draws.below(16)) {
+    switch (Draws.below(17)) {
       case 0, 1 ->
           note(
               customers,
@@ -95,6 +95,7 @@ public final class Shop implements Workload {
       case 11 -> session.run("UPDATE orders SET views = views + 1");
       case 12 -> session.run(Draws.oneOf(MIGRATIONS));
       case 13 -> checkTotals(session);
+      case 14 -> session.run("SELECT * FROM orders WHERE id = " + recent(orders));
       default -> checkOrdersOf(session, customer);
     }
   }
@@ -138,7 +139,7 @@ public final class Shop implements Workload {
         () ->
             assertThat(
                     session.run(
-                        "UPDATE orders SET customer = %s WHERE id = %s RETURNING total - total_of(id)"
+                        "WITH moved AS (UPDATE orders SET customer = %s WHERE id = %s RETURNING id, total) SELECT total - total_of(id) FROM moved"
                             .formatted(customer, order)))
                 .as("what the lines of a moving order lack")
                 .isSubsetOf("0"));

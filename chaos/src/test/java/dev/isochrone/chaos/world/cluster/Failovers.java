@@ -2,7 +2,9 @@ package dev.isochrone.chaos.world.cluster;
 
 import com.google.common.collect.Range;
 import dev.isochrone.chaos.world.kernel.Scheduler;
+import dev.isochrone.model.Region;
 import java.time.Duration;
+import java.util.Optional;
 
 /** What the failover of a seed allows the cluster to lose. */
 public final class Failovers {
@@ -14,7 +16,7 @@ public final class Failovers {
   private final Scheduler scheduler = Scheduler.current();
   private Range<Long> troubled = NEVER;
   private boolean hasReturned;
-  private boolean hasForgotten;
+  private Optional<Region> forgotten = Optional.empty();
 
   /** Notes that a region's trouble begins, which may end with a failover. */
   void onTrouble() {
@@ -34,8 +36,8 @@ public final class Failovers {
     hasReturned = true;
   }
 
-  void onForgotten() {
-    hasForgotten = true;
+  void onForgotten(Region region) {
+    forgotten = Optional.of(region);
   }
 
   /** Whether a request overlaps the time from the loss of a region to its failover. */
@@ -48,8 +50,8 @@ public final class Failovers {
     return hasReturned;
   }
 
-  /** Whether a region is lost for good, with its last transactions. */
-  public boolean hasForgotten() {
-    return hasForgotten;
+  /** The region that is lost for good, with its last transactions. */
+  public Optional<Region> forgotten() {
+    return forgotten;
   }
 }

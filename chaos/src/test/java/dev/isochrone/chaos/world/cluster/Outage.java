@@ -1,7 +1,6 @@
 package dev.isochrone.chaos.world.cluster;
 
 import dev.isochrone.chaos.world.machine.Machine;
-import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.RefusedException;
@@ -65,8 +64,8 @@ public final class Outage {
       story.step(victim + " is failed over automatically");
     } else {
       stop("cut the power of ", Machine::cutPower);
-      perform("region failover " + victim + " --isolated");
     }
+    perform("region failover " + victim + " --isolated"); // It ends when the heirs serve.
     failovers.onFailedOver();
   }
 
@@ -94,7 +93,7 @@ public final class Outage {
   public void forget() {
     stop("cut the power of ", Machine::cutPower);
     perform("region forget " + victim + " --lost --yes");
-    failovers.onForgotten();
+    failovers.onForgotten(victim);
   }
 
   private void perform(String command) {
@@ -103,8 +102,8 @@ public final class Outage {
   }
 
   private boolean isFailoverOpen() {
-    String endpoint = servers.nodes(office).get(0).host() + ":" + Servers.CLIENT_PORT;
-    try (IsochroneClient client = IsochroneClient.connect(ClientConfig.forEndpoints(endpoint))) {
+
+    try (IsochroneClient client = servers.connect(office)) {
       return !client.directory().overrides().versions().failovers().isEmpty();
     } catch (RefusedException e) {
       throw new AssertionError("a healthy region does not answer", e);

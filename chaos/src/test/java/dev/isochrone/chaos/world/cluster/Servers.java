@@ -8,6 +8,8 @@ import dev.isochrone.chaos.world.kernel.Scheduler;
 import dev.isochrone.chaos.world.machine.Machine;
 import dev.isochrone.chaos.world.machine.Network;
 import dev.isochrone.chaos.world.machine.Program;
+import dev.isochrone.client.ClientConfig;
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
@@ -116,6 +118,12 @@ public final class Servers {
 
   List<Machine> all(List<Region> regions) {
     return regions.stream().flatMap(region -> of(region).stream()).toList();
+  }
+
+  /** Connects a Java client to the first node of a region. */
+  public IsochroneClient connect(Region region) throws RefusedException {
+    return IsochroneClient.connect(
+        ClientConfig.forEndpoints(nodes(region).get(0).host() + ":" + CLIENT_PORT));
   }
 
   /** Starts all servers, and creates the cluster as {@code isochrone init} does. */

@@ -97,14 +97,13 @@ public final class Environment {
 
   private Environment() {}
 
-  /** Whether all lists apply to a class. The JDK's default factory of threads counts, too. */
+  /** Whether all lists apply to a class. */
   static boolean isProduct(String name) {
-    return name.equals("java/util/concurrent/Executors$DefaultThreadFactory")
-        || (name.startsWith("dev/isochrone/")
-            && !name.startsWith(KERNEL)
-            && !name.startsWith(MACHINE)
-            && !name.startsWith("dev/isochrone/chaos/world/jvm/")
-            && !CLASSES.containsKey(name));
+    return name.startsWith("dev/isochrone/")
+        && !name.startsWith(KERNEL)
+        && !name.startsWith(MACHINE)
+        && !name.startsWith("dev/isochrone/chaos/world/jvm/")
+        && !CLASSES.containsKey(name);
   }
 
   /** Whether only {@link #EVERYWHERE} applies to a class. */

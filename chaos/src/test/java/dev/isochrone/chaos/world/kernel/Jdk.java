@@ -58,6 +58,14 @@ public final class Jdk {
     ((SimulatedThread) thread).awaitEnd(Long.MAX_VALUE);
   }
 
+  public static void join(Thread thread, long millis) throws InterruptedException {
+    ((SimulatedThread) thread).awaitEnd(nanosOrForever(millis));
+  }
+
+  private static long nanosOrForever(long millis) {
+    return millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
+  }
+
   public static void join(Thread thread, long millis, int nanos) throws InterruptedException {
     ((SimulatedThread) thread).awaitEnd(TimeUnit.MILLISECONDS.toNanos(millis) + nanos);
   }
@@ -116,6 +124,12 @@ public final class Jdk {
   /** {@code Object.wait}. */
   public static void monitorWait(Object monitor) throws InterruptedException {
     Scheduler.current().monitors().await(monitor, SimulatedThread.current(), Long.MAX_VALUE);
+  }
+
+  public static void monitorWait(Object monitor, long millis) throws InterruptedException {
+    Scheduler.current()
+        .monitors()
+        .await(monitor, SimulatedThread.current(), nanosOrForever(millis));
   }
 
   /** {@code TimeUnit.timedWait}. */

@@ -1,5 +1,7 @@
 package dev.isochrone.chaos.world.machine;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
 import dev.isochrone.chaos.world.kernel.Scheduler;
@@ -28,8 +30,10 @@ public final class Disk {
 
   private static final Configuration UNIX =
       Configuration.unix().toBuilder()
+          .setWorkingDirectory("/")
           .setAttributeViews("basic", "posix")
           .setBlockSize(4_096)
+          .setMaxCacheSize(0)
           .build();
 
   private final FileSystem files = Jimfs.newFileSystem(UNIX);
@@ -101,8 +105,7 @@ public final class Disk {
     Disk next = new Disk();
     next.usedFraction = usedFraction;
     Map<Object, Path> copies = new HashMap<>();
-    try (files;
-        Stream<Path> all = Files.walk(path("/"))) {
+    try (Stream<Path> all = Files.walk(path("/"))) {
       for (Path from : all.toList()) {
         Path to = next.path(from.toString());
         if (Files.isDirectory(from)) {
@@ -118,7 +121,17 @@ public final class Disk {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    close();
     return next;
+  }
+
+  /** Also deletes the files, because the product's static cache of open files keeps their paths. */
+  void close() {
+    try (files) {
+      MoreFiles.deleteDirectoryContents(path("/"), RecursiveDeleteOption.ALLOW_INSECURE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static Object key(Path file) throws IOException {

@@ -1,6 +1,5 @@
 package dev.isochrone.chaos.world.machine;
 
-
 import dev.isochrone.chaos.world.kernel.Scheduler;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;

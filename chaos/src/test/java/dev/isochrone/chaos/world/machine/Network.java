@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The machines of a simulation, and the faults between them. */
-public final class Network {
+public final class Network implements AutoCloseable {
   private final Scheduler scheduler;
   private final Map<String, Machine> machines = new LinkedHashMap<>();
   private final Multiset<Route> cuts = HashMultiset.create();
@@ -71,5 +71,11 @@ public final class Network {
 
   RaftGroups raftGroups() {
     return raftGroups;
+  }
+
+  /** Frees the disks. */
+  @Override
+  public void close() {
+    machines.values().forEach(machine -> machine.disk().close());
   }
 }
