@@ -8,20 +8,26 @@ import dev.isochrone.chaos.world.jvm.RareState;
 import dev.isochrone.chaos.world.kernel.Scheduler;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The main class of a simulation's JVM: {@code Seeds 1-20,35 [--log] [--trace] [--until-failure]}.
- * It prints a line for each seed, and the story of each that fails.
+ * The main class of a simulation's JVM: {@code Seeds 1-20,35 [OPTION...]}. It prints a line for
+ * each seed, and the story of each that fails.
  *
- * <p>{@code --log} prints all statements, commands and logs. {@code --trace} prints each turn and
- * each message; compare two such outputs if a seed does not repeat.
+ * <pre>
+ *   --log            prints all statements, commands and logs
+ *   --trace          prints each turn and each message, to compare two runs of a seed
+ *   --playing=SHOP   skips the seeds that don't draw this {@link Play}
+ *   --until-failure  ends after the first seed that fails
+ * </pre>
  */
 public final class Seeds {
   /** The exit code if a seed has failed. The JVM itself ends with 1 after an exception. */
   static final int FAILED = 3;
 
+  private static final String PLAYING = "--playing=";
   private static final int MESSAGE_CHARS_MAX = 2_000;
   private static final int FRAMES_MAX = 6;
 
@@ -32,12 +38,15 @@ public final class Seeds {
     boolean hasFailed = false;
     for (long seed : parse(args[0]).toArray()) {
       Scheduler scheduler = new Scheduler(seed);
-      if (options.contains("--trace")) {
+      Set<Play> plays = Play.draw(scheduler.random());
+      if (options.stream().anyMatch(option -> isWithout(plays, option))) {
+        continue;
+      } else if (options.contains("--trace")) {
         scheduler.onRecord(System.out::println);
       }
       Story story =
           new Story(scheduler, Optional.of(System.out).filter(any -> options.contains("--log")));
-      Optional<Throwable> failure = Simulation.run(scheduler, story);
+      Optional<Throwable> failure = Simulation.run(scheduler, plays, story);
       System.out.println(
           "seed %s %s after %s s and %s turns, trace %s, reached %s"
               .formatted(
@@ -54,6 +63,11 @@ public final class Seeds {
       }
     }
     System.exit(hasFailed ? FAILED : 0);
+  }
+
+  private static boolean isWithout(Set<Play> plays, String option) {
+    return option.startsWith(PLAYING)
+        && !plays.contains(Play.valueOf(option.substring(PLAYING.length())));
   }
 
   /** Reads seeds such as {@code 1-20,35}. */

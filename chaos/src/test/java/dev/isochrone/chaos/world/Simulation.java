@@ -32,21 +32,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
  * One seed. It starts a cluster and the application, plays short faults, and in most seeds the loss
  * of a region. Then it repairs what the manual says, and checks the result.
  */
 final class Simulation {
-  private static final Duration THINKING_MAX = Duration.ofMillis(500);
+  private static final Duration THINKING_MAX = Duration.ofMillis(1_500);
   private static final Duration LENGTH_MAX = Duration.ofMinutes(10);
-  private static final int SESSIONS_PER_REGION = 2;
+
+  /** So many that some go on while others wait for a region. */
+  private static final int SESSIONS_PER_REGION = 5;
 
   private final Scheduler scheduler = Scheduler.current();
   private final Story story;
   private final Network network;
   private final Shape shape;
+  private final Set<Play> plays;
   private final Servers servers;
   private final Commands commands;
   private final Failovers failovers = new Failovers();
@@ -56,32 +59,31 @@ final class Simulation {
   private List<Region> regions = Shape.REGIONS;
   private boolean isOver;
 
-  private Simulation(Network network, Shape shape, Story story) {
+  private Simulation(Network network, Shape shape, Set<Play> plays, Story story) {
     this.story = story;
     this.network = network;
     this.shape = shape;
+    this.plays = plays;
     this.servers = new Servers(network, shape);
     this.commands = new Commands(servers, story);
-    List<Workload> all =
-        List.of(
-            new Shop(),
-            new Bank(),
-            new Lists(failovers),
-            new Payments(failovers, commands),
-            new Counter(),
-            new Diary(failovers, commands),
-            new Erasures(),
-            new Secrets(servers, commands, region -> session("admin", region)));
-    // Few workloads, so that their sessions meet often. The shop has the most features.
-    this.workloads =
-        Stream.generate(() -> Draws.oneIn(4) ? all.get(0) : Draws.oneOf(all))
-            .limit(1 + Draws.below(3))
-            .distinct()
-            .toList();
+    this.workloads = plays.stream().map(this::workloadOf).toList();
+  }
+
+  private Workload workloadOf(Play play) {
+    return switch (play) {
+      case SHOP -> new Shop();
+      case BANK -> new Bank();
+      case LISTS -> new Lists(failovers);
+      case PAYMENTS -> new Payments(failovers, commands);
+      case COUNTER -> new Counter();
+      case DIARY -> new Diary(failovers, commands);
+      case ERASURES -> new Erasures();
+      case SECRETS -> new Secrets(servers, commands, region -> session("admin", region));
+    };
   }
 
   /** Plays the scheduler's seed, and returns the first failure. */
-  static Optional<Throwable> run(Scheduler scheduler, Story story) {
+  static Optional<Throwable> run(Scheduler scheduler, Set<Play> plays, Story story) {
     Shape shape = Shape.draw(scheduler.random());
     Network network = new Network(scheduler, shape.distance());
     Machine desk = network.add("operator", Shape.REGIONS.get(0).name());
@@ -90,7 +92,7 @@ final class Simulation {
             .start(
                 "operator",
                 () -> {
-                  new Simulation(network, shape, story).play();
+                  new Simulation(network, shape, plays, story).play();
                   scheduler.end();
                 });
     var unusedTimer = scheduler.after(LENGTH_MAX.toNanos(), () -> scheduler.fail(stuck(main)));
@@ -107,7 +109,7 @@ final class Simulation {
   }
 
   private void play() throws InterruptedException, SQLException {
-    story.step(shape.toString());
+    story.step(shape + ", playing " + plays);
     install();
     startApplication();
     playShortFaults(Draws.below(5));
@@ -137,7 +139,7 @@ final class Simulation {
   }
 
   private void startApplication() {
-    story.step("play " + workloads.stream().map(each -> each.getClass().getSimpleName()).toList());
+
     for (Region region : regions) {
       Program application = network.add(region + "-app", region.name()).run(() -> {});
       for (int i = 0; i < SESSIONS_PER_REGION; i++) {
@@ -174,8 +176,7 @@ final class Simulation {
     Outage outage = new Outage(servers, commands, story, failovers);
     outage.begin();
     if (!shape.hasAutomaticFailover() && Draws.oneIn(2)) {
-      promises.checkWithout(
-          outage.healthy(), workloads.stream().noneMatch(Secrets.class::isInstance));
+      promises.checkWithout(outage.healthy(), !plays.contains(Play.SECRETS));
       if (Draws.oneIn(2)) {
         outage.recover();
         return;

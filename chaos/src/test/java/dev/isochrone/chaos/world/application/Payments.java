@@ -28,8 +28,9 @@ public final class Payments implements Workload {
   private static final Pattern REFERENCE = Pattern.compile("payment-\\d+");
 
   private static final String PAY =
-      "INSERT INTO payments (reference, sql_home) VALUES ('%1$s', '%2$s');"
-          + " UPDATE tills SET last_payment = '%1$s' WHERE region = '%2$s'";
+      "INSERT INTO payments (reference, sql_home) VALUES ('%1$s', '%2$s')";
+  private static final String PAY_AT_TILL =
+      PAY + "; UPDATE tills SET last_payment = '%1$s' WHERE region = '%2$s'";
 
   private final Set<String> acknowledged = new TreeSet<>();
   private final Set<String> refused = new TreeSet<>();
@@ -56,24 +57,25 @@ public final class Payments implements Workload {
 
   @Override
   public void play(Session session) throws SQLException {
-    switch (Draws.below(6)) {
-      case 0 ->
+    switch (Draws.below(7)) {
+      case 0, 6 ->
           session.run(
               "INSERT INTO shipments (payment) SELECT max(id) FROM payments WHERE sql_home = '%s' HAVING count(*) > 0"
                   .formatted(Draws.oneOf(Shape.REGIONS)));
       case 1 -> checkShipments(session);
-      case 2 -> pay(session, List.of(session.region(), Draws.oneOf(Shape.REGIONS)));
-      default -> pay(session, List.of(session.region()));
+      case 2 -> pay(session, PAY_AT_TILL, List.of(session.region(), Draws.oneOf(Shape.REGIONS)));
+      case 3 -> pay(session, PAY_AT_TILL, List.of(session.region()));
+      default -> pay(session, PAY, List.of(session.region()));
     }
   }
 
-  private void pay(Session session, List<Region> homes) throws SQLException {
+  private void pay(Session session, String statements, List<Region> homes) throws SQLException {
     Map<String, Region> rows = new TreeMap<>();
     homes.forEach(home -> rows.put("payment-" + ++count, home));
     try {
       session.run(
           rows.entrySet().stream()
-              .map(row -> PAY.formatted(row.getKey(), row.getValue()))
+              .map(row -> statements.formatted(row.getKey(), row.getValue()))
               .collect(Collectors.joining("; ")));
       acknowledged.addAll(rows.keySet());
     } catch (SQLException e) {

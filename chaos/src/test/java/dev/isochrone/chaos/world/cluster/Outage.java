@@ -35,11 +35,11 @@ public final class Outage {
   /** The region dies or is cut off, often after some of its routes have failed. */
   public void begin() {
     failovers.onTrouble();
-    if (Draws.oneIn(2)) {
+    if (!Draws.oneIn(3)) {
       Region other = Draws.oneOf(healthy);
       story.step("cut the route from " + victim + " to " + other);
       cuts.add(servers.network().cut(servers.of(victim), servers.of(other)));
-      Draws.pause(Duration.ofSeconds(3));
+      Draws.pause(Duration.ofSeconds(6));
     }
     switch (Draws.below(3)) {
       case 0 -> stop("kill ", Machine::kill);
