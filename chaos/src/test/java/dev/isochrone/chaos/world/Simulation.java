@@ -12,6 +12,7 @@ import dev.isochrone.chaos.world.application.Promises;
 import dev.isochrone.chaos.world.application.Secrets;
 import dev.isochrone.chaos.world.application.Session;
 import dev.isochrone.chaos.world.application.Shop;
+import dev.isochrone.chaos.world.application.Traffic;
 import dev.isochrone.chaos.world.application.Workload;
 import dev.isochrone.chaos.world.cluster.Commands;
 import dev.isochrone.chaos.world.cluster.Draws;
@@ -25,11 +26,9 @@ import dev.isochrone.chaos.world.cluster.Story;
 import dev.isochrone.chaos.world.kernel.Scheduler;
 import dev.isochrone.chaos.world.machine.Machine;
 import dev.isochrone.chaos.world.machine.Network;
-import dev.isochrone.chaos.world.machine.Program;
 import dev.isochrone.model.Region;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,11 +38,8 @@ import java.util.Set;
  * of a region. Then it repairs what the manual says, and checks the result.
  */
 final class Simulation {
-  private static final Duration THINKING_MAX = Duration.ofMillis(1_500);
-  private static final Duration LENGTH_MAX = Duration.ofMinutes(10);
 
-  /** So many that some go on while others wait for a region. */
-  private static final int SESSIONS_PER_REGION = 5;
+  private static final Duration LENGTH_MAX = Duration.ofMinutes(10);
 
   private final Scheduler scheduler = Scheduler.current();
   private final Story story;
@@ -55,9 +51,8 @@ final class Simulation {
   private final Failovers failovers = new Failovers();
   private final Promises promises = new Promises(region -> session("probe", region));
   private final List<Workload> workloads;
-  private final List<Thread> sessions = new ArrayList<>();
+
   private List<Region> regions = Shape.REGIONS;
-  private boolean isOver;
 
   private Simulation(Network network, Shape shape, Set<Play> plays, Story story) {
     this.story = story;
@@ -108,19 +103,17 @@ final class Simulation {
     return error;
   }
 
-  private void play() throws InterruptedException, SQLException {
+  private void play() throws SQLException {
     story.step(shape + ", playing " + plays);
     install();
-    startApplication();
+    List<Traffic> traffic = regions.stream().map(this::startTraffic).toList();
     playShortFaults(Draws.below(5));
     if (!Draws.oneIn(4)) {
       playOutage();
     }
     playShortFaults(1 + Draws.below(3));
-    isOver = true;
-    for (Thread session : sessions) {
-      session.join();
-    }
+    traffic.forEach(Traffic::stop);
+    traffic.forEach(Traffic::awaitEnd);
     check();
   }
 
@@ -138,28 +131,17 @@ final class Simulation {
     }
   }
 
-  private void startApplication() {
-
-    for (Region region : regions) {
-      Program application = network.add(region + "-app", region.name()).run(() -> {});
-      for (int i = 0; i < SESSIONS_PER_REGION; i++) {
-        Session session = session("s" + sessions.size(), region);
-        sessions.add(application.start("session", () -> work(session)));
-      }
-    }
-  }
-
-  private void work(Session session) {
-    try (session) {
-      while (!isOver) {
-        var unused =
-            session.attempt(
-                Draws.oneIn(12)
-                    ? () -> promises.changePrice(session)
-                    : () -> Draws.oneOf(workloads).play(session));
-        Draws.pause(THINKING_MAX);
-      }
-    }
+  private Traffic startTraffic(Region region) {
+    return new Traffic(
+        network.add(region + "-app", region.name()),
+        number -> session("s" + number, region),
+        session -> {
+          if (Draws.oneIn(12)) {
+            promises.changePrice(session);
+          } else {
+            Draws.oneOf(workloads).play(session);
+          }
+        });
   }
 
   private void playShortFaults(int count) {

@@ -38,8 +38,12 @@ sealed interface RaftMessage {
    */
   record AppendReply(long term, boolean matches, long index) implements RaftMessage {}
 
-  /** The follower needs entries that were purged, so it must fetch a state first. */
-  record StateRequired(long term) implements RaftMessage {}
+  /**
+   * The follower needs entries that were purged, so it must fetch a state first.
+   *
+   * @param purgedUpTo the index after which the leader's log begins
+   */
+  record StateRequired(long term, long purgedUpTo) implements RaftMessage {}
 
   /** Tells the member to start an election immediately, for a leadership transfer. */
   record TimeoutNow(long term) implements RaftMessage {}

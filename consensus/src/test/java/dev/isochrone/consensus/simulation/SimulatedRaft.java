@@ -156,7 +156,7 @@ final class SimulatedRaft {
     long next = followerProgress.next(to);
     Optional<LogPosition> previous = log.positionAt(next - 1);
     if (previous.isEmpty()) {
-      sender.accept(to, new RaftMessage.StateRequired(log.term()));
+      sender.accept(to, new RaftMessage.StateRequired(log.term(), log.base().index()));
       return;
     }
     List<SimulatedLogEntry> entries =
@@ -414,7 +414,11 @@ final class SimulatedRaft {
   }
 
   private void onStateRequired(MemberId from, RaftMessage.StateRequired behind) {
-    if (accept(from, behind)) {
+    if (!accept(from, behind)) {
+      return;
+    } else if (applicableUpTo() >= behind.purgedUpTo()) {
+      reportCommitted(); // The message has waited while this member installed a state.
+    } else {
       callback.onStateRequired(from);
     }
   }

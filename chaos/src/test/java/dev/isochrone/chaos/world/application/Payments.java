@@ -10,6 +10,7 @@ import dev.isochrone.chaos.world.cluster.Failovers;
 import dev.isochrone.chaos.world.cluster.Shape;
 import dev.isochrone.model.Region;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,12 +29,13 @@ public final class Payments implements Workload {
   private static final Pattern REFERENCE = Pattern.compile("payment-\\d+");
 
   private static final String PAY =
-      "INSERT INTO payments (reference, sql_home) VALUES ('%1$s', '%2$s')";
+      "INSERT INTO payments (reference, sql_home) VALUES ('%1$s', '%2$s') RETURNING id";
   private static final String PAY_AT_TILL =
       PAY + "; UPDATE tills SET last_payment = '%1$s' WHERE region = '%2$s'";
 
   private final Set<String> acknowledged = new TreeSet<>();
   private final Set<String> refused = new TreeSet<>();
+  private final Map<Region, Long> latest = new TreeMap<>();
   private final Failovers failovers;
   private final Commands commands;
   private int count;
@@ -60,8 +62,8 @@ public final class Payments implements Workload {
     switch (Draws.below(7)) {
       case 0, 6 ->
           session.run(
-              "INSERT INTO shipments (payment) SELECT max(id) FROM payments WHERE sql_home = '%s' HAVING count(*) > 0"
-                  .formatted(Draws.oneOf(Shape.REGIONS)));
+              "INSERT INTO shipments (payment) SELECT id FROM payments WHERE id = "
+                  + latest.getOrDefault(Draws.oneOf(Shape.REGIONS), 0L));
       case 1 -> checkShipments(session);
       case 2 -> pay(session, PAY_AT_TILL, List.of(session.region(), Draws.oneOf(Shape.REGIONS)));
       case 3 -> pay(session, PAY_AT_TILL, List.of(session.region()));
@@ -70,14 +72,16 @@ public final class Payments implements Workload {
   }
 
   private void pay(Session session, String statements, List<Region> homes) throws SQLException {
-    Map<String, Region> rows = new TreeMap<>();
+    Map<String, Region> rows = new LinkedHashMap<>();
     homes.forEach(home -> rows.put("payment-" + ++count, home));
     try {
-      session.run(
-          rows.entrySet().stream()
-              .map(row -> statements.formatted(row.getKey(), row.getValue()))
-              .collect(Collectors.joining("; ")));
+      long id =
+          session.number(
+              rows.entrySet().stream()
+                  .map(row -> statements.formatted(row.getKey(), row.getValue()))
+                  .collect(Collectors.joining("; ")));
       acknowledged.addAll(rows.keySet());
+      latest.put(session.region(), id);
     } catch (SQLException e) {
       if (!Session.isDoubt(e)) {
         refused.addAll(rows.keySet());

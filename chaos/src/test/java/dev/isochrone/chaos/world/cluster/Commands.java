@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -23,6 +24,12 @@ public final class Commands {
   public record Result(int exit, String output) {
     public boolean isDone() {
       return exit == 0;
+    }
+
+    /** The last lines, where commands name their problems. */
+    String ending() {
+      List<String> lines = output.lines().toList();
+      return String.join("\n", lines.subList(Math.max(0, lines.size() - 8), lines.size()));
     }
 
     public JsonNode json() {
@@ -62,7 +69,7 @@ public final class Commands {
   public Result insist(Region region, String command, Predicate<Result> isExpected) {
     AtomicReference<Result> last = new AtomicReference<>(new Result(-1, ""));
     Patience.await(
-        () -> "isochrone " + command + " says:\n" + requireNonNull(last.get()).output(),
+        () -> "isochrone " + command + " says:\n" + requireNonNull(last.get()).ending(),
         () -> isExpected.test(last.updateAndGet(any -> run(region, command))));
     return requireNonNull(last.get());
   }
