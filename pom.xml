@@ -72,6 +72,7 @@
     <seeds.percent>20</seeds.percent>
     <sim.seeds>20</sim.seeds>
     <operator.seeds>4</operator.seeds>
+    <world.seeds>24</world.seeds>
     <application.seeds>3</application.seeds>
     <docs.pages>README.md</docs.pages>
     <tests.processes.phase>none</tests.processes.phase>
@@ -809,6 +810,7 @@
             <seeds.percent>${seeds.percent}</seeds.percent>
             <sim.seeds>${sim.seeds}</sim.seeds>
             <operator.seeds>${operator.seeds}</operator.seeds>
+            <world.seeds>${world.seeds}</world.seeds>
             <application.seeds>${application.seeds}</application.seeds>
             <docs.pages>${docs.pages}</docs.pages>
             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
@@ -866,6 +868,7 @@
         <seeds.percent>100</seeds.percent>
         <sim.seeds>300</sim.seeds>
         <operator.seeds>50</operator.seeds>
+        <world.seeds>500</world.seeds>
         <application.seeds>200</application.seeds>
         <tests.processes.phase>test</tests.processes.phase>
         <tests.chaos.tier>4</tests.chaos.tier>

@@ -107,11 +107,11 @@ final class Simulation {
     story.step(shape + ", playing " + plays);
     install();
     List<Traffic> traffic = regions.stream().map(this::startTraffic).toList();
-    playShortFaults(Draws.below(5));
-    if (!Draws.oneIn(4)) {
+    playShortFaults(Draws.below(5), regions);
+    if (!Draws.oneIn(5)) {
       playOutage();
     }
-    playShortFaults(1 + Draws.below(3));
+    playShortFaults(1 + Draws.below(3), regions);
     traffic.forEach(Traffic::stop);
     traffic.forEach(Traffic::awaitEnd);
     check();
@@ -144,11 +144,11 @@ final class Simulation {
         });
   }
 
-  private void playShortFaults(int count) {
+  private void playShortFaults(int count, List<Region> among) {
     ShortFaults faults = new ShortFaults(servers, commands, story);
     for (int i = 0; i < count; i++) {
       Draws.pause(Duration.ofSeconds(5));
-      faults.play(regions);
+      faults.play(among);
     }
   }
 
@@ -156,9 +156,15 @@ final class Simulation {
     awaitHealth();
     Draws.pause(Duration.ofSeconds(5));
     Outage outage = new Outage(servers, commands, story, failovers);
+    if (Draws.oneIn(8)) {
+      outage.remove();
+      regions = outage.healthy();
+      return;
+    }
     outage.begin();
     if (!shape.hasAutomaticFailover() && Draws.oneIn(2)) {
       promises.checkWithout(outage.healthy(), !plays.contains(Play.SECRETS));
+      outage.checkStatus();
       if (Draws.oneIn(2)) {
         outage.recover();
         return;
@@ -166,6 +172,8 @@ final class Simulation {
     }
     outage.failOver(shape.hasAutomaticFailover());
     promises.checkAll(outage.healthy());
+    outage.checkStatus();
+    playShortFaults(Draws.below(3), outage.healthy());
     if (Draws.oneIn(4)) {
       outage.forget();
       regions = outage.healthy();

@@ -239,13 +239,15 @@ public final class SimulatedGroup<P extends Proposal> {
     log(member).clear();
   }
 
-  /** Purges a running member's log, if it has more entries than this. */
-  public void purgeBeyond(MemberId member, long keptEntriesMax) {
-    LogPosition upTo = runningMember(member).state().checkpointedUpTo();
-    if (!runningMember(member).member().hasEnded()
-        && log(member).last().index() - log(member).base().index() > keptEntriesMax
-        && upTo.index() <= runningMember(member).member().status().appliedIndex()) {
-      purge(member);
+  /** As Ratis: purges up to the checkpoint, but keeps this many of the applied entries. */
+  public void purgeBeyond(MemberId member, long keptEntries) {
+    RunningMember<P> running = runningMember(member);
+    long upTo =
+        Math.min(
+            running.state().checkpointedUpTo().index() - 1,
+            running.member().status().appliedIndex() - keptEntries);
+    if (!running.member().hasEnded()) {
+      log(member).positionAt(upTo).ifPresent(log(member)::purge);
     }
   }
 

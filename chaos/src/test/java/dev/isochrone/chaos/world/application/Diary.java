@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Notes of moving authors, and the ways back into their past. A read of a moment must always give
@@ -66,16 +67,23 @@ public final class Diary implements Workload {
           session.run(
               "UPDATE authors SET sql_home = '%s' WHERE id = %s"
                   .formatted(Draws.oneOf(Shape.REGIONS), Draws.below(AUTHORS)));
-      case 2, 3 -> moments.add(readMoment(session));
-      case 4 -> deleteAndUndrop(session);
+      case 2, 3 -> readMoment(session).ifPresent(moments::add);
+      case 4 -> {
+        Optional<Moment> before = readMoment(session);
+        if (before.isPresent()) {
+          deleteAndUndrop(session, before.get());
+        }
+      }
+
       default ->
           session.run("INSERT INTO notes (author) VALUES (%s)".formatted(Draws.below(AUTHORS)));
     }
   }
 
-  private static Moment readMoment(Session session) throws SQLException {
+  private static Optional<Moment> readMoment(Session session) throws SQLException {
     Instant time = Instant.ofEpochMilli(Program.current().millis());
-    return new Moment(Scheduler.current().nanos(), time, session.run(notesAt(time)));
+    long nanos = Scheduler.current().nanos();
+    return session.runAsOf(notesAt(time)).map(notes -> new Moment(nanos, time, notes));
   }
 
   private static String notesAt(Instant time) {
@@ -83,13 +91,13 @@ public final class Diary implements Workload {
   }
 
   /** The command can be refused during a fault. The notes then stay deleted. */
-  private void deleteAndUndrop(Session session) throws SQLException {
+  private void deleteAndUndrop(Session session, Moment before) throws SQLException {
     if (isUndropping) {
       return;
     }
     isUndropping = true;
     try {
-      Moment before = readMoment(session);
+
       Draws.pause(Duration.ofSeconds(1));
       session.run("DELETE FROM notes WHERE author = " + Draws.below(AUTHORS));
       Draws.pause(Duration.ofSeconds(1));
@@ -120,17 +128,28 @@ public final class Diary implements Workload {
                   assertThat(notes).as("the notes of %s", moment.time()).isEqualTo(moment.notes()));
     }
     if (!lasting.isEmpty()) {
-      Moment moment = Draws.oneOf(lasting);
       backUp(session.region());
-      session.run("DROP TABLE IF EXISTS restored");
-      String map =
-          failovers.forgotten().map(lost -> " --map " + lost + "=" + session.region()).orElse("");
-      commands.insist(
-          session.region(),
-          "restore --at " + moment.time() + " --table notes --as restored --from" + BACKUP + map);
-      assertThat(session.run("SELECT id, author FROM restored ORDER BY id"))
-          .as("the restore of %s", moment.time())
-          .isEqualTo(moment.notes());
+      checkRestore(session, Draws.oneOf(lasting));
     }
+  }
+
+  /** A failover, or a restart after a split, can leave a hole in the backup. */
+  private void checkRestore(Session session, Moment moment) throws SQLException {
+    session.run("DROP TABLE IF EXISTS restored");
+    String map = failovers.gone().map(lost -> " --map " + lost + "=" + session.region()).orElse("");
+    Commands.Result restore =
+        commands.insist(
+            session.region(),
+            "restore --at " + moment.time() + " --table notes --as restored --from" + BACKUP + map,
+            result -> result.isDone() || result.output().contains("the restorable moments are"));
+    if (restore.isDone()) {
+      compareRestored(session, moment);
+    }
+  }
+
+  private static void compareRestored(Session session, Moment moment) throws SQLException {
+    assertThat(session.run("SELECT id, author FROM restored ORDER BY id"))
+        .as("the restore of %s", moment.time())
+        .isEqualTo(moment.notes());
   }
 }

@@ -108,7 +108,7 @@ public final class Payments implements Workload {
     }
     assertThat(present).as("the payments").doesNotHaveDuplicates();
     assertThat(present).filteredOn(refused::contains).as("payments that were refused").isEmpty();
-    if (failovers.forgotten().isEmpty()) {
+    if (!failovers.hasForgotten()) {
       assertThat(Sets.difference(acknowledged, Set.copyOf(present)))
           .as("payments that have vanished")
           .isEmpty();

@@ -24,6 +24,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,8 @@ public final class Session implements AutoCloseable {
 
   /** Errors after which a commit may have happened. */
   private static final Set<String> DOUBTS = Set.of("40003", "57P01", "08006");
+
+  private static final Pattern NO_PAST = Pattern.compile("HISTORY_GONE|needs a time in the past");
 
   private final Region region;
   private final List<Machine> nodes;
@@ -101,12 +104,15 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /** Reads the past. Empty if a failover or a restart has taken that part of the history. */
+  /**
+   * Reads the past. Empty if a failover or a restart has taken that part of the history, or if the
+   * node's clock has not reached the moment.
+   */
   Optional<List<String>> runAsOf(String query) throws SQLException {
     try {
       return Optional.of(run(query));
     } catch (SQLException e) {
-      if (String.valueOf(e.getMessage()).contains("HISTORY_GONE")) {
+      if (NO_PAST.matcher(e.getMessage()).find()) {
         return Optional.empty();
       }
       throw e;

@@ -16,7 +16,8 @@ public final class Failovers {
   private final Scheduler scheduler = Scheduler.current();
   private Range<Long> troubled = NEVER;
   private boolean hasReturned;
-  private Optional<Region> forgotten = Optional.empty();
+  private Optional<Region> gone = Optional.empty();
+  private boolean hasForgotten;
 
   /** Notes that a region's trouble begins, which may end with a failover. */
   void onTrouble() {
@@ -37,7 +38,12 @@ public final class Failovers {
   }
 
   void onForgotten(Region region) {
-    forgotten = Optional.of(region);
+    onRemoved(region);
+    hasForgotten = true;
+  }
+
+  void onRemoved(Region region) {
+    gone = Optional.of(region);
   }
 
   /** Whether a request overlaps the time from the loss of a region to its failover. */
@@ -50,8 +56,13 @@ public final class Failovers {
     return hasReturned;
   }
 
-  /** The region that is lost for good, with its last transactions. */
-  public Optional<Region> forgotten() {
-    return forgotten;
+  /** Whether a region is lost for good, with its last transactions. */
+  public boolean hasForgotten() {
+    return hasForgotten;
+  }
+
+  /** The region that was removed or forgotten. */
+  public Optional<Region> gone() {
+    return gone;
   }
 }

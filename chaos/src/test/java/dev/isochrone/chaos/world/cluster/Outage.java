@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The loss of a region, and the steps that docs/operating/failover.md gives for it. */
+/** The loss or removal of a region, and the steps that docs/operating/failover.md gives for it. */
 public final class Outage {
   private final Failovers failovers;
   private final Servers servers;
@@ -94,6 +94,28 @@ public final class Outage {
     stop("cut the power of ", Machine::cutPower);
     perform("region forget " + victim + " --lost --yes");
     failovers.onForgotten(victim);
+  }
+
+  /** The region leaves while it works, which loses nothing. */
+  public void remove() {
+    perform("region remove " + victim + " --yes");
+    stop("cut the power of ", Machine::cutPower);
+    failovers.onRemoved(victim);
+  }
+
+  /**
+   * While the region is away, {@code status} must name it, and no problem that it does not cause.
+   */
+  public void checkStatus() {
+    commands.insist(
+        office,
+        "status",
+        status -> {
+          List<String> problems =
+              status.output().lines().filter(line -> line.startsWith("problem")).toList();
+          return !problems.isEmpty()
+              && problems.stream().allMatch(line -> line.contains(victim.name()));
+        });
   }
 
   private void perform(String command) {

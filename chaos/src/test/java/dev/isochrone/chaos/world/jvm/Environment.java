@@ -97,13 +97,14 @@ public final class Environment {
 
   private Environment() {}
 
-  /** Whether all lists apply to a class. */
+  /** Whether all lists apply to a class. The JDK's default factory of threads counts, too. */
   static boolean isProduct(String name) {
-    return name.startsWith("dev/isochrone/")
-        && !name.startsWith(KERNEL)
-        && !name.startsWith(MACHINE)
-        && !name.startsWith("dev/isochrone/chaos/world/jvm/")
-        && !CLASSES.containsKey(name);
+    return name.equals("java/util/concurrent/Executors$DefaultThreadFactory")
+        || (name.startsWith("dev/isochrone/")
+            && !name.startsWith(KERNEL)
+            && !name.startsWith(MACHINE)
+            && !name.startsWith("dev/isochrone/chaos/world/jvm/")
+            && !CLASSES.containsKey(name));
   }
 
   /** Whether only {@link #EVERYWHERE} applies to a class. */

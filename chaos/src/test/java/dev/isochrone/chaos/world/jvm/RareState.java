@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * States that the seeds must reach, or their passing says little. A state counts as reached when
- * the product enters a method; the {@link Agent} adds the call that notes it.
+ * the product, or a check, enters a method; the {@link Agent} adds the call that notes it.
  */
 public enum RareState {
   HEIR_COMPLETES(
@@ -27,6 +27,8 @@ public enum RareState {
   STORE_REBUILT(
       "a store is rebuilt from its checkpoint",
       "zone/store/checkpoint/StoreRecovery.moveStoreAside"),
+  RESTORED(
+      "a restore is compared with its moment", "chaos/world/application/Diary.compareRestored"),
   SPLIT("a partition splits", "zone/replicas/SplitRunner.fork"),
   MERGE("a partition takes slots back", "zone/replicas/SplitRunner.adopt"),
   LOST_REPLAYED("a lost transaction is replayed", "sql/ddl/RowReplay.run");

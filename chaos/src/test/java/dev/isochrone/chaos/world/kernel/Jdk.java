@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stands in for the JDK's methods of the same names that read the time or wait. The receiver of an
- * instance method is the first parameter. Threads outside of the simulation get the real methods.
+ * instance method is the first parameter. The JVM's own threads get the real time, and really park.
  */
 public final class Jdk {
   private Jdk() {}
@@ -110,15 +110,11 @@ public final class Jdk {
   }
 
   public static void monitorEnter(Object monitor) {
-    if (Thread.currentThread() instanceof SimulatedThread thread) {
-      thread.process().scheduler().monitors().enter(monitor, thread);
-    }
+    Scheduler.current().monitors().enter(monitor, SimulatedThread.current());
   }
 
   public static void monitorExit(Object monitor) {
-    if (Thread.currentThread() instanceof SimulatedThread thread) {
-      thread.process().scheduler().monitors().exit(monitor, thread);
-    }
+    Scheduler.current().monitors().exit(monitor, SimulatedThread.current());
   }
 
   /** {@code Object.wait}. */

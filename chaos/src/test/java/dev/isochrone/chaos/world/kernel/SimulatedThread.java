@@ -61,7 +61,14 @@ public final class SimulatedThread extends Thread {
   }
 
   static SimulatedThread current() {
-    return (SimulatedThread) currentThread();
+    if (currentThread() instanceof SimulatedThread simulated) {
+      return simulated;
+    }
+    // A pool would swallow an exception, and the seed would then differ from run to run.
+    new IllegalStateException("the product runs in a thread that is not simulated")
+        .printStackTrace();
+    Runtime.getRuntime().halt(70);
+    throw new AssertionError();
   }
 
   SimulatedProcess process() {

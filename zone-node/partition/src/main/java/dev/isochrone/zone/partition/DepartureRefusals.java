@@ -20,6 +20,13 @@ public final class DepartureRefusals {
           RefusalCode.REGION_REMOVED,
           "the sender's region was removed from the cluster; stop its servers");
 
+  /** For calls that reach its nodes after its removal. The caller's next directory has the heir. */
+  public static final Refusal REMOVED =
+      Refusal.later(
+          RefusalCode.NOT_READY,
+          "this node's region was removed from the cluster",
+          Duration.ofMillis(100));
+
   public static final Refusal HAS_TRANSACTIONS =
       Refusal.later(
           RefusalCode.NOT_READY,

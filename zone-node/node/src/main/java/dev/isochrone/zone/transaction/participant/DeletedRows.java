@@ -134,7 +134,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
       place =
           RangePlacement.place(routes.directory(), table, query.range, gateway.localRegion())
               .orThrow();
-      Layout layout = routes.region(gateway.localRegion()).layout();
+      Layout layout = routes.ownLayout(gateway.localRegion());
       for (ScanRange part : query.parts) {
         addPart(part);
       }
@@ -362,7 +362,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
   public CompletableFuture<Outcome<List<Integer>>> findConflicts(
       List<Integer> tableIds, Slot first, int slots) throws RefusedException {
     Routes routes = new Routes(eraser.gateway().directory());
-    PartitionEntry partition = routes.region(eraser.gateway().localRegion()).layout().owner(first);
+    PartitionEntry partition = routes.ownLayout(eraser.gateway().localRegion()).owner(first);
     if (partition.slots().stream().mapToInt(SlotRange::size).sum() != slots) {
       return completedFuture(Outcome.done(tableIds));
     }

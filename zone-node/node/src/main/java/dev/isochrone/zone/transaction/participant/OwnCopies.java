@@ -35,7 +35,7 @@ record OwnCopies(SnapshotReads reads, HlcTimestamp upTo) {
     if (routes.hasMoves(table.id()) || !routes.directory().holdsDomain(table, here)) {
       return Optional.empty();
     }
-    Layout layout = routes.region(here).layout();
+    Layout layout = routes.ownLayout(here);
     Set<Region> homes = new HashSet<>();
     ListMultimap<Integer, StoredKey> byPartition = ArrayListMultimap.create();
     for (PlacedKey key : keys) {

@@ -26,6 +26,7 @@ import dev.isochrone.placement.RangeLocation;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.RowPlace;
 import dev.isochrone.wire.failover.Standbys;
+import dev.isochrone.zone.partition.DepartureRefusals;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.routing.ScannedHomes;
@@ -109,6 +110,11 @@ public record Routes(Directory directory) {
 
   public RegionEntry region(Region home) {
     return directory.region(home).orElseThrow(); // It contains every home region.
+  }
+
+  /** The layout of the caller's own region. A node learns of its removal before it stops. */
+  public Layout ownLayout(Region own) throws RefusedException {
+    return directory.region(own).orElseThrow(DepartureRefusals.REMOVED::asException).layout();
   }
 
   public OriginPartition partition(LocatedRow row) {

@@ -99,8 +99,7 @@ record LostRecordServer(
   /** During a split, a partition lacks records of its slots or has those of others. */
   private void checkSlots() throws RefusedException {
     Checks.require(
-        OwnSlots.checkSame(
-            leader, routes.region(region).layout().partition(request.getPartition())));
+        OwnSlots.checkSame(leader, routes.ownLayout(region).partition(request.getPartition())));
     Checks.require(leader.metadata().parts().split().transfer().map(any -> OwnSlots.SPLITTING));
   }
 
