@@ -77,6 +77,23 @@ class FunctionsTest {
     }
   }
 
+  @Test
+  void function_whoseRowTypeLosesAColumnWhileItWaits_failsInsteadOfShiftingValues()
+      throws Exception {
+    eu.run(
+        """
+        CREATE TABLE narrowed (id int PRIMARY KEY, a int, b int); INSERT INTO narrowed VALUES (1, 2, 3);
+        CREATE FUNCTION a_of_narrowed() RETURNS int LANGUAGE plpgsql
+          AS 'DECLARE r narrowed; BEGIN SELECT * INTO r FROM narrowed; RETURN r.a; END'""");
+    eu.run("BEGIN; ALTER TABLE narrowed DROP a");
+    try (Sql other = cluster.connectSql(Cluster.EU)) {
+      CompletableFuture<String> state = cluster.startBlocked(other, "SELECT a_of_narrowed()");
+      eu.run("COMMIT");
+
+      assertThat(state.join()).isEqualTo("0A000");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"SELECT bump()", "CALL bumping()"})
   void conflict_inAFunction_isRepeatedWithoutHandlersOrDoubleEffects(String call) throws Exception {

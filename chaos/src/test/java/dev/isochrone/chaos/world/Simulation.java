@@ -39,9 +39,9 @@ import java.util.Set;
  */
 final class Simulation {
 
+  private static final int QUIET_REQUESTS = 12;
   private static final Duration LENGTH_MAX = Duration.ofMinutes(10);
 
-  private final Scheduler scheduler = Scheduler.current();
   private final Story story;
   private final Network network;
   private final Shape shape;
@@ -188,10 +188,17 @@ final class Simulation {
 
   private void check() {
     story.step("check");
+    awaitHealth();
     promises.checkAll(regions);
     try (Session admin = session("admin", Draws.oneOf(regions))) {
-      workloads.forEach(
-          workload -> admin.insist("the check", Patience.USUAL, () -> workload.check(admin)));
+      for (Workload workload : workloads) {
+        admin.insist("the check", Patience.USUAL, () -> workload.check(admin));
+      }
+      // Faults excuse refusals, so a workload that can do nothing at all would have passed so far.
+      for (int i = 0; i < QUIET_REQUESTS; i++) {
+        Optional<SQLException> refusal = admin.attempt(() -> Draws.oneOf(workloads).play(admin));
+        assertThat(refusal).as("the refusal of a request in a quiet cluster").isEmpty();
+      }
     }
     Commands.Result verified =
         commands.insist(Draws.oneOf(regions), "verify", result -> result.exit() != 3);

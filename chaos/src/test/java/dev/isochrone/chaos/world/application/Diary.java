@@ -127,14 +127,19 @@ public final class Diary implements Workload {
               notes ->
                   assertThat(notes).as("the notes of %s", moment.time()).isEqualTo(moment.notes()));
     }
-    if (!lasting.isEmpty()) {
+    backUp(session.region());
+    if (lasting.isEmpty() || !tryRestore(session, Draws.oneOf(lasting))) {
+      Instant now = Instant.ofEpochMilli(Program.current().millis());
+      Moment latest = new Moment(Scheduler.current().nanos(), now, session.run(notesAt(now)));
       backUp(session.region());
-      checkRestore(session, Draws.oneOf(lasting));
+      assertThat(tryRestore(session, latest)).as("a restore of the present").isTrue();
     }
   }
 
-  /** A failover, or a restart after a split, can leave a hole in the backup. */
-  private void checkRestore(Session session, Moment moment) throws SQLException {
+  /**
+   * Returns false for a moment in a hole, which a failover or a restart after a split can leave.
+   */
+  private boolean tryRestore(Session session, Moment moment) throws SQLException {
     session.run("DROP TABLE IF EXISTS restored");
     String map = failovers.gone().map(lost -> " --map " + lost + "=" + session.region()).orElse("");
     Commands.Result restore =
@@ -145,6 +150,7 @@ public final class Diary implements Workload {
     if (restore.isDone()) {
       compareRestored(session, moment);
     }
+    return restore.isDone();
   }
 
   private static void compareRestored(Session session, Moment moment) throws SQLException {

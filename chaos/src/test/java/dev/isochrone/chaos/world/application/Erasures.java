@@ -20,7 +20,7 @@ public final class Erasures implements Workload {
 
   private final List<Person> erased = new ArrayList<>();
 
-  /** Exists at this moment. */
+  /** A person, and a moment at which the person existed. */
   private record Person(long id, Instant moment) {}
 
   @Override

@@ -3,11 +3,13 @@ package dev.isochrone.chaos.world.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.isochrone.chaos.world.cluster.Commands;
 import dev.isochrone.chaos.world.cluster.Draws;
 import dev.isochrone.chaos.world.cluster.Failovers;
 import dev.isochrone.chaos.world.cluster.Shape;
+import dev.isochrone.chaos.world.kernel.Scheduler;
 import dev.isochrone.model.Region;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -33,12 +35,14 @@ public final class Payments implements Workload {
   private static final String PAY_AT_TILL =
       PAY + "; UPDATE tills SET last_payment = '%1$s' WHERE region = '%2$s'";
 
-  private final Set<String> acknowledged = new TreeSet<>();
+  private final Map<String, Payment> acknowledged = new TreeMap<>();
   private final Set<String> refused = new TreeSet<>();
   private final Map<Region, Long> latest = new TreeMap<>();
   private final Failovers failovers;
   private final Commands commands;
   private int count;
+
+  private record Payment(Region home, long nanos) {}
 
   public Payments(Failovers failovers, Commands commands) {
     this.failovers = failovers;
@@ -80,7 +84,9 @@ public final class Payments implements Workload {
               rows.entrySet().stream()
                   .map(row -> statements.formatted(row.getKey(), row.getValue()))
                   .collect(Collectors.joining("; ")));
-      acknowledged.addAll(rows.keySet());
+      rows.forEach(
+          (reference, home) ->
+              acknowledged.put(reference, new Payment(home, Scheduler.current().nanos())));
       latest.put(session.region(), id);
     } catch (SQLException e) {
       if (!Session.isDoubt(e)) {
@@ -108,11 +114,14 @@ public final class Payments implements Workload {
     }
     assertThat(present).as("the payments").doesNotHaveDuplicates();
     assertThat(present).filteredOn(refused::contains).as("payments that were refused").isEmpty();
-    if (!failovers.hasForgotten()) {
-      assertThat(Sets.difference(acknowledged, Set.copyOf(present)))
-          .as("payments that have vanished")
-          .isEmpty();
-    }
+    Set<String> owed =
+        Maps.filterValues(
+                acknowledged,
+                payment -> !failovers.mayHaveForgotten(payment.home(), payment.nanos()))
+            .keySet();
+    assertThat(Sets.difference(owed, Set.copyOf(present)))
+        .as("payments that have vanished")
+        .isEmpty();
   }
 
   private void replayLost(Region region, List<String> present) {

@@ -38,6 +38,8 @@ public final class Secrets implements Workload {
   private final Commands commands;
   private final Function<Region, Session> sessions;
 
+  private boolean isSeenInside;
+
   public Secrets(Servers servers, Commands commands, Function<Region, Session> sessions) {
     this.servers = servers;
     this.commands = commands;
@@ -54,6 +56,9 @@ public final class Secrets implements Workload {
                   .as("a secret in a message to %s", server)
                   .isNegative());
     }
+    for (Machine server : servers.of(domain.get(1))) {
+      server.setWiretap(message -> isSeenInside |= Bytes.indexOf(message, secret) >= 0);
+    }
     commands.insist(outside, "residency create inside --regions " + Joiner.on(',').join(domain));
     try (Session inside = sessions.apply(domain.get(0))) {
       inside.insist(
@@ -63,7 +68,8 @@ public final class Secrets implements Workload {
               inside.run(
                   """
               CREATE TABLE secrets (id serial PRIMARY KEY, words text) WITH (locality = 'by-row', residency = 'inside');
-              CREATE INDEX ON secrets (words)"""));
+              CREATE INDEX ON secrets (words);
+              INSERT INTO secrets (words) VALUES ('a resident text')"""));
     }
   }
 
@@ -71,7 +77,12 @@ public final class Secrets implements Workload {
   public void play(Session session) throws SQLException {
     if (session.region().equals(outside)) {
       assertThatThrownBy(() -> session.run("SELECT words FROM secrets"))
-          .isInstanceOf(SQLException.class);
+          .isInstanceOfSatisfying(
+              SQLException.class,
+              e ->
+                  assertThat("42501".equals(e.getSQLState()) || Session.isTemporary(e))
+                      .as("%s", e)
+                      .isTrue());
     } else {
       session.run(
           Draws.oneOf(
@@ -87,6 +98,7 @@ public final class Secrets implements Workload {
 
   @Override
   public void check(Session session) {
+    assertThat(isSeenInside).as("whether a wiretap can see the text at all").isTrue();
     try (IsochroneClient client = servers.connect(session.region())) {
       TableSpec table = client.directory().table(client.table("secrets").name()).orElseThrow();
       for (RegionEntry region : client.directory().regions().values()) {

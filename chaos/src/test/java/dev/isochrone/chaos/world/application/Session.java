@@ -112,7 +112,7 @@ public final class Session implements AutoCloseable {
     try {
       return Optional.of(run(query));
     } catch (SQLException e) {
-      if (NO_PAST.matcher(e.getMessage()).find()) {
+      if (NO_PAST.matcher(e.toString()).find()) {
         return Optional.empty();
       }
       throw e;

@@ -66,7 +66,7 @@ public final class Shop implements Workload {
     } catch (SQLException e) {
       // The e-mail address is taken, or the parent is gone.
       boolean isExpected =
-          e.getMessage().contains("customers_email_key") || "23503".equals(e.getSQLState());
+          e.toString().contains("customers_email_key") || "23503".equals(e.getSQLState());
       if (!isExpected) {
         throw e;
       }

@@ -56,9 +56,9 @@ public final class Failovers {
     return hasReturned;
   }
 
-  /** Whether a region is lost for good, with its last transactions. */
-  public boolean hasForgotten() {
-    return hasForgotten;
+  /** Whether a commit in this home can be among the last ones of a region that is lost for good. */
+  public boolean mayHaveForgotten(Region home, long nanos) {
+    return hasForgotten && gone.equals(Optional.of(home)) && concerns(nanos, nanos);
   }
 
   /** The region that was removed or forgotten. */

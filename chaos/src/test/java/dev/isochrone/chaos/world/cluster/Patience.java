@@ -31,11 +31,11 @@ public final class Patience {
   public static void await(Supplier<String> what, Duration timeMax, BooleanSupplier condition) {
     Scheduler scheduler = Scheduler.current();
     long deadline = scheduler.nanos() + timeMax.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (scheduler.nanos() > deadline) {
-        throw new AssertionError("no progress in " + timeMax.toSeconds() + " s: " + what.get());
-      }
+    while (!condition.getAsBoolean() && scheduler.nanos() <= deadline) {
       scheduler.sleep(PAUSE);
+    }
+    if (scheduler.nanos() > deadline) {
+      throw new AssertionError("no progress in " + timeMax.toSeconds() + " s: " + what.get());
     }
   }
 }

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Faults that last a few seconds, and operations that lose nothing. No guarantee gives way to them.
+ * Faults that last a few seconds, and operations that lose nothing. All guarantees hold while they
+ * last.
  */
 public final class ShortFaults {
   private static final int LENGTH_MILLIS_MAX = 5_000;

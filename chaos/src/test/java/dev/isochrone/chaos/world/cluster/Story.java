@@ -11,17 +11,19 @@ import dev.isochrone.chaos.world.kernel.Scheduler;
 import dev.isochrone.chaos.world.kernel.SimulatedProcess;
 import dev.isochrone.chaos.world.kernel.SimulatedThread;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
  * What happens in a simulation, with its time: the operator's steps, and as details the
- * application's statements and the servers' logs. A server that logs an exception as an error fails
- * the simulation.
+ * application's statements and the servers' logs. A server that logs an error, or an exception that
+ * only a bug can cause, fails the simulation.
  */
 public final class Story {
   private final Scheduler scheduler;
@@ -61,12 +63,20 @@ public final class Story {
                   + " "
                   + event.getFormattedMessage()
                   + (cause == null ? "" : "\n" + Throwables.getStackTraceAsString(cause)));
-      if (event.getLevel().equals(Level.ERROR) && cause != null) {
+      if (isDefect(event, cause)) {
         scheduler.fail(
             new AssertionError(
                 SimulatedProcess.current() + " logs: " + event.getFormattedMessage(), cause));
       }
     }
+  }
+
+  private static boolean isDefect(ILoggingEvent event, @Nullable Throwable cause) {
+    return event.getLevel().equals(Level.ERROR)
+        ? !event.getMessage().startsWith("disk is {} full")
+        : cause instanceof RuntimeException
+            && !(cause instanceof UncheckedIOException)
+            && cause.getClass().getPackageName().startsWith("java.");
   }
 
   /** Notes a step of the operator. */

@@ -29,8 +29,6 @@ public final class Scheduler {
   /** After this much real time, a turn counts as endless. */
   private static final Duration TURN_MAX = Duration.ofMinutes(2);
 
-  private static final Consumer<String> NOBODY = line -> {};
-
   private final RandomGenerator random;
   private final Monitors monitors = new Monitors();
   private final PriorityQueue<Timer> timers = new PriorityQueue<>();
@@ -44,7 +42,7 @@ public final class Scheduler {
   private int threadCount;
   private int livingThreads;
   private long trace;
-  private Consumer<String> onRecord = NOBODY;
+  private @Nullable Consumer<String> onRecord;
   private boolean isEnding;
   private @Nullable Throwable failure;
 
@@ -155,7 +153,7 @@ public final class Scheduler {
   /** Adds a value to the {@link #trace}. */
   public void record(Object subject, long value) {
     if (!isEnding) {
-      if (!onRecord.equals(NOBODY)) {
+      if (onRecord != null) {
         onRecord.accept(nanos + " " + subject + " " + value);
       }
       trace = Long.rotateLeft(trace ^ value, 23) * 0x9E3779B97F4A7C15L;

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.world.machine;
 
+import com.google.errorprone.annotations.DoNotCall;
 import dev.isochrone.consensus.Group;
 import dev.isochrone.consensus.GroupContext;
 import dev.isochrone.consensus.GroupId;
@@ -97,11 +98,13 @@ public final class RaftHost implements AutoCloseable {
     return config.directory().resolve("deleting-" + id);
   }
 
+  @DoNotCall
   public void repair(
       GroupId id, List<Member> unusedMembers, ReplicatedStateMachine<?> unusedState) {
     throw new UnsupportedOperationException("the log of " + id + " can't be damaged");
   }
 
+  @DoNotCall
   public boolean tryAdopt(GroupId id, LogPosition unusedState, byte[] unusedMembers) {
     throw new UnsupportedOperationException("the checkpoint of " + id + " can't be lost");
   }

@@ -1,6 +1,7 @@
 package dev.isochrone.chaos.world.machine;
 
 import com.google.common.io.MoreFiles;
+import com.google.errorprone.annotations.DoNotCall;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.MemberId;
@@ -37,6 +38,7 @@ public record RaftLog(GroupId group, MemberId member) {
     return logs;
   }
 
+  @DoNotCall
   public Stream<OfflineLog.Entry> entries(long unusedFrom) {
     throw new UnsupportedOperationException("the directory is never restored");
   }

@@ -121,10 +121,10 @@ public final class RecordEngines implements EngineOpener {
   private static byte[] encode(KvBatch batch) {
     ByteArrayDataOutput out = ByteStreams.newDataOutput();
     out.writeInt(batch.emptied().size());
-    batch.emptied().forEach(family -> out.writeByte(family.ordinal()));
+    batch.emptied().forEach(family -> out.writeUTF(family.name()));
     out.writeInt(batch.changes().size());
     for (KvChange change : batch.changes()) {
-      out.writeByte(change.family().ordinal());
+      out.writeUTF(change.family().name());
       write(out, change.key());
       out.writeBoolean(change instanceof KvChange.Put);
       if (change instanceof KvChange.Put put) {
@@ -142,11 +142,11 @@ public final class RecordEngines implements EngineOpener {
   private static KvBatch decode(DataInputStream in) throws IOException {
     Set<ColumnFamily> emptied = EnumSet.noneOf(ColumnFamily.class);
     for (int left = in.readInt(); left > 0; left--) {
-      emptied.add(ColumnFamily.values()[in.readByte()]);
+      emptied.add(ColumnFamily.valueOf(in.readUTF()));
     }
     List<KvChange> changes = new ArrayList<>();
     for (int left = in.readInt(); left > 0; left--) {
-      ColumnFamily family = ColumnFamily.values()[in.readByte()];
+      ColumnFamily family = ColumnFamily.valueOf(in.readUTF());
       Bytes key = read(in);
       changes.add(
           in.readBoolean()

@@ -168,7 +168,7 @@ public final class SimulatedSocket extends Socket {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     if (connection != null) {
       connection.close();
     }
@@ -191,17 +191,17 @@ public final class SimulatedSocket extends Socket {
   }
 
   @Override
-  public void setSoTimeout(int millis) {
+  public synchronized void setSoTimeout(int millis) {
     timeoutMillis = millis;
   }
 
   @Override
-  public int getSoTimeout() {
+  public synchronized int getSoTimeout() {
     return timeoutMillis;
   }
 
   @Override
-  public int getSendBufferSize() {
+  public synchronized int getSendBufferSize() {
     return BUFFER_BYTES;
   }
 

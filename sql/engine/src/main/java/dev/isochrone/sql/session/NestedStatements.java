@@ -157,6 +157,7 @@ final class NestedStatements implements Host {
                   frame,
                   context.memory(),
                   () -> statements.plan(parsed.text(), Optional.of(parsed), List.of())));
+      plan.prepared.fixColumnNames();
       if (!sql.isComputed()) {
         plans.put(key, plan);
       }

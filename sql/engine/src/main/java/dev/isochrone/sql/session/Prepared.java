@@ -14,6 +14,7 @@ import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,9 @@ public final class Prepared {
 
   private Plan plan;
   private Basis basis;
-  private boolean hasFixedColumns;
+
+  /** What no later plan may change in a column; empty while the columns are free. */
+  private Optional<Function<ResultColumn, String>> fixedPart = Optional.empty();
 
   Prepared(String text, Optional<Parsed> parsed, Plan plan, Basis basis) {
     this.text = text;
@@ -154,12 +157,21 @@ public final class Prepared {
 
   /** From now on, a plan with other columns is an error. */
   void fixColumns() {
-    hasFixedColumns = true;
+    fixedPart =
+        Optional.of(
+            column -> column.type().oid() + " " + column.type().modifier() + " " + column.name());
+  }
+
+  /**
+   * The same, but types may change. A function converts its results, and takes them by position.
+   */
+  void fixColumnNames() {
+    fixedPart = Optional.of(ResultColumn::name);
   }
 
   /** The next plan is that of a statement with its literals, and not with parameters for them. */
   void replace(Optional<Parsed> statement, Plan next, Basis now) {
-    if (hasFixedColumns && !shape(next).equals(shape(plan))) {
+    if (fixedPart.filter(part -> !shape(next, part).equals(shape(plan, part))).isPresent()) {
       // Drivers prepare the statement again if they see this state and routine.
       throw SqlState.FEATURE_NOT_SUPPORTED
           .error("cached plan must not change result type")
@@ -171,18 +183,7 @@ public final class Prepared {
     basis = now;
   }
 
-  private static Optional<List<String>> shape(Plan plan) {
-    return plan.columns()
-        .map(
-            columns ->
-                columns.stream()
-                    .map(
-                        column ->
-                            column.type().oid()
-                                + " "
-                                + column.type().modifier()
-                                + " "
-                                + column.name())
-                    .toList());
+  private static Optional<List<String>> shape(Plan plan, Function<ResultColumn, String> part) {
+    return plan.columns().map(columns -> columns.stream().map(part).toList());
   }
 }

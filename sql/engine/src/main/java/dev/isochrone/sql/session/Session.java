@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * thrown. Only {@link #interrupt} may come from another thread.
  */
 public final class Session implements AutoCloseable {
+  /** A lock that is free takes less, and is not worth a second update of the statistics. */
+  private static final long COUNTED_WAIT_NANOS_MIN = 1_000_000;
+
   private final Client client;
   private final Settings settings;
   private final SessionDatabase database;
@@ -185,21 +188,37 @@ public final class Session implements AutoCloseable {
     Optional<Literals> literals =
         name.isEmpty() && parameterOids.isEmpty() ? plans.literalsOf(text) : Optional.empty();
     Prepared prepared = prepare(literals.orElseGet(() -> Literals.none(text)), parameterOids);
-    awaitMigrations(prepared);
+    if (name.isEmpty()) { // A named statement may run much later, and at another read level.
+      lockBeforeDescribing(prepared);
+    }
     statements.add(name, prepared);
   }
 
   /**
-   * Waits for migrations of a new statement's tables, as PostgreSQL does. Otherwise the client
-   * would learn columns that the tables no longer have when the statement runs.
+   * Takes the table locks of a statement that is about to run, before the client learns its
+   * columns. A migration that holds them may change these columns.
    */
-  private void awaitMigrations(Prepared prepared) {
-    if (prepared.columns().isPresent()
-        && !prepared.locks().isEmpty()
-        && prepared.parsed().asOf().isEmpty()
-        && transactions.readsPresentAnyway(prepared.command().isWrite())) {
-      report("active", Optional.of(context.statementStart()), prepared.parsed().shape());
+  private void lockBeforeDescribing(Prepared prepared) {
+    if (prepared.columns().isEmpty()
+        || prepared.locks().isEmpty()
+        || prepared.parsed().asOf().isPresent()
+        || !transactions.surelyReadsPresent(prepared.command().isWrite())) {
+      return;
+    }
+    String shape = prepared.parsed().shape();
+    report("active", Optional.of(context.statementStart()), shape);
+    long startNanos = context.engine().ticker().nanos();
+    int failures = 1;
+    try {
       statements.lockTables(prepared);
+      failures = 0;
+    } finally {
+      long nanos = context.engine().ticker().nanos() - startNanos;
+      if (failures > 0 || nanos > COUNTED_WAIT_NANOS_MIN) {
+        context
+            .activity()
+            .count(shape, new NodeActivity.Totals(failures, failures, 0, nanos, nanos, 0));
+      }
     }
   }
 
@@ -274,7 +293,7 @@ public final class Session implements AutoCloseable {
       throw SqlState.UNDEFINED_PARAMETER.error(
           "there is no parameter $%s", prepared.parameterTypes().size());
     }
-    awaitMigrations(prepared);
+    lockBeforeDescribing(prepared);
     prepared.fixColumns();
     Formats formats =
         prepared.parsed().statement() instanceof Control.Fetch fetch

@@ -250,15 +250,18 @@ final class TransactionBlocks {
     return asOf.isEmpty() && StoreTransaction.isStrong(level(isWrite));
   }
 
-  /** The same before it is known whether the statement is alone in its transaction. */
-  boolean readsPresentAnyway(boolean isWrite) {
-    return asOf.isEmpty()
-        && (settings.get(Setting.CONSISTENCY).equals("strong") || (isWrite && !isReadOnly()));
+  /** Whether it reads strongly, however many statements its request turns out to have. */
+  boolean surelyReadsPresent(boolean isWrite) {
+    boolean mayWrite = !isReadOnly() && (isWrite || state() == State.BLOCK);
+    return asOf.isEmpty() && StoreTransaction.isStrong(levelIf(mayWrite));
+  }
+
+  private ReadLevel level(boolean isWrite) {
+    return levelIf(isAlone ? isWrite : !isReadOnly());
   }
 
   /** A transaction that may write reads strongly. */
-  private ReadLevel level(boolean isWrite) {
-    boolean mayWrite = isAlone ? isWrite : !isReadOnly();
+  private ReadLevel levelIf(boolean mayWrite) {
     return switch (mayWrite ? "strong" : settings.get(Setting.CONSISTENCY)) {
       case "bounded-staleness" ->
           ReadLevel.within(SettingValues.duration(settings.get(Setting.MAX_STALENESS)));
