@@ -71,7 +71,6 @@
     <tests.excluded>ci | full | mutants | measure</tests.excluded>
     <seeds.percent>20</seeds.percent>
     <sim.seeds>20</sim.seeds>
-    <operator.seeds>4</operator.seeds>
     <world.seeds>24</world.seeds>
     <application.seeds>3</application.seeds>
     <docs.pages>README.md</docs.pages>
@@ -809,7 +808,6 @@
             <chaos.required>${chaos.required}</chaos.required>
             <seeds.percent>${seeds.percent}</seeds.percent>
             <sim.seeds>${sim.seeds}</sim.seeds>
-            <operator.seeds>${operator.seeds}</operator.seeds>
             <world.seeds>${world.seeds}</world.seeds>
             <application.seeds>${application.seeds}</application.seeds>
             <docs.pages>${docs.pages}</docs.pages>
@@ -867,7 +865,6 @@
         <docs.pages>.*</docs.pages>
         <seeds.percent>100</seeds.percent>
         <sim.seeds>300</sim.seeds>
-        <operator.seeds>50</operator.seeds>
         <world.seeds>500</world.seeds>
         <application.seeds>200</application.seeds>
         <tests.processes.phase>test</tests.processes.phase>

@@ -5,6 +5,8 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.ratis.RatisConfig;
 import dev.isochrone.consensus.ratis.RatisNode;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.refusal.Refusal;
+import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.region.config.RegionControllerConfig;
 import dev.isochrone.region.config.RegionControllerConfig.ControllerEntry;
@@ -42,6 +44,7 @@ final class ControllerHost implements AutoCloseable {
   /** A step only writes small files, but the disk may hang. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
 
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
   private static final Duration START_PAUSE = Duration.ofMillis(10);
   private static final Duration START_TIME = Duration.ofSeconds(3);
 
@@ -114,10 +117,17 @@ final class ControllerHost implements AutoCloseable {
 
   private RpcServer listenBeforeJoining(
       ControllerRegistry registry, Supplier<ControllerReport> report) throws IOException {
-    return RpcServer.listen(
+    Refusal refusal =
+        Refusal.later(
+            RefusalCode.NOT_READY,
+            "controller " + registry.self() + " waits until the others confirm that it is new",
+            RETRY_DELAY);
+    return RpcServer.listenWhileStarting(
         listenConfig(),
         List.of(
-            ControllerPeerService.beforeJoining(registry), VotersService.beforeJoining(report)));
+            ControllerPeerService.beforeJoining(registry),
+            VotersService.beforeJoining(report, refusal)),
+        refusal);
   }
 
   /** The port for servers and operators. */

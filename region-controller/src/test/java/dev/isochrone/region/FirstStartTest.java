@@ -10,8 +10,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.api.internal.v1.CreateTableRequest;
 import dev.isochrone.api.internal.v1.InitRequest;
+import dev.isochrone.api.v1.FailOverRequest;
+import dev.isochrone.api.v1.FailoversGrpc;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.region.Controllers.ControllerSpec;
 import dev.isochrone.region.directory.Places;
@@ -54,6 +57,12 @@ class FirstStartTest {
       assertThat(Controllers.refusal(() -> controllers.at("eu-c0").init(foundation())))
           .hasValueSatisfying(
               refusal -> assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_READY));
+
+      var failovers = FailoversGrpc.newBlockingStub(controllers.at("eu-c0").getChannel());
+      assertThat(
+              Controllers.refusal(() -> failovers.failOver(FailOverRequest.getDefaultInstance()))
+                  .map(Refusal::code))
+          .hasValue(RefusalCode.NOT_READY);
 
       controllers.start("sa-c0");
       eu.join();

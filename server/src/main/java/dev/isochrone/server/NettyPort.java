@@ -1,6 +1,7 @@
 package dev.isochrone.server;
 
 import dev.isochrone.server.ListenConfig.Limits;
+import io.grpc.HandlerRegistry;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
@@ -45,6 +46,7 @@ final class NettyPort {
   NettyPort(
       ListenConfig config,
       List<ServerServiceDefinition> services,
+      HandlerRegistry missing,
       List<ServerInterceptor> interceptors,
       BooleanSupplier isCertificateOptional,
       ConnectionLimit connections)
@@ -54,7 +56,12 @@ final class NettyPort {
         applyLimits(limits, NettyServerBuilder.forAddress(config.socketAddress()));
     interceptors.forEach(builder::intercept);
     MessageSizeInterceptor sizes = new MessageSizeInterceptor(limits.messageBytesMax());
-    builder.directExecutor().addStreamTracerFactory(sizes).intercept(sizes).addServices(services);
+    builder
+        .directExecutor()
+        .addStreamTracerFactory(sizes)
+        .intercept(sizes)
+        .addServices(services)
+        .fallbackHandlerRegistry(missing);
     sockets = config.tls().map(tls -> TlsServerSockets.open(tls, isCertificateOptional));
     sockets.ifPresentOrElse(
         opened -> opened.configure(builder, connections),

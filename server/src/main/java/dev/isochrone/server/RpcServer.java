@@ -1,5 +1,6 @@
 package dev.isochrone.server;
 
+import dev.isochrone.model.refusal.Refusal;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
@@ -66,6 +67,31 @@ public final class RpcServer implements AutoCloseable {
       Optional<CallGuard> guard,
       ConnectionLimit connections)
       throws CannotListenException {
+    return listen(config, services, guard, connections, new MissingMethods(Optional.empty()));
+  }
+
+  /**
+   * Listens with the first services of a server that is still starting. Calls of all others get the
+   * refusal.
+   */
+  public static RpcServer listenWhileStarting(
+      ListenConfig config, List<BindableService> services, Refusal refusal)
+      throws CannotListenException {
+    return listen(
+        config,
+        services,
+        Optional.empty(),
+        Connections.ofProcess().internal(),
+        new MissingMethods(Optional.of(refusal)));
+  }
+
+  private static RpcServer listen(
+      ListenConfig config,
+      List<BindableService> services,
+      Optional<CallGuard> guard,
+      ConnectionLimit connections,
+      MissingMethods missing)
+      throws CannotListenException {
     List<ServerServiceDefinition> all =
         new ArrayList<>(services.stream().map(BindableService::bindService).toList());
     Health health =
@@ -82,6 +108,7 @@ public final class RpcServer implements AutoCloseable {
         new NettyPort(
             config,
             all,
+            missing,
             interceptors,
             () -> guard.isPresent() && guard.get().isCertificateOptional(),
             connections);

@@ -90,7 +90,7 @@ class FunctionsTest {
       CompletableFuture<String> state = cluster.startBlocked(other, "SELECT a_of_narrowed()");
       eu.run("COMMIT");
 
-      assertThat(state.join()).isEqualTo("0A000");
+      assertThat(state.join()).isEqualTo("42703");
     }
   }
 

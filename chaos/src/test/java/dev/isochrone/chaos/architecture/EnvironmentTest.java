@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import dev.isochrone.chaos.world.jvm.Environment;
+import dev.isochrone.chaos.world.jvm.RareState;
 import java.lang.reflect.Executable;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Servers reach the outside world only in the ways that the simulator's {@link Environment}
- * replaces.
+ * replaces. {@code ForbiddenApiTest} covers clocks and randomness.
  */
 @Tag("ci")
 class EnvironmentTest {
@@ -89,6 +90,27 @@ class EnvironmentTest {
             accesses()
                 .filter(access -> isReplaced(access) && !hasStandIn(access))
                 .map(JavaAccess::getDescription))
+        .isEmpty();
+  }
+
+  /** After a rename, the simulator would silently run the product's method, or miss a state. */
+  @Test
+  void replacedAndProbedMethods_exist() {
+    List<String> methods =
+        ProductClasses.ALL.stream()
+            .flatMap(type -> type.getMethods().stream())
+            .map(method -> method.getOwner().getName().replace('.', '/') + "." + method.getName())
+            .toList();
+    Stream<String> named =
+        Stream.concat(
+            Environment.METHODS.keySet().stream(),
+            Stream.of(RareState.values()).map(RareState::method));
+
+    assertThat(
+            named.filter(
+                method ->
+                    method.matches("dev/isochrone/(?!chaos/world/).*")
+                        && !methods.contains(method)))
         .isEmpty();
   }
 

@@ -2,11 +2,13 @@ package dev.isochrone.chaos.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.chaos.world.application.Archive;
 import dev.isochrone.chaos.world.application.Bank;
 import dev.isochrone.chaos.world.application.Counter;
 import dev.isochrone.chaos.world.application.Diary;
 import dev.isochrone.chaos.world.application.Erasures;
 import dev.isochrone.chaos.world.application.Lists;
+import dev.isochrone.chaos.world.application.Mirror;
 import dev.isochrone.chaos.world.application.Payments;
 import dev.isochrone.chaos.world.application.Promises;
 import dev.isochrone.chaos.world.application.Secrets;
@@ -39,8 +41,9 @@ import java.util.Set;
  */
 final class Simulation {
 
+  private static final Region NEW_REGION = new Region("sa-east");
   private static final int QUIET_REQUESTS = 12;
-  private static final Duration LENGTH_MAX = Duration.ofMinutes(10);
+  private static final Duration LENGTH_MAX = Duration.ofMinutes(30);
 
   private final Story story;
   private final Network network;
@@ -74,12 +77,16 @@ final class Simulation {
       case DIARY -> new Diary(failovers, commands);
       case ERASURES -> new Erasures();
       case SECRETS -> new Secrets(servers, commands, region -> session("admin", region));
+      case MIRROR -> new Mirror(servers, failovers);
+      case ARCHIVE -> new Archive(commands, failovers);
+      case ROUNDS -> throw new IllegalArgumentException("rounds have their own workloads");
     };
   }
 
   /** Plays the scheduler's seed, and returns the first failure. */
   static Optional<Throwable> run(Scheduler scheduler, Set<Play> plays, Story story) {
-    Shape shape = Shape.draw(scheduler.random());
+    boolean playsRounds = plays.contains(Play.ROUNDS);
+    Shape shape = Shape.draw(scheduler.random(), playsRounds);
     Network network = new Network(scheduler, shape.distance());
     Machine desk = network.add("operator", Shape.REGIONS.get(0).name());
     Thread main =
@@ -87,7 +94,12 @@ final class Simulation {
             .start(
                 "operator",
                 () -> {
-                  new Simulation(network, shape, plays, story).play();
+                  story.step(shape + ", playing " + plays);
+                  if (playsRounds) {
+                    Rounds.play(new Servers(network, shape), story);
+                  } else {
+                    new Simulation(network, shape, plays, story).play();
+                  }
                   scheduler.end();
                 });
     var unusedTimer = scheduler.after(LENGTH_MAX.toNanos(), () -> scheduler.fail(stuck(main)));
@@ -104,12 +116,13 @@ final class Simulation {
   }
 
   private void play() throws SQLException {
-    story.step(shape + ", playing " + plays);
     install();
     List<Traffic> traffic = regions.stream().map(this::startTraffic).toList();
     playShortFaults(Draws.below(5), regions);
-    if (!Draws.oneIn(5)) {
-      playOutage();
+    switch (Draws.below(8)) {
+      case 0 -> playJoin();
+      case 1, 2 -> {}
+      default -> playOutage();
     }
     playShortFaults(1 + Draws.below(3), regions);
     traffic.forEach(Traffic::stop);
@@ -148,8 +161,23 @@ final class Simulation {
     ShortFaults faults = new ShortFaults(servers, commands, story);
     for (int i = 0; i < count; i++) {
       Draws.pause(Duration.ofSeconds(5));
-      faults.play(among);
+      if (among.equals(regions) && Draws.oneIn(2)) {
+        Draws.oneOf(workloads).operateDuring(Draws.oneOf(among), () -> faults.play(among));
+      } else {
+        faults.play(among);
+      }
     }
+  }
+
+  /** A region joins during a short fault, and must then serve like the others. */
+  private void playJoin() {
+    story.step(NEW_REGION + " joins");
+    servers.addRegion(NEW_REGION);
+    servers.of(NEW_REGION).forEach(servers::start);
+    Patience.await("the addition of " + NEW_REGION, () -> servers.announceRegions().isEmpty());
+    playShortFaults(1, regions);
+    awaitHealth();
+    promises.checkJoined(NEW_REGION);
   }
 
   private void playOutage() {

@@ -3,6 +3,7 @@ package dev.isochrone.cli.chaos;
 import dev.isochrone.chaos.check.Figures;
 import dev.isochrone.chaos.operator.Commands;
 import dev.isochrone.chaos.operator.OperatorSoak;
+import dev.isochrone.chaos.operator.ProcessDeployment;
 import dev.isochrone.chaos.operator.plan.Planner;
 import dev.isochrone.chaos.operator.plan.Story;
 import dev.isochrone.chaos.result.CheckResult;
@@ -81,9 +82,10 @@ final class OperatorOptions {
           cluster.start(view);
           OperatorSoak.Params params =
               new OperatorSoak.Params(
-                  cluster.deployment(),
+                  new ProcessDeployment(
+                      cluster.deployment(), Optional.of(own).filter(any -> upgrades)),
                   (words, endpoints) -> runCommand(program, words, endpoints),
-                  upgrades ? Optional.of(own) : Optional.empty(),
+                  upgrades,
                   Ticker.system(),
                   view,
                   runner.stopSignal(),

@@ -14,12 +14,14 @@ import dev.isochrone.consensus.ReplicatedStateMachine;
 import dev.isochrone.consensus.StateSource;
 import dev.isochrone.consensus.StateTransfer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
@@ -308,5 +310,15 @@ public final class SimulatedGroup<P extends Proposal> {
 
   private MemberLog log(MemberId member) {
     return logs.computeIfAbsent(member, any -> new MemberLog());
+  }
+
+  /** The proposed entries on a member's disk, from an index on. */
+  public SortedMap<LogPosition, ByteBuffer> entries(MemberId member, long from) {
+    SortedMap<LogPosition, ByteBuffer> entries = new TreeMap<>();
+    for (long index = from; index <= last(member).index(); index++) {
+      SimulatedLogEntry entry = log(member).entry(index);
+      entry.content().ifPresent(bytes -> entries.put(entry.position(), bytes.asReadOnlyBuffer()));
+    }
+    return entries;
   }
 }

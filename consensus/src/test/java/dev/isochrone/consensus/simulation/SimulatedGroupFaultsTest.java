@@ -34,7 +34,7 @@ class SimulatedGroupFaultsTest {
     int unknown = 0;
     int confirmed = 0;
     int leadershipChanges = 0;
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= 30; seed++) {
       RandomFaultRunner runner = new RandomFaultRunner(seed);
       runner.injectFaults(300);
       runner.recover();

@@ -213,6 +213,7 @@ final class SimulatedMember<P extends Proposal>
   private void install(StateSource source) {
     try (source) {
       state.install(source);
+      source.onInstalled();
     } catch (IOException | RuntimeException | Error e) {
       fail(e);
       return;

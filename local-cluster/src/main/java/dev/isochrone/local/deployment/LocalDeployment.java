@@ -297,7 +297,7 @@ public final class LocalDeployment {
   public synchronized void dropRemovedRegions() throws IOException, InterruptedException {
     Set<Region> removed = new TreeSet<>();
     for (Server node : nodes()) {
-      removed.addAll(disk(node.name()).removedRegions());
+      removed.addAll(ServerDisk.removedRegions(data(node.name())));
     }
     for (Server server : servers()) {
       if (removed.contains(server.region())) {

@@ -81,8 +81,11 @@ public final class ServerDisk {
     return Files.exists(original);
   }
 
-  /** Returns the regions whose removal a node has learned of. It may be running. */
-  List<Region> removedRegions() {
+  /**
+   * Returns the regions whose removal the node of a data directory has learned of. It may be
+   * running.
+   */
+  public static List<Region> removedRegions(Path data) {
     try {
       return DirectoryCache.readSaved(DataDirectory.openOffline(data).fetchedDirectoryFile())
           .stream()

@@ -17,10 +17,8 @@ import dev.isochrone.region.core.ControllerRegistry;
 import dev.isochrone.region.store.ExportedCheckpoint;
 import dev.isochrone.region.store.ReplicatedDirectory;
 import dev.isochrone.server.Services;
-import dev.isochrone.server.UnaryResponses;
 import dev.isochrone.wire.ProtoBytes;
 import io.grpc.BindableService;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,28 +35,17 @@ public record ControllerPeerService(
     ControllerRegistry registry,
     List<ReplicatedDirectory<?, ?>> directories,
     Function<GroupId, Bytes> storedMembers) {
+
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   /**
-   * The service of a controller that has not joined any group yet. It registers other controllers
-   * and refuses all other calls with {@code NOT_READY}, so that their callers try again.
+   * The service of a controller that has not joined any group yet. It only registers other
+   * controllers.
    */
   public static BindableService beforeJoining(ControllerRegistry registry) {
-    Refusal refusal =
-        Refusal.later(
-            RefusalCode.NOT_READY,
-            "controller " + registry.self() + " waits until the others confirm that it is new",
-            RETRY_DELAY);
     Services services = new Services();
     new ControllerPeerService(registry, List.of(), group -> Bytes.EMPTY)
         .serveRegistration(services);
-    for (MethodDescriptor<?, ?> method : DirectoriesGrpc.getServiceDescriptor().getMethods()) {
-      if (!method.equals(DirectoriesGrpc.getRegisterControllerMethod())) {
-        services.add(
-            method,
-            (request, observer) -> UnaryResponses.refuse(observer, refusal, /* requestId= */ ""));
-      }
-    }
     return services.all().get(0);
   }
 

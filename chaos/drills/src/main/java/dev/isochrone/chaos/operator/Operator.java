@@ -142,7 +142,7 @@ final class Operator implements AutoCloseable {
         servers.addRegion(step.object());
         return announceRegions();
       }
-      case UPGRADE -> servers.upgrade(step.object(), params.upgradeTo().orElseThrow());
+      case UPGRADE -> servers.upgrade(step.object());
     }
     return true;
   }
@@ -210,7 +210,7 @@ final class Operator implements AutoCloseable {
   Result runOnce(String line) {
     List<String> words =
         Arrays.stream(line.split(" ", -1))
-            .map(word -> word.equals(Step.KEY) ? "file:" + params.wrappingKey() : word)
+            .map(word -> word.equals(Step.KEY) ? "file:" + params.deployment().wrappingKey() : word)
             .toList();
     Result result = params.commands().run(words, servers.endpoints());
     boolean isAbandoned =

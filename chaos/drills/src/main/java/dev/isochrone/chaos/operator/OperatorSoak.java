@@ -8,8 +8,6 @@ import dev.isochrone.chaos.run.DrillRun;
 import dev.isochrone.chaos.run.RunEvents;
 import dev.isochrone.chaos.run.StopSignal;
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.local.NodeCommandLine;
-import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
 import dev.isochrone.model.refusal.RefusedException;
@@ -19,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -40,22 +37,18 @@ public final class OperatorSoak {
   /**
    * What the operator works with.
    *
-   * @param deployment a healthy cluster with proxies, created with {@link #regions}
-   * @param upgradeTo the program that the servers get in the first round; empty: they keep theirs
+   * @param deployment a healthy cluster, created with {@link #regions}
+   * @param upgrades whether the first round upgrades the servers
    * @param build the tested build, such as a commit
    */
   public record Params(
-      LocalDeployment deployment,
+      Deployment deployment,
       Commands commands,
-      Optional<NodeCommandLine> upgradeTo,
+      boolean upgrades,
       Ticker ticker,
       RunEvents events,
       StopSignal stopSignal,
-      String build) {
-    Path wrappingKey() {
-      return deployment.directory().resolve("wrapping.key");
-    }
-  }
+      String build) {}
 
   /**
    * A round that was played.
@@ -71,7 +64,7 @@ public final class OperatorSoak {
   public OperatorSoak(Params params, Planner planner) {
     this.params = params;
     this.planner = planner;
-    this.isUpgradeDue = params.upgradeTo().isPresent();
+    this.isUpgradeDue = params.upgrades();
   }
 
   /**
@@ -98,8 +91,9 @@ public final class OperatorSoak {
    */
   public Played playRound() throws IOException, InterruptedException, RefusedException {
     Servers servers = new Servers(params.deployment(), WIDE);
-    if (!Files.exists(params.wrappingKey())) {
-      List<String> newKey = List.of("encryption", "new-key", params.wrappingKey().toString());
+    Path key = params.deployment().wrappingKey();
+    if (!Files.exists(key)) {
+      List<String> newKey = List.of("encryption", "new-key", key.toString());
       Commands.Result created = params.commands().run(newKey, servers.endpoints());
       if (!created.isDone()) {
         throw new IOException(created.reason());

@@ -90,26 +90,8 @@ final class RoundRun {
     WorkloadParams clients = clients(directory, REQUEST_MAX);
     OperatedRows rows = new OperatedRows(clients, Recovery.nodes(directory));
     List<DrillWorkload> all = new ArrayList<>(List.of(rows.toWorkload()));
-    if (!round.main().endsRegion()) { // Their checkers need every region and all its writes.
-      all.add(DrillWorkloads.create("documents", clients).orElseThrow());
-      if (params.upgradeTo().isEmpty()) {
-        all.add(DrillWorkloads.create("counters", clients).orElseThrow());
-      }
-    }
-    if (params.upgradeTo().isEmpty()
-        && round.stories().keySet().stream().allMatch(Story::keepsWrites)) {
-      for (String name : List.of("bank", "lists", "loads")) {
-        all.add(DrillWorkloads.create(name, clients).orElseThrow());
-      }
-      if (params.deployment().hasSqlPorts()) {
-        all.add(DrillWorkloads.create("sql-bank", clients).orElseThrow());
-        all.add(DrillWorkloads.create("sql-items", clients).orElseThrow());
-      }
-    }
-    if (params.upgradeTo().isEmpty()
-        && params.deployment().hasSqlPorts()
-        && round.stories().keySet().stream().allMatch(Story::keepsTransactionsWhole)) {
-      all.add(DrillWorkloads.create("sql-tenants", clients).orElseThrow());
+    for (String name : otherWorkloads()) {
+      all.add(DrillWorkloads.create(name, clients).orElseThrow());
     }
     try (WorkloadGroup workloads = new WorkloadGroup(all)) {
       workloads.prepare();
@@ -132,6 +114,21 @@ final class RoundRun {
                 .with("unavail_ms", TimeUnit.NANOSECONDS.toMillis(waitNanos)));
     return new OperatorSoak.Played(
         round, new DrillRun.DrillResult(record, history, List.of()), journal);
+  }
+
+  /** The workloads whose checks hold in this round. */
+  private List<String> otherWorkloads() {
+    List<String> names = new ArrayList<>();
+    if (!round.main().endsRegion()) { // Their checkers need every region and all its writes.
+      names.addAll(List.of("documents", "counters"));
+    }
+    if (round.stories().keySet().stream().allMatch(Story::keepsWrites)) {
+      names.addAll(List.of("bank", "lists", "loads", "sql-bank", "sql-items"));
+    }
+    if (round.stories().keySet().stream().allMatch(Story::keepsTransactionsWhole)) {
+      names.add("sql-tenants");
+    }
+    return names.stream().filter(params.deployment()::takes).toList();
   }
 
   /** Returns whether the cluster has recovered and converged. */
@@ -183,7 +180,7 @@ final class RoundRun {
   }
 
   private void awaitConvergence() throws InterruptedException, RefusedException, Broken {
-    try (ClusterObserver observer = new ClusterObserver(params.deployment())) {
+    try (ClusterObserver observer = new ClusterObserver(servers::nodes, servers::clientConfig)) {
       Optional<String> missing =
           new ConvergenceWait(observer, params.ticker(), params.stopSignal()).await(SETTLING_MAX);
       if (missing.isPresent() && !params.stopSignal().isRequested()) {

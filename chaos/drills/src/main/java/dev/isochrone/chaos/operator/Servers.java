@@ -6,13 +6,9 @@ import dev.isochrone.chaos.operator.plan.Step.Verb;
 import dev.isochrone.chaos.run.ClusterObserver;
 import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
-import dev.isochrone.local.NodeCommandLine;
-import dev.isochrone.local.deployment.LocalDeployment;
 import dev.isochrone.local.deployment.LocalDeployment.Server;
 import dev.isochrone.local.deployment.ProxyNetwork;
-import dev.isochrone.local.proxy.Toxic;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.Zone;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Departure;
@@ -24,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,7 +32,7 @@ import java.util.function.Predicate;
 final class Servers {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
 
-  private final LocalDeployment deployment;
+  private final Deployment deployment;
   private final Region wide;
   private final List<Fault> faults = new ArrayList<>();
 
@@ -60,7 +55,7 @@ final class Servers {
   /**
    * @param wide the region that never leaves
    */
-  Servers(LocalDeployment deployment, Region wide) {
+  Servers(Deployment deployment, Region wide) {
     this.deployment = deployment;
     this.wide = wide;
   }
@@ -72,17 +67,10 @@ final class Servers {
     switch (step.verb()) {
       case KILL -> kill(servers);
       case PAUSE -> deployment.suspend(servers);
-      case CUT -> network = cut(servers);
+      case CUT -> network = deployment.cut(servers, names(peer -> !servers.contains(peer.name())));
       default -> throw new AssertionError(step);
     }
     faults.add(new Fault(owner, step, servers, network));
-  }
-
-  private ProxyNetwork.InjectedFault cut(List<String> servers) throws IOException {
-    List<String> peers = names(server -> !servers.contains(server.name()));
-    List<ProxyNetwork.Traffic> traffic =
-        ProxyNetwork.Traffic.between(servers, peers, /* oneWay= */ false);
-    return deployment.network().orElseThrow().addFault(traffic, new Toxic.BlackHole());
   }
 
   /** Ends the fault that this step began, and starts the servers that it killed. */
@@ -116,7 +104,7 @@ final class Servers {
     deployment.suspend(servers);
     try {
       for (String server : servers) {
-        deployment.disk(server).copy();
+        deployment.copyDisk(server);
       }
     } finally {
       deployment.resume(without(Verb.PAUSE, servers));
@@ -127,7 +115,7 @@ final class Servers {
     List<String> servers = resolve(object);
     kill(servers);
     for (String server : servers) {
-      deployment.disk(server).revert();
+      deployment.revertDisk(server);
     }
     reverted.addAll(servers);
     start(servers);
@@ -137,7 +125,7 @@ final class Servers {
     List<String> servers = resolve(object);
     kill(servers);
     for (String server : servers) {
-      deployment.disk(server).destroy();
+      deployment.emptyDisk(server);
     }
     reverted.removeAll(servers);
     start(servers);
@@ -145,7 +133,7 @@ final class Servers {
 
   synchronized void discard(String node) throws IOException, InterruptedException {
     for (Server server : find(each -> each.name().equals(node))) {
-      deployment.loseNode(server);
+      deployment.discard(server);
       stopped.remove(node);
       discarded.add(node);
     }
@@ -154,25 +142,20 @@ final class Servers {
   /** Starts a new node in the zone of this one. */
   synchronized void addNodeLike(String node) throws IOException {
     for (Server server : find(each -> each.name().equals(node))) {
-      String zone =
-          Objects.requireNonNull(deployment.file().part(server.region()).nodes().get(node)).zone();
-      String unused = deployment.addNode(server.region(), new Zone(zone));
+      deployment.addNodeLike(server);
     }
   }
 
   /** Starts the servers of a new region, which the cluster does not know yet. */
   synchronized void addRegion(String region) throws IOException {
-    deployment.addRegion(new Region(region), List.of(new Zone("a")));
+    deployment.addRegion(new Region(region));
     start(resolve(region));
   }
 
-  /** Restarts a server with this program, which all later starts use, too. */
-  synchronized void upgrade(String server, NodeCommandLine program)
-      throws IOException, InterruptedException {
-    deployment.setProgram(program);
+  /** Restarts a server with the build of the upgrade, which all later starts use, too. */
+  synchronized void upgrade(String server) throws IOException, InterruptedException {
     List<String> servers = resolve(server);
-    deployment.resume(servers);
-    deployment.stop(servers);
+    deployment.stopForUpgrade(servers);
     stopped.addAll(servers);
     start(servers);
   }
@@ -239,17 +222,19 @@ final class Servers {
   }
 
   private List<Server> ended() throws IOException {
-    return deployment.serverStates().stream()
-        .filter(state -> state.pid().isEmpty() && !stopped.contains(state.server().name()))
-        .map(LocalDeployment.ServerState::server)
-        .toList();
+    List<Server> ended = new ArrayList<>();
+    for (Server server : deployment.servers()) {
+      if (!stopped.contains(server.name()) && !deployment.isRunning(server.name())) {
+        ended.add(server);
+      }
+    }
+    return ended;
   }
 
   /** Returns a server that does not run, or a node that is not in the directory. */
   synchronized Optional<String> missing(Directory directory) throws IOException {
-    for (LocalDeployment.ServerState state : deployment.serverStates()) {
-      Server server = state.server();
-      if (state.pid().isEmpty()) {
+    for (Server server : deployment.servers()) {
+      if (!deployment.isRunning(server.name())) {
         return Optional.of(server.name() + " does not run");
       } else if (server.isNode() && ClusterObserver.nodeOf(server, directory).isEmpty()) {
         return Optional.of(server.name() + " has not joined");
@@ -264,12 +249,16 @@ final class Servers {
         server ->
             stopped.contains(server.name())
                 || faults.stream().anyMatch(fault -> fault.servers().contains(server.name()));
-    return deployment.nodes().stream()
+    return nodes().stream()
         .sorted(
             Comparator.comparing(isDisturbed::test)
                 .thenComparing(server -> !server.region().equals(wide)))
         .map(server -> server.address().toString())
         .toList();
+  }
+
+  synchronized List<Server> nodes() {
+    return find(Server::isNode);
   }
 
   ClientConfig clientConfig() {

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.run;
 
+import dev.isochrone.client.ClientConfig;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.diagnosis.Backlogs;
 import dev.isochrone.diagnosis.Problem;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,7 +36,8 @@ public final class ClusterObserver implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int CONNECT_ATTEMPTS_MAX = 15;
 
-  private final LocalDeployment deployment;
+  private final Supplier<List<LocalDeployment.Server>> nodes;
+  private final Supplier<ClientConfig> config;
   private final List<IsochroneClient> clients = new ArrayList<>();
   private volatile View view;
 
@@ -45,7 +48,15 @@ public final class ClusterObserver implements AutoCloseable {
 
   /** Connects to the cluster. */
   public ClusterObserver(LocalDeployment deployment) throws RefusedException {
-    this.deployment = deployment;
+    this(deployment::nodes, deployment::clientConfig);
+  }
+
+  /** The same for any servers. */
+  public ClusterObserver(
+      Supplier<List<LocalDeployment.Server>> nodes, Supplier<ClientConfig> config)
+      throws RefusedException {
+    this.nodes = nodes;
+    this.config = config;
     this.view = connect();
   }
 
@@ -59,7 +70,7 @@ public final class ClusterObserver implements AutoCloseable {
     clients.add(client); // Other threads may still use the former one.
     return new View(
         client,
-        deployment.nodes().stream()
+        nodes.get().stream()
             .map(
                 server ->
                     nodeOf(server, client.directory())
@@ -72,7 +83,7 @@ public final class ClusterObserver implements AutoCloseable {
   private IsochroneClient openClient() throws RefusedException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return IsochroneClient.connect(deployment.clientConfig().withTimeout(TIMEOUT));
+        return IsochroneClient.connect(config.get().withTimeout(TIMEOUT));
       } catch (RefusedException e) {
         if (attempt == CONNECT_ATTEMPTS_MAX || e.refusal().code() != RefusalCode.HOME_UNREACHABLE) {
           throw e;

@@ -82,6 +82,21 @@ public final class Promises {
     }
   }
 
+  /** A new region must become a home, and take part in commits. */
+  public void checkJoined(Region region) {
+    try (Session session = sessions.apply(region)) {
+      require(session, "one more home", "ALTER TABLE probes SET (locality = 'by-row')");
+      require(session, "one more copy", "ALTER TABLE prices SET (locality = 'global')");
+      require(
+          session,
+          "a row in the new home",
+          "INSERT INTO probes (id, n, sql_home) VALUES (3, 0, '%s') ON CONFLICT DO NOTHING"
+              .formatted(region));
+      require(session, "a commit in all homes", "UPDATE probes SET n = n + 1");
+      requireNotification(session);
+    }
+  }
+
   private static String update(List<Region> homes) {
     return homes.stream()
         .map(home -> "UPDATE probes SET n = n + 1 WHERE id = " + Shape.REGIONS.indexOf(home))

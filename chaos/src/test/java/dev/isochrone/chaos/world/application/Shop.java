@@ -41,6 +41,7 @@ public final class Shop implements Workload {
           "CREATE INDEX CONCURRENTLY IF NOT EXISTS by_total ON orders (total)",
           "DROP INDEX IF EXISTS by_total",
           "REINDEX TABLE customers",
+          "ALTER TABLE customers SET (locality = 'by-row')",
           "ALTER TABLE lines ALTER amount TYPE bigint",
           "ALTER TABLE lines ALTER amount TYPE int",
           "ALTER TABLE orders ADD IF NOT EXISTS state int; UPDATE orders SET state = 1, views = views + 1",

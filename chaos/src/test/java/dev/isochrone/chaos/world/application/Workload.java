@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.world.application;
 
+import dev.isochrone.model.Region;
 import java.sql.SQLException;
 
 /** A part of the application: its tables, its requests, and what must hold for them. */
@@ -9,6 +10,11 @@ public interface Workload {
 
   /** Sends one random request, and checks its answer. Sessions call this concurrently. */
   void play(Session session) throws SQLException;
+
+  /** Lets a short fault happen, during an operation on the tables if the workload has one. */
+  default void operateDuring(Region office, Runnable fault) {
+    fault.run();
+  }
 
   /** Checks the tables, after all sessions have ended and the cluster is healthy. */
   void check(Session session) throws SQLException;

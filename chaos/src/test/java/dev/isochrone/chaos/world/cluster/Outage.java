@@ -60,7 +60,7 @@ public final class Outage {
   /** Fails the region over, or waits until the controllers have done so. */
   public void failOver(boolean isAutomatic) {
     if (isAutomatic) {
-      Patience.await("the automatic failover of " + victim, this::isFailoverOpen);
+      Patience.await("the automatic failover of " + victim, () -> showsFailover(true));
       story.step(victim + " is failed over automatically");
     } else {
       stop("cut the power of ", Machine::cutPower);
@@ -84,7 +84,7 @@ public final class Outage {
   /** The region returns after its failover, and gets its rows back. */
   public void failBack() {
     end();
-    Patience.await("the end of the failover of " + victim, () -> !isFailoverOpen());
+    Patience.await("the end of the failover of " + victim, () -> showsFailover(false));
     perform("region failback " + victim);
     failovers.onReturned();
   }
@@ -123,12 +123,12 @@ public final class Outage {
     commands.insist(office, command);
   }
 
-  private boolean isFailoverOpen() {
-
+  /** False while the office does not answer, which can take a moment after its short fault. */
+  private boolean showsFailover(boolean isOpen) {
     try (IsochroneClient client = servers.connect(office)) {
-      return !client.directory().overrides().versions().failovers().isEmpty();
+      return client.directory().overrides().versions().failovers().isEmpty() != isOpen;
     } catch (RefusedException e) {
-      throw new AssertionError("a healthy region does not answer", e);
+      return false;
     }
   }
 }

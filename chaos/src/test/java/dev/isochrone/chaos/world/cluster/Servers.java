@@ -17,6 +17,7 @@ import dev.isochrone.model.Endpoint;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.Zone;
+import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.region.RegionController;
@@ -37,12 +38,16 @@ import dev.isochrone.zone.disk.DataDirectory;
 import dev.isochrone.zone.sql.grpc.NodeSql;
 import dev.isochrone.zone.store.StoreConfig;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The real nodes and controllers of a simulation, each on its own machine. */
@@ -58,31 +63,76 @@ public final class Servers {
   private final Shape shape;
   private final Scheduler scheduler = Scheduler.current();
   private final SortedMap<Region, Machine> controllers = new TreeMap<>();
+  private final Map<Machine, Zone> zones = new LinkedHashMap<>();
   private final ListMultimap<Region, Machine> nodes =
       MultimapBuilder.treeKeys().arrayListValues().build();
-  private final FoundingFile founding;
+  private final SortedMap<String, FoundingFile.RegionPart> founding = new TreeMap<>();
+  private BiConsumer<Program, Throwable> onFailure =
+      (program, cause) -> scheduler.fail(new AssertionError(program + " has stopped", cause));
 
   public Servers(Network network, Shape shape) {
     this.network = network;
     this.shape = shape;
-    SortedMap<String, FoundingFile.RegionPart> regions = new TreeMap<>();
-    shape
-        .nodes()
-        .forEach(
-            (region, count) -> {
-              Machine controller = network.add(region + "-controller", region.name());
-              controllers.put(region, controller);
-              for (int zone = 0; zone < count; zone++) {
-                nodes.put(
-                    region,
-                    network.add(region + "-" + Character.toString('a' + zone), region.name()));
-              }
-              regions.put(region.name(), regionPart(controller, count));
-            });
-    founding = new FoundingFile(NAME, regions, /* failover= */ null);
+    shape.nodes().forEach((region, count) -> add(region, count, /* isLater= */ false));
   }
 
-  private FoundingFile.RegionPart regionPart(Machine controller, int nodeCount) {
+  private void add(Region region, int nodeCount, boolean isLater) {
+    Machine controller = network.add(region + "-controller", region.name());
+    controllers.put(region, controller);
+    for (int zone = 0; zone < nodeCount; zone++) {
+      Machine unused = addNode(region, new Zone(Character.toString('a' + zone)));
+    }
+    founding.put(region.name(), regionPart(controller, nodeCount, isLater));
+  }
+
+  /** Adds a controller and a node, which don't run yet. */
+  public void addRegion(Region region) {
+    add(region, 1, /* isLater= */ true);
+  }
+
+  /** Adds a node, which does not run yet. */
+  Machine addNode(Region region, Zone zone) {
+    long earlier =
+        zones.entrySet().stream()
+            .filter(
+                node ->
+                    node.getKey().region().equals(region.name()) && node.getValue().equals(zone))
+            .count();
+    Machine node =
+        network.add(region + "-" + zone + (earlier == 0 ? "" : "-" + (earlier + 1)), region.name());
+    nodes.put(region, node);
+    zones.put(node, zone);
+    return node;
+  }
+
+  Zone zoneOf(Machine node) {
+    return requireNonNull(zones.get(node));
+  }
+
+  /** Ends a server for good. */
+  void discard(Machine server) {
+    server.kill();
+    nodes.values().remove(server);
+    controllers.values().remove(server);
+  }
+
+  /**
+   * From now on a server may stop by itself, as it does with an older disk. Until now that is a
+   * defect.
+   */
+  void letStop(BiConsumer<Machine, Throwable> onStopped) {
+    onFailure =
+        (program, cause) -> {
+          onStopped.accept(program.machine(), cause);
+          program.machine().kill();
+        };
+  }
+
+  private FoundingFile founding() {
+    return new FoundingFile(NAME, founding, /* failover= */ null);
+  }
+
+  private FoundingFile.RegionPart regionPart(Machine controller, int nodeCount, boolean isLater) {
     FoundingFile.ControllerPart addresses =
         new FoundingFile.ControllerPart(
             new Address(controller.host(), INTERNAL_PORT),
@@ -95,7 +145,7 @@ public final class Servers {
         nodeCount,
         /* coordinates= */ null,
         new TreeMap<>(Map.of(controller.toString(), addresses)),
-        /* joinedLater= */ null);
+        isLater);
   }
 
   public List<Machine> nodes(Region region) {
@@ -113,7 +163,7 @@ public final class Servers {
   }
 
   List<Machine> all() {
-    return all(Shape.REGIONS);
+    return Stream.concat(controllers.values().stream(), nodes.values().stream()).toList();
   }
 
   List<Machine> all(List<Region> regions) {
@@ -129,22 +179,59 @@ public final class Servers {
   /** Starts all servers, and creates the cluster as {@code isochrone init} does. */
   public void found() {
     all().forEach(this::start);
+    Patience.await(
+        "the creation of the cluster",
+        () -> ask(initializer -> initializer.createCluster(NAME, founding().specs())).isEmpty());
+  }
+
+  /**
+   * Asks once to let the added regions join, as {@code isochrone region add} does. Returns why they
+   * have not.
+   */
+  public Optional<String> announceRegions() {
+    return founding().laterSpecs().stream()
+        .filter(spec -> controllers.containsKey(spec.region()))
+        .flatMap(spec -> ask(initializer -> initializer.addRegion(spec)).stream())
+        .findFirst();
+  }
+
+  private <T> Optional<String> ask(
+      Function<ClusterInitializer, CompletableFuture<Outcome<T>>> request) {
     List<Address> addresses = controllers.values().stream().map(Servers::internalAddress).toList();
     try (Channels channels =
         Channels.open(ChannelConfig.DEFAULT, Ticker.system(), Optional.empty())) {
-      ClusterInitializer initializer =
-          new ClusterInitializer(new ControllerClient(channels, addresses));
-      Patience.await(
-          "the creation of the cluster",
-          () -> initializer.createCluster(NAME, founding.specs()).join().toOptional().isPresent());
+      return request
+          .apply(new ClusterInitializer(new ControllerClient(channels, addresses)))
+          .join()
+          .fold(done -> Optional.empty(), refusal -> Optional.of(refusal.message()));
     }
   }
 
   /** Starts the server of a machine, unless it runs. */
   public void start(Machine machine) {
     if (!machine.isRunning()) {
-      Program unused =
-          machine.run(controllers.containsValue(machine) ? this::runController : this::runNode);
+      Program unused = machine.run(this::run);
+    }
+  }
+
+  boolean isNode(Machine server) {
+    return zones.containsKey(server);
+  }
+
+  /** Where a node serves clients, or a controller other servers. */
+  Address addressOf(Machine server) {
+    return new Address(server.host(), isNode(server) ? CLIENT_PORT : INTERNAL_PORT);
+  }
+
+  private void run() throws InterruptedException {
+    try {
+      if (isNode(Program.current().machine())) {
+        runNode();
+      } else {
+        runController();
+      }
+    } catch (IOException | RefusedException e) {
+      onFailure(Program.current()).accept(e);
     }
   }
 
@@ -156,13 +243,13 @@ public final class Servers {
             id,
             program.disk().path("/data"),
             NAME,
-            founding.controllerEntries(),
+            founding().controllerEntries(),
             RegionControllerConfig.GROUP,
             RegionControllerConfig.RECONCILE_INTERVAL,
             RegionControllerConfig.REPLACE_AFTER,
             BalanceConfig.DEFAULT,
             ScaleConfig.DEFAULT,
-            RegionControllerConfig.ListenAddresses.of(id, founding.controllerEntries()),
+            RegionControllerConfig.ListenAddresses.of(id, founding().controllerEntries()),
             Optional.empty());
     RegionController unused = RegionController.start(config, Ticker.system(), onFailure(program));
   }
@@ -171,7 +258,7 @@ public final class Servers {
     Program program = Program.current();
     program.machine().setTransactionRowsMax(shape.transactionRowsMax());
     ZoneNodeConfig config = nodeConfig(program);
-    NodeEntry self = nodeEntry(config.node(), program.machine().host());
+    NodeEntry self = nodeEntry(config.node(), program.machine());
     DataDirectory data = DataDirectory.open(config.dataDir(), config.node(), config.region());
     ClusterMembership membership =
         ClusterMembership.open(
@@ -184,7 +271,8 @@ public final class Servers {
     ZoneNode unused =
         ZoneNode.start(
             config,
-            new NodeContext(data, self, membership::directory, membership.controllers()),
+            new NodeContext(
+                data, self.named(data.node()), membership::directory, membership.controllers()),
             new ZoneNode.Clocks(PhysicalClock.system(), Ticker.system()),
             NodeSql::new,
             onFailure(program));
@@ -218,10 +306,11 @@ public final class Servers {
             });
   }
 
-  private static NodeEntry nodeEntry(NodeId id, String host) {
+  private NodeEntry nodeEntry(NodeId id, Machine machine) {
+    String host = machine.host();
     return new NodeEntry(
         id,
-        new Zone(id.name().substring(id.name().lastIndexOf('-') + 1)),
+        zoneOf(machine),
         new Endpoint(id, host, CLIENT_PORT),
         new Endpoint(id, host, INTERNAL_PORT),
         Optional.of(new Endpoint(id, host, RAFT_PORT)));
@@ -231,11 +320,10 @@ public final class Servers {
     return new Address(machine.host(), INTERNAL_PORT);
   }
 
-  /** None of the simulated faults is a reason for a server to stop. */
   private Consumer<Throwable> onFailure(Program program) {
     return cause -> {
       if (program.isAlive()) {
-        scheduler.fail(new AssertionError(program + " has stopped", cause));
+        onFailure.accept(program, cause);
       }
     };
   }

@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.world.cluster;
 
+import dev.isochrone.chaos.operator.OperatorSoak;
 import dev.isochrone.consensus.GroupConfig;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.TransactionLimits;
@@ -29,12 +30,20 @@ public record Shape(
   public static final List<Region> REGIONS =
       List.of(new Region("ap-south"), new Region("eu-west"), new Region("us-east"));
 
-  public static Shape draw(RandomGenerator random) {
+  /**
+   * Draws a shape.
+   *
+   * @param isForRounds whether it must have the nodes and partitions of the drills' operator
+   */
+  public static Shape draw(RandomGenerator random, boolean isForRounds) {
     SortedMap<Region, Integer> nodes = new TreeMap<>();
     REGIONS.forEach(region -> nodes.put(region, random.nextInt(4) == 0 ? 3 : 1));
+    if (isForRounds) {
+      OperatorSoak.regions().forEach((region, zones) -> nodes.put(region, zones.size()));
+    }
     return new Shape(
         nodes,
-        random.nextInt(1, 4),
+        isForRounds ? OperatorSoak.PARTITIONS : random.nextInt(1, 4),
         Duration.ofMillis(random.nextInt(2, 60)),
         random.nextBoolean(),
         Duration.ofSeconds(random.nextBoolean() ? 2 : 30),

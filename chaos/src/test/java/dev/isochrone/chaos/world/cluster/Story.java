@@ -29,6 +29,7 @@ public final class Story {
   private final Scheduler scheduler;
   private final Optional<PrintStream> live;
   private final List<String> steps = new ArrayList<>();
+  private boolean allowsErrors;
 
   /**
    * Takes over the log of this JVM.
@@ -71,8 +72,13 @@ public final class Story {
     }
   }
 
-  private static boolean isDefect(ILoggingEvent event, @Nullable Throwable cause) {
-    return event.getLevel().equals(Level.ERROR)
+  /** Lets servers log errors, as they must when they lose disks or their region. */
+  public void allowErrors() {
+    allowsErrors = true;
+  }
+
+  private boolean isDefect(ILoggingEvent event, @Nullable Throwable cause) {
+    return event.getLevel().equals(Level.ERROR) && !allowsErrors
         ? !event.getMessage().startsWith("disk is {} full")
         : cause instanceof RuntimeException
             && !(cause instanceof UncheckedIOException)

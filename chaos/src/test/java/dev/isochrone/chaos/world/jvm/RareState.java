@@ -31,6 +31,9 @@ public enum RareState {
       "a restore is compared with its moment", "chaos/world/application/Diary.compareRestored"),
   SPLIT("a partition splits", "zone/replicas/SplitRunner.fork"),
   MERGE("a partition takes slots back", "zone/replicas/SplitRunner.adopt"),
+  OLDER_DISKS(
+      "servers start from older disks", "chaos/world/cluster/SimulatedDeployment.revertDisk"),
+  REGION_JOINED("a new region becomes a home", "chaos/world/application/Promises.checkJoined"),
   LOST_REPLAYED("a lost transaction is replayed", "sql/ddl/RowReplay.run");
 
   private static final Set<RareState> REACHED = EnumSet.noneOf(RareState.class);
@@ -64,6 +67,11 @@ public enum RareState {
     List<RareState> reached = List.copyOf(REACHED);
     REACHED.clear();
     return reached;
+  }
+
+  /** The method that is entered, as {@code dev/isochrone/Class.method}. */
+  public String method() {
+    return method;
   }
 
   public String description() {

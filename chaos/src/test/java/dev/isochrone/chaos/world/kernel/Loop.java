@@ -4,8 +4,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread that runs tasks in order, like an event loop. An exception of a task fails the
- * simulation, and a dead process ignores tasks. Timers may call {@link #execute}.
+ * A thread that runs tasks in order, like an event loop. Timers may call {@link #execute}. An
+ * exception of such a task fails the simulation, and a dead process ignores it.
  */
 public final class Loop extends ScheduledThreadPoolExecutor {
   private final SimulatedProcess process;

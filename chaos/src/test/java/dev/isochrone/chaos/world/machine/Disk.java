@@ -5,6 +5,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
 import dev.isochrone.chaos.world.kernel.Scheduler;
+import dev.isochrone.model.bytes.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -12,12 +13,15 @@ import java.nio.file.FileSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.function.BinaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -39,15 +43,28 @@ public final class Disk {
   private final FileSystem files = Jimfs.newFileSystem(UNIX);
 
   /** By the file's key, which all its names share. */
-  private final Map<Object, byte[]> synced = new HashMap<>();
+  private final Map<Object, Synced> synced = new HashMap<>();
+
+  private long syncs;
 
   private final List<OpenFile> openFiles = new ArrayList<>();
   private double usedFraction = 0.1;
 
   private record OpenFile(FileChannel channel, Path path) {}
 
+  /** The content of a file, and the number of its sync, because syncs can overtake each other. */
+  private record Synced(long number, Bytes content) {
+    static final Synced NEVER = new Synced(0, Bytes.EMPTY);
+  }
+
   public Path path(String absolute) {
     return files.getPath(absolute);
+  }
+
+  /** Writes a file that only its owner can read. */
+  public void install(String absolute, byte[] content) throws IOException {
+    Files.setPosixFilePermissions(
+        Files.write(path(absolute), content), PosixFilePermissions.fromString("rw-------"));
   }
 
   /** Sets how full the disk says that it is. Writes succeed all the same. */
@@ -76,24 +93,25 @@ public final class Disk {
   void sync(Path path) throws IOException {
     boolean isFile = Files.isRegularFile(path);
     Object key = isFile ? key(path) : path;
-    byte[] content = isFile ? read(path) : new byte[0];
+    Synced begun = isFile ? new Synced(++syncs, Bytes.wrap(read(path))) : Synced.NEVER;
     Scheduler scheduler = Scheduler.current();
     scheduler.sleep(Duration.ofNanos(scheduler.random().nextLong(100_000, 2_000_000)));
     if (isFile) {
-      synced.put(key, content);
+      synced.merge(key, begun, BinaryOperator.maxBy(Comparator.comparingLong(Synced::number)));
     }
   }
 
-  Disk afterKill() {
-    return copy(() -> false);
+  /** A copy with all writes, of which the same ones are durable. */
+  Disk copy() {
+    return copy((durable, present) -> present);
   }
 
-  /** Each file has its present content, or that of its last sync. */
+  /** A copy in which all that has survived is durable. */
   Disk afterPowerLoss(RandomGenerator random) {
-    Disk next = copy(random::nextBoolean);
+    Disk next = copy((durable, present) -> survivor(durable, present, random));
     try (Stream<Path> all = Files.walk(next.path("/"))) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
-        next.synced.put(key(file), read(file));
+        next.synced.put(key(file), new Synced(0, Bytes.wrap(read(file))));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -101,7 +119,17 @@ public final class Disk {
     return next;
   }
 
-  private Disk copy(BooleanSupplier losesWrites) {
+  /** A file keeps its last sync, or all its writes, or a part of what was appended since. */
+  private static byte[] survivor(byte[] durable, byte[] present, RandomGenerator random) {
+    boolean hasOnlyGrown = Arrays.mismatch(durable, present) == durable.length;
+    return switch (random.nextInt(hasOnlyGrown ? 3 : 2)) {
+      case 0 -> durable;
+      case 1 -> present;
+      default -> Arrays.copyOf(present, random.nextInt(durable.length, present.length));
+    };
+  }
+
+  private Disk copy(BinaryOperator<byte[]> survivor) {
     Disk next = new Disk();
     next.usedFraction = usedFraction;
     Map<Object, Path> copies = new HashMap<>();
@@ -113,15 +141,14 @@ public final class Disk {
         } else if (copies.putIfAbsent(key(from), to) != null) {
           Files.createLink(to, copies.get(key(from)));
         } else {
-          byte[] durable = synced.getOrDefault(key(from), new byte[0]);
-          Files.write(to, losesWrites.getAsBoolean() ? durable : read(from));
-          next.synced.put(key(to), durable);
+          Bytes durable = synced.getOrDefault(key(from), Synced.NEVER).content();
+          Files.write(to, survivor.apply(durable.toArray(), read(from)));
+          next.synced.put(key(to), new Synced(0, durable));
         }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    close();
     return next;
   }
 

@@ -3,6 +3,7 @@ package dev.isochrone.chaos.world.machine;
 import dev.isochrone.chaos.world.kernel.Loop;
 import dev.isochrone.server.ConnectionLimit;
 import dev.isochrone.server.ListenConfig;
+import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
@@ -25,6 +26,7 @@ public final class GrpcPort implements Connection.Acceptor {
 
   private final Program program = Program.current();
   private final ListenConfig config;
+  private final HandlerRegistry fallback;
   private final Loop loop;
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
   private final Set<Caller> callers = new LinkedHashSet<>();
@@ -32,10 +34,12 @@ public final class GrpcPort implements Connection.Acceptor {
   public GrpcPort(
       ListenConfig config,
       List<ServerServiceDefinition> services,
+      HandlerRegistry fallback,
       List<ServerInterceptor> interceptors,
       BooleanSupplier unusedIsCertificateOptional,
       ConnectionLimit unusedLimit) {
     this.config = config;
+    this.fallback = fallback;
     this.loop = program.newLoop("port-" + config.port());
     for (ServerServiceDefinition service : services) {
       for (ServerMethodDefinition<?, ?> method :
@@ -58,7 +62,8 @@ public final class GrpcPort implements Connection.Acceptor {
     /** Starts the server's end of a call; null if this port lacks the method. */
     @Nullable GrpcServerCall<?, ?> start(
         GrpcClientCall<?, ?> client, String method, Metadata headers, Optional<Duration> timeout) {
-      ServerMethodDefinition<?, ?> service = methods.get(method);
+      ServerMethodDefinition<?, ?> service =
+          methods.containsKey(method) ? methods.get(method) : fallback.lookupMethod(method);
       if (service == null) {
         Status missing = Status.UNIMPLEMENTED.withDescription("Method not found: " + method);
         connection.send(() -> client.onClose(missing, new Metadata()));

@@ -60,7 +60,7 @@ public final class Machine {
 
   /** As {@code kill -9}: the disk keeps all writes, and peers learn that connections have ended. */
   public void kill() {
-    endProgram(disk.afterKill());
+    endProgram(disk.copy());
   }
 
   /** The disk can lose what was not synced, and peers hear nothing until the next start. */
@@ -70,7 +70,23 @@ public final class Machine {
     endProgram(disk.afterPowerLoss(network.scheduler().random()));
   }
 
+  /** Kills the program, and puts in an empty disk. */
+  public void emptyDisk() {
+    endProgram(new Disk());
+  }
+
+  /** Copies the disk. The result kills the program and puts the copy in, once. */
+  public Runnable copyDisk() {
+    Disk copy = disk.copy();
+    Runnable logs = network.raftGroups().backUp(this);
+    return () -> {
+      endProgram(copy);
+      logs.run();
+    };
+  }
+
   private void endProgram(Disk next) {
+    disk.close();
     disk = next;
     ports.clear();
     if (program != null) {

@@ -12,6 +12,7 @@ import dev.isochrone.consensus.simulation.FaultProfile;
 import dev.isochrone.consensus.simulation.SimulatedGroup;
 import dev.isochrone.consensus.simulation.SimulatedNetwork;
 import dev.isochrone.consensus.simulation.SimulatedScheduler;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,5 +123,38 @@ final class RaftGroups {
 
   SimulatedGroup<Proposal> get(GroupId id) {
     return requireNonNull(groups.get(id)).group;
+  }
+
+  /**
+   * Forgets what a member had on an earlier disk. If no founder is a member, the group is another
+   * one with the same id.
+   */
+  void beginAnew(GroupId id, MemberId member, List<Member> founders) {
+    Model model = groups.get(id);
+    if (model == null) {
+      return;
+    }
+    model.group.erase(member);
+    if (!founders.isEmpty()
+        && founders.stream().map(Member::id).noneMatch(model.group.members()::contains)) {
+      groups.remove(id);
+    }
+  }
+
+  /**
+   * Copies the logs of a machine. The result puts them back, once, while the machine is stopped.
+   */
+  Runnable backUp(Machine machine) {
+    List<Runnable> steps = new ArrayList<>();
+    for (Model model : groups.values()) {
+      model.seats.forEach(
+          (member, seat) -> {
+            if (seat.program().machine().equals(machine)) {
+              steps.add(model.group.backUp(member));
+              steps.add(() -> model.group.halt(member)); // Drops the entries that were not synced.
+            }
+          });
+    }
+    return () -> steps.forEach(Runnable::run);
   }
 }

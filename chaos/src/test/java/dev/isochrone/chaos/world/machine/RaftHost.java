@@ -55,7 +55,10 @@ public final class RaftHost implements AutoCloseable {
   public <P extends Proposal> Group<P> join(
       GroupId id, List<Member> members, ReplicatedStateMachine<P> state, GroupContext context)
       throws IOException {
-    RaftLog.create(config.directory(), id, self);
+    if (!hasVotes(id)) {
+      groups.beginAnew(id, self, members);
+      RaftLog.create(config.directory(), id, self);
+    }
     RaftGroups.Model model = groups.open(id, members, config.groups());
     model.seat(self);
     Group<P> member =
@@ -76,7 +79,10 @@ public final class RaftHost implements AutoCloseable {
   }
 
   public void noteMissedFounding(GroupId id) throws IOException {
-    RaftLog.create(config.directory(), id, self);
+    if (!hasVotes(id)) {
+      groups.beginAnew(id, self, List.of());
+      RaftLog.create(config.directory(), id, self);
+    }
   }
 
   public void delete(GroupId id, RatisNode.Deletion deleteState) throws IOException {

@@ -1,11 +1,11 @@
 package dev.isochrone.chaos.world.machine;
 
 import com.google.common.io.MoreFiles;
-import com.google.errorprone.annotations.DoNotCall;
 import dev.isochrone.consensus.GroupId;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.ratis.OfflineLog;
+import dev.isochrone.consensus.simulation.SimulatedGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,12 +38,16 @@ public record RaftLog(GroupId group, MemberId member) {
     return logs;
   }
 
-  @DoNotCall
-  public Stream<OfflineLog.Entry> entries(long unusedFrom) {
-    throw new UnsupportedOperationException("the directory is never restored");
+  public Stream<OfflineLog.Entry> entries(long from) {
+    return model().entries(member, from).entrySet().stream()
+        .map(entry -> new OfflineLog.Entry(entry.getKey(), entry.getValue()));
   }
 
   public LogPosition reached() {
-    return Machine.current().network().raftGroups().get(group).last(member);
+    return model().last(member);
+  }
+
+  private SimulatedGroup<?> model() {
+    return Machine.current().network().raftGroups().get(group);
   }
 }

@@ -6,7 +6,6 @@ import static dev.isochrone.server.FutureOutcomes.refused;
 import dev.isochrone.api.internal.v1.VotersGrpc;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
-import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.region.votes.ControllerReport;
 import dev.isochrone.region.votes.RestoreOrder;
 import dev.isochrone.region.votes.RestoreReport;
@@ -14,7 +13,6 @@ import dev.isochrone.server.Services;
 import dev.isochrone.server.access.InternalCaller;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -26,12 +24,7 @@ public record VotersService(
     implements BindableService {
 
   /** The service of a controller that has not joined any group yet. */
-  public static VotersService beforeJoining(Supplier<ControllerReport> self) {
-    Refusal refusal =
-        Refusal.later(
-            RefusalCode.NOT_READY,
-            "this controller waits until the others confirm that it is new",
-            Duration.ZERO);
+  public static VotersService beforeJoining(Supplier<ControllerReport> self, Refusal refusal) {
     return new VotersService(self, (order, caller) -> refused(refusal));
   }
 

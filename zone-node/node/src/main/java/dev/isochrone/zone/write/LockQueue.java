@@ -115,31 +115,24 @@ public final class LockQueue {
     }
   }
 
-  @GuardedBy("this")
-  private final Map<StoredKey, List<Place>> queues = new HashMap<>();
+  @GuardedBy("this") private final Map<StoredKey, List<Place>> queues = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Map<TransactionId, Places> byOwner = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<TransactionId, Places> byOwner = new LinkedHashMap<>();
 
   /**
    * The ascending writes of large commits, by their owners. They are locked, but get a place only
    * when a request meets them.
    */
-  @GuardedBy("this")
-  private final ListMultimap<TransactionId, List<Mutation>> blocks = LinkedListMultimap.create();
+  @GuardedBy("this") private final ListMultimap<TransactionId, List<Mutation>> blocks = LinkedListMultimap.create();
 
   /** The owners that have kept another one from a row, with the id of its table. */
-  @GuardedBy("this")
-  private final Map<TransactionId, Integer> blockers = new HashMap<>();
+  @GuardedBy("this") private final Map<TransactionId, Integer> blockers = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Set<TransactionId> plainWrites = new HashSet<>();
+  @GuardedBy("this") private final Set<TransactionId> plainWrites = new HashSet<>();
 
-  @GuardedBy("this")
-  private final Queue<Runnable> wakeUps = new ArrayDeque<>();
+  @GuardedBy("this") private final Queue<Runnable> wakeUps = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private boolean isWaking;
+  @GuardedBy("this") private boolean isWaking;
 
   private final SharedMemory memory;
   private final Supplier<TransactionId> newOwner;
