@@ -10,6 +10,7 @@ enum Play {
   SHOP,
   BANK,
   LISTS,
+  ROOMS,
   PAYMENTS,
   COUNTER,
   DIARY,

@@ -11,6 +11,7 @@ import dev.isochrone.chaos.world.application.Lists;
 import dev.isochrone.chaos.world.application.Mirror;
 import dev.isochrone.chaos.world.application.Payments;
 import dev.isochrone.chaos.world.application.Promises;
+import dev.isochrone.chaos.world.application.Rooms;
 import dev.isochrone.chaos.world.application.Secrets;
 import dev.isochrone.chaos.world.application.Session;
 import dev.isochrone.chaos.world.application.Shop;
@@ -25,6 +26,7 @@ import dev.isochrone.chaos.world.cluster.Servers;
 import dev.isochrone.chaos.world.cluster.Shape;
 import dev.isochrone.chaos.world.cluster.ShortFaults;
 import dev.isochrone.chaos.world.cluster.Story;
+import dev.isochrone.chaos.world.cluster.Together;
 import dev.isochrone.chaos.world.kernel.Scheduler;
 import dev.isochrone.chaos.world.machine.Machine;
 import dev.isochrone.chaos.world.machine.Network;
@@ -73,6 +75,7 @@ final class Simulation {
       case BANK -> new Bank();
       case LISTS -> new Lists(failovers);
       case PAYMENTS -> new Payments(failovers, commands);
+      case ROOMS -> new Rooms();
       case COUNTER -> new Counter();
       case DIARY -> new Diary(failovers, commands);
       case ERASURES -> new Erasures();
@@ -217,21 +220,31 @@ final class Simulation {
   private void check() {
     story.step("check");
     awaitHealth();
-    promises.checkAll(regions);
+    Together.forEach(
+        List.<Runnable>of(
+            () -> promises.checkAll(regions), () -> Together.forEach(workloads, this::check)),
+        Runnable::run);
     try (Session admin = session("admin", Draws.oneOf(regions))) {
-      for (Workload workload : workloads) {
-        admin.insist("the check", Patience.USUAL, () -> workload.check(admin));
-      }
       // Faults excuse refusals, so a workload that can do nothing at all would have passed so far.
       for (int i = 0; i < QUIET_REQUESTS; i++) {
         Optional<SQLException> refusal = admin.attempt(() -> Draws.oneOf(workloads).play(admin));
         assertThat(refusal).as("the refusal of a request in a quiet cluster").isEmpty();
       }
     }
-    Commands.Result verified =
-        commands.insist(Draws.oneOf(regions), "verify", result -> result.exit() != 3);
-    assertThat(verified.exit()).as(verified.output()).isZero();
+    Together.forEach(List.of("--regions", "--indexes", "--foreign-keys"), this::verify);
     awaitHealth();
+  }
+
+  private void check(Workload workload) {
+    try (Session admin = session("admin", Draws.oneOf(regions))) {
+      admin.insist("the check", Patience.USUAL, () -> workload.check(admin));
+    }
+  }
+
+  private void verify(String subject) {
+    Commands.Result verified =
+        commands.insist(Draws.oneOf(regions), "verify " + subject, result -> result.exit() != 3);
+    assertThat(verified.exit()).as(verified.output()).isZero();
   }
 
   private Session session(String name, Region region) {

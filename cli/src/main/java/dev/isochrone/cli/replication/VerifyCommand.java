@@ -1,6 +1,7 @@
 package dev.isochrone.cli.replication;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Throwables;
 import dev.isochrone.cli.command.ClientCommand;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
@@ -19,6 +20,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.server.Threads;
 import dev.isochrone.wire.comparison.RowDifference;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,6 +29,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -156,7 +161,8 @@ public final class VerifyCommand extends ClientCommand {
     return checks.report(text);
   }
 
-  private ExitCode compareRegions(CommandOutput text) throws InputException, RefusedException {
+  private ExitCode compareRegions(CommandOutput text)
+      throws InputException, RefusedException, InterruptedException {
     IsochroneClient client = connect();
     Directory directory = client.directory();
     checkRegion("--from", from, directory.regions().keySet());
@@ -199,19 +205,37 @@ public final class VerifyCommand extends ClientCommand {
     }
   }
 
+  /** All home regions work at once, because a comparison mostly waits for the other region. */
   private List<Result> compare(Directory directory, RegionComparisons comparisons)
+      throws RefusedException, InterruptedException {
+    List<Future<List<Result>>> homes = new ArrayList<>();
+    for (RegionEntry home : directory.regions().values()) {
+      if (from.isEmpty() || home.region().name().equals(from)) {
+        FutureTask<List<Result>> task =
+            new FutureTask<>(() -> compare(home, directory, comparisons));
+        Threads.daemon("verify-" + home.region(), task).start();
+        homes.add(task);
+      }
+    }
+    List<Result> results = new ArrayList<>();
+    for (Future<List<Result>> home : homes) {
+      try {
+        results.addAll(home.get());
+      } catch (ExecutionException e) {
+        Throwables.throwIfInstanceOf(e.getCause(), RefusedException.class);
+        throw new IllegalStateException(e.getCause());
+      }
+    }
+    return results;
+  }
+
+  private List<Result> compare(RegionEntry home, Directory directory, RegionComparisons comparisons)
       throws RefusedException {
     List<Result> results = new ArrayList<>();
-    for (RegionEntry home : directory.regions().values()) {
-      for (PartitionEntry partition : home.layout().partitions()) {
-        for (Region copy : directory.regions().keySet()) {
-          boolean isChosen =
-              !copy.equals(home.region())
-                  && (from.isEmpty() || home.region().name().equals(from))
-                  && (to.isEmpty() || copy.name().equals(to));
-          if (isChosen) {
-            results.add(comparisons.compare(home, partition.id(), copy));
-          }
+    for (PartitionEntry partition : home.layout().partitions()) {
+      for (Region copy : directory.regions().keySet()) {
+        if (!copy.equals(home.region()) && (to.isEmpty() || copy.name().equals(to))) {
+          results.add(comparisons.compare(home, partition.id(), copy));
         }
       }
     }

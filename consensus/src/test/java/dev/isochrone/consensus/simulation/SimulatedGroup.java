@@ -11,7 +11,6 @@ import dev.isochrone.consensus.MemberId;
 import dev.isochrone.consensus.PeerTermClient;
 import dev.isochrone.consensus.Proposal;
 import dev.isochrone.consensus.ReplicatedStateMachine;
-import dev.isochrone.consensus.StateSource;
 import dev.isochrone.consensus.StateTransfer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,12 +64,6 @@ public final class SimulatedGroup<P extends Proposal> {
 
     /** The listener that is notified if this run of the member fails. */
     FailureListener failureListener(MemberId member);
-
-    /** Gets a state for a member from another one, which runs and is reachable. */
-    default StateSource fetch(MemberId member, MemberId from, ReplicatedStateMachine<P> ofSender)
-        throws IOException {
-      return ofSender.export();
-    }
   }
 
   /** Creates a group and starts all its members. */
@@ -285,7 +278,7 @@ public final class SimulatedGroup<P extends Proposal> {
           || shared.network().isCut(from, member)) {
         throw new IOException(from + " is not reachable");
       }
-      return factory().fetch(member, from, runningMember(from).state());
+      return runningMember(from).state().export();
     };
   }
 

@@ -66,6 +66,5 @@ CREATE INDEX ON archive (n)"""
     assertThat(Sets.difference(owed, Set.copyOf(session.run("SELECT id FROM archive"))))
         .as("archived rows that have vanished")
         .isEmpty();
-    commands.insist(session.region(), "verify --regions");
   }
 }

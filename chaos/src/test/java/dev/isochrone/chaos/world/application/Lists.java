@@ -53,8 +53,12 @@ public final class Lists implements Workload {
               .formatted(Draws.oneOf(Shape.REGIONS), Draws.below(KEYS)));
       return;
     }
-    List<Access> accesses = new ArrayList<>();
     long start = scheduler.nanos();
+    if (Draws.oneIn(4)) { // A single statement reads without a snapshot.
+      record(start, Outcome.COMMITTED, List.of(read(session, Draws.below(KEYS))));
+      return;
+    }
+    List<Access> accesses = new ArrayList<>();
     Outcome outcome = Outcome.COMMITTED;
     try {
       session.transact(

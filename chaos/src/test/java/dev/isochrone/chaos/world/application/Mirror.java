@@ -12,6 +12,7 @@ import dev.isochrone.chaos.world.machine.Program;
 import dev.isochrone.client.Feed;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.document.Document;
 import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.key.Key;
@@ -118,8 +119,10 @@ public final class Mirror implements Workload {
   }
 
   private static String describe(RowChange change) {
+    Document row = change.after().orElseThrow();
+
     return KeyText.format(change.key()).replaceAll(".*/", "")
         + " "
-        + change.after().orElseThrow().toString().replaceAll("\\D", "");
+        + row.getLong(row.fields().firstKey());
   }
 }

@@ -2,6 +2,7 @@ package dev.isochrone.chaos.world.application;
 
 import dev.isochrone.chaos.world.cluster.Draws;
 import dev.isochrone.chaos.world.cluster.Shape;
+import dev.isochrone.chaos.world.cluster.Together;
 import dev.isochrone.model.Region;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -49,16 +50,18 @@ public final class Promises {
    * @param hasStandbys whether each table has a standby among the healthy regions
    */
   public void checkWithout(List<Region> healthy, boolean hasStandbys) {
-    for (Region region : healthy) {
-      try (Session session = sessions.apply(region)) {
-        require(session, "a local write", update(List.of(region)));
-        if (hasStandbys) {
-          require(session, "a commit in two regions", update(healthy));
-        }
-        require(session, "a read of a global table", "SELECT sum(price) FROM prices");
-        requireNotification(session);
-      }
-    }
+    Together.forEach(
+        healthy,
+        region -> {
+          try (Session session = sessions.apply(region)) {
+            require(session, "a local write", update(List.of(region)));
+            if (hasStandbys) {
+              require(session, "a commit in two regions", update(healthy));
+            }
+            require(session, "a read of a global table", "SELECT sum(price) FROM prices");
+            requireNotification(session);
+          }
+        });
   }
 
   /** After a failover, or in a healthy cluster. */
