@@ -7,7 +7,7 @@ import dev.isochrone.zone.store.record.PartitionMetadata;
 /**
  * Recovery points for a simulated disk, which never loses flushed data and needs no checkpoints.
  */
-public final class FlushedRecoveryPoints implements RecoveryPoints {
+final class FlushedRecoveryPoints implements RecoveryPoints {
   private LogPosition logPosition = LogPosition.START;
 
   @Override

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Lets one group run state machines whose proposal type is private to the replica. */
-public record GenericProposal<P extends Proposal>(P proposal) implements Proposal {
+record GenericProposal<P extends Proposal>(P proposal) implements Proposal {
   @Override
   public byte[] entry() {
     return proposal.entry();

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A request of a simulated client and its outcome. */
-public final class Operation {
+final class Operation {
   /** The outcome as the client knows it. */
   public enum Verdict {
     OPEN,

@@ -12,7 +12,7 @@ import java.util.List;
  *     one
  * @param steps how the set of regions changes
  */
-public record Scenario(
+record Scenario(
     String name,
     List<Integer> partitions,
     int replicas,

@@ -3,7 +3,7 @@ package dev.isochrone.chaos.sim;
 import dev.isochrone.hlc.PhysicalClock;
 
 /** A wall clock with offset, drift and jumps. */
-public final class SimulatedClock implements PhysicalClock {
+final class SimulatedClock implements PhysicalClock {
   private static final long START_MILLIS = 1_700_000_000_000L;
   private static final long MILLION = 1_000_000;
 

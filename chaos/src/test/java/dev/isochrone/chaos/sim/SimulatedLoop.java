@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
  *
  * @param timer runs a task after so many milliseconds, unless its process has ended
  */
-public record SimulatedLoop(BiConsumer<Long, Runnable> timer) implements LinkLoop {
+record SimulatedLoop(BiConsumer<Long, Runnable> timer) implements LinkLoop {
   @Override
   public void execute(Runnable task) {
     timer.accept(0L, task);

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Drives the {@link LinkReceiver} of one stream, as {@code IncomingStream} does. */
-public final class SimulatedReceiver {
+final class SimulatedReceiver {
   private final SimulationScheduler scheduler;
   private final LinkReceiver receiver;
   private final Hello hello;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Scheduler, random generator and trace of a simulation. Virtual time stands still while an action
  * runs, and then jumps to the next one.
  */
-public final class SimulationScheduler implements SimulatedScheduler {
+final class SimulationScheduler implements SimulatedScheduler {
   private static final int TAIL_LINES = Integer.getInteger("sim.trace", 400);
   private static final long HASH_START = 0xcbf29ce484222325L;
   private static final long HASH_FACTOR = 0x100000001b3L;

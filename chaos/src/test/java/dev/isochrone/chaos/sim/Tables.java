@@ -3,7 +3,7 @@ package dev.isochrone.chaos.sim;
 import java.util.List;
 
 /** The tables of every simulated cluster, by id. */
-public final class Tables {
+final class Tables {
   /** Each row has one home. */
   public static final int HOMED = 1;
 

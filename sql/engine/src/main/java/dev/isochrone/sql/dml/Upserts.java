@@ -3,6 +3,7 @@ package dev.isochrone.sql.dml;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.RowLockMode;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Scalar;
@@ -13,6 +14,7 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.write.BatchConflicts;
+import dev.isochrone.sql.write.IndexWriter;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SeenKeys;
 import dev.isochrone.sql.write.Triggers;
@@ -163,7 +165,7 @@ final class Upserts {
   /** No waiting insert depends on a waiting update, so the inserts come first. */
   private void flush() {
     if (!newRows.isEmpty()) {
-      remember(writer.insert(table, newRows));
+      insertNewRows();
       newRows.clear();
     }
     if (!newVersions.isEmpty()) {
@@ -172,6 +174,26 @@ final class Upserts {
       newVersions.clear();
       updatedBytes = 0;
       conflicts.onFlush();
+    }
+  }
+
+  /**
+   * A left-over claim names an absent row. An insert of that row can take the claim after the
+   * search for conflicts. The statement then runs again, and finds the row.
+   */
+  private void insertNewRows() {
+    try {
+      remember(writer.insert(table, newRows));
+    } catch (SqlException e) {
+      if (e.state() == SqlState.UNIQUE_VIOLATION
+          && clause.arbiters().stream()
+              .filter(index -> index.claims().filter(IndexWriter::mayLeaveBehind).isPresent())
+              .anyMatch(
+                  index -> index.name().equals(e.fields().get(SqlException.Field.CONSTRAINT)))) {
+        throw SqlState.SERIALIZATION_FAILURE.error(
+            "another transaction has inserted a key of \"%s\" meanwhile", table.name());
+      }
+      throw e;
     }
   }
 

@@ -87,7 +87,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
    *
    * @param next proposes a step, like {@link PeerCopier#next}
    */
-  public record CopyTask(
+  private record CopyTask(
       String name, Supplier<Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>>> next) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(PartitionLinks.class);
@@ -117,11 +117,14 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
-  @GuardedBy("this") private @Nullable LinkSet links;
+  @GuardedBy("this")
+  private @Nullable LinkSet links;
 
-  @GuardedBy("this") private List<Peer> linked = List.of();
+  @GuardedBy("this")
+  private List<Peer> linked = List.of();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   /**
    * Creates the links of a partition.
@@ -367,8 +370,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     }
   }
 
-  /** The tasks of {@link #copyRows}. Never blocks; called by the same thread. */
-  public List<CopyTask> copyTasks() {
+  private List<CopyTask> copyTasks() {
     List<CopyTask> tasks = new ArrayList<>();
     tasks.add(
         new CopyTask(
