@@ -65,8 +65,8 @@ final class Rounds {
   private static void playRound(OperatorSoak soak)
       throws IOException, InterruptedException, RefusedException {
     assertThat(soak.playRound().result().record().checkResults())
-        .filteredOn(check -> check.verdict() instanceof Verdict.Failed)
-        .as("the checks that have failed")
+        .filteredOn(check -> !(check.verdict() instanceof Verdict.Passed))
+        .as("the checks that have not passed")
         .isEmpty();
   }
 

@@ -8,7 +8,6 @@ import dev.isochrone.chaos.world.cluster.Servers;
 import dev.isochrone.chaos.world.cluster.Shape;
 import dev.isochrone.chaos.world.cluster.Story;
 import dev.isochrone.chaos.world.machine.Machine;
-import dev.isochrone.cli.sql.KeepAliveSockets;
 import dev.isochrone.model.Region;
 import java.net.SocketTimeoutException;
 import java.sql.Connection;
@@ -193,7 +192,7 @@ public final class Session implements AutoCloseable {
   Connection connection() throws SQLException {
     if (connection == null || connection.isClosed()) {
       Properties properties = new Properties();
-      KeepAliveSockets.configure(properties);
+
       properties.setProperty("user", "isochrone");
       properties.setProperty("sslmode", "disable");
       properties.setProperty("connectTimeout", "3");

@@ -78,11 +78,12 @@ public final class Story {
   }
 
   private boolean isDefect(ILoggingEvent event, @Nullable Throwable cause) {
-    return event.getLevel().equals(Level.ERROR) && !allowsErrors
-        ? !event.getMessage().startsWith("disk is {} full")
-        : cause instanceof RuntimeException
-            && !(cause instanceof UncheckedIOException)
-            && cause.getClass().getPackageName().startsWith("java.");
+    if (event.getLevel().equals(Level.ERROR) && !allowsErrors) {
+      return !event.getMessage().startsWith("disk is {} full");
+    }
+    return cause instanceof RuntimeException
+        && !(cause instanceof UncheckedIOException)
+        && cause.getClass().getPackageName().startsWith("java.");
   }
 
   /** Notes a step of the operator. */

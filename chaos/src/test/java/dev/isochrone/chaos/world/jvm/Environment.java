@@ -38,6 +38,8 @@ public final class Environment {
               JDK + ".completeOnTimeout"),
           entry("java/util/concurrent/CompletableFuture.delayedExecutor", JDK + ".delayedExecutor"),
           entry("java/util/concurrent/CompletableFuture.orTimeout", JDK + ".orTimeout"),
+          entry("javax/net/SocketFactory.getDefault", MACHINE + "SystemCalls.sockets"),
+          entry("com/google/common/collect/MapMaker.makeMap", MACHINE + "WeakCaches.create"),
           entry("java/util/UUID.randomUUID", MACHINE + "SeededRandom.randomUuid"),
           entry("com/google/crypto/tink/subtle/Random.randBytes", MACHINE + "SeededRandom.bytes"),
           entry("java/nio/channels/FileChannel.open", MACHINE + "FileCalls.open"),
@@ -97,9 +99,13 @@ public final class Environment {
 
   private Environment() {}
 
-  /** Whether all lists apply to a class. The JDK's default factory of threads counts, too. */
+  /**
+   * Whether all lists apply to a class. The default factories of threads and of pgJDBC's sockets
+   * count, too.
+   */
   static boolean isProduct(String name) {
     return name.equals("java/util/concurrent/Executors$DefaultThreadFactory")
+        || name.equals("org/postgresql/core/SocketFactoryFactory")
         || (name.startsWith("dev/isochrone/")
             && !name.startsWith(KERNEL)
             && !name.startsWith(MACHINE)
