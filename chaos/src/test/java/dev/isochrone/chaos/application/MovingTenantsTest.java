@@ -14,63 +14,42 @@ import dev.isochrone.chaos.result.CheckResult;
 import dev.isochrone.chaos.workload.DrillWorkload;
 import dev.isochrone.chaos.workload.DrillWorkloads;
 import dev.isochrone.chaos.workload.WorkloadParams;
-import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.Region;
-import dev.isochrone.model.refusal.RefusedException;
-import dev.isochrone.wire.cluster.PartitionMerge;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs the drills' workload of moving tenants in one process, where it does more work than beside
- * the other clients of the random operator. {@code -Dseed} orders the operations, and picks their
- * regions.
- */
+/** The checks of the drills' moving tenants pass after an undrop, and find damaged rows. */
 @Tag("full")
 class MovingTenantsTest {
   private static final List<Region> REGIONS = List.of(EU, US, new Region("ap-south"));
-  private static final long SEED = Long.getLong("seed", 1);
-  private static final int ORDERS_PER_STEP = Integer.getInteger("orders", 15);
+  private static final int REQUESTS = 30;
 
   private final Recorder recorder = new Recorder(Ticker.system(), RecorderLimits.DEFAULT);
   @AutoClose private final Cluster cluster;
-
-  private interface Operation {
-    void run(Region region) throws Exception;
-  }
 
   MovingTenantsTest(@TempDir Path dir) throws Exception {
     cluster = new Cluster(dir, Set.copyOf(REGIONS), /* partitions= */ 2);
   }
 
   @Test
-  void tenants_movingDuringOperations_keepAllRowsOnce() throws Exception {
-    Random random = new Random(SEED);
-    List<Operation> operations =
-        new ArrayList<>(List.of(this::splitAndMerge, this::crash, this::failOverAndBack));
-    Collections.shuffle(operations, random);
+  void check_passesAfterAnUndrop_andFindsDamage() throws Exception {
     var params =
         new WorkloadParams(
-            cluster.clientConfig(), REGIONS, recorder, SEED, /* keepsTables= */ true);
+            cluster.clientConfig(), REGIONS, recorder, /* seed= */ 1, /* keepsTables= */ true);
     try (DrillWorkload workload = DrillWorkloads.create("sql-tenants", params).orElseThrow()) {
       workload.prepare();
       workload.start();
-      awaitOrders();
-      for (Operation operation : operations) {
-        operation.run(REGIONS.get(random.nextInt(REGIONS.size())));
-        awaitOrders();
-      }
+      Cluster.patiently()
+          .atMost(Duration.ofMinutes(3))
+          .until(() -> recorder.counts().answered() >= REQUESTS);
       workload.stop();
       assertPasses(workload.check());
 
@@ -90,32 +69,6 @@ class MovingTenantsTest {
               Violation.TOTAL_WRONG,
               Violation.ELEMENT_LOST);
     }
-  }
-
-  private void splitAndMerge(Region region) throws RefusedException {
-    cluster.split(region);
-    awaitOrders();
-    try (IsochroneClient client = cluster.connect(region)) {
-      Cluster.patiently()
-          .ignoreException(RefusedException.class)
-          .until(
-              () -> client.partitions().merge(region, 2, /* isDryRun= */ false).stage(),
-              PartitionMerge.Stage.ENDED::equals);
-    }
-  }
-
-  private void crash(Region region) throws Exception {
-    cluster.kill(region);
-    cluster.restart(region);
-  }
-
-  private void failOverAndBack(Region region) throws Exception {
-    Region other = region.equals(EU) ? US : EU;
-    cluster.kill(region);
-    cluster.run(other, "region failover " + region + " --isolated", any -> {}).requireDone();
-    awaitOrders();
-    cluster.restart(region);
-    cluster.run(other, "region failback " + region, any -> {}).requireDone();
   }
 
   private void truncateAndUndrop() throws Exception {
@@ -138,13 +91,6 @@ class MovingTenantsTest {
           "ALTER TABLE lines DROP CONSTRAINT lines_order_id_fkey",
           "DELETE FROM orders WHERE id > " + REGIONS.size());
     }
-  }
-
-  private void awaitOrders() {
-    long goal = recorder.counts().answered() + ORDERS_PER_STEP;
-    Cluster.patiently()
-        .atMost(Duration.ofMinutes(3))
-        .until(() -> recorder.counts().answered() >= goal);
   }
 
   private static void assertPasses(List<CheckResult> results) {

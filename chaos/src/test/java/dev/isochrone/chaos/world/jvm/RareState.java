@@ -25,8 +25,7 @@ public enum RareState {
       "region/tables/CommitChanges.unseal"),
   STATE_FETCHED("a replica fetches a whole state", "zone/replicas/grpc/StateFetcher.fetch"),
   STORE_REBUILT(
-      "a store is rebuilt from its checkpoint",
-      "zone/store/checkpoint/StoreRecovery.moveStoreAside"),
+      "a store is rebuilt from its checkpoint", "zone/store/checkpoint/CheckpointFiles.restore"),
   RESTORED(
       "a restore is compared with its moment", "chaos/world/application/Diary.compareRestored"),
   SPLIT("a partition splits", "zone/replicas/SplitRunner.fork"),
