@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 
 /** Seeds that run in a JVM of their own. */
 final class SeedsRun implements AutoCloseable {
+  private static final int SHORT_SEEDS_MAX = 50;
   private static final Pattern RESULT =
       Pattern.compile("seed (\\d+) (passed|failed) .* trace (\\w+), reached (.*)");
 
@@ -41,10 +42,8 @@ final class SeedsRun implements AutoCloseable {
   SeedsRun(Path parent, List<Path> overlays, String... arguments) throws IOException {
     Path dir = Files.createTempDirectory(parent, "seeds");
     output = dir.resolve("output");
-    List<String> command = new ArrayList<>(SimulationJvm.command(dir, Seeds.class, overlays));
-    command.addAll(List.of(arguments));
     process =
-        new ProcessBuilder(command)
+        new ProcessBuilder(command(dir, overlays, List.of(arguments)))
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
@@ -53,9 +52,17 @@ final class SeedsRun implements AutoCloseable {
   /** Runs {@link Seeds} with the output of this process; for {@code chaos/simulate.sh}. */
   public static void main(String[] args) throws IOException, InterruptedException {
     List<String> command =
-        new ArrayList<>(SimulationJvm.command(Path.of(args[0]), Seeds.class, List.of()));
-    command.addAll(List.of(args).subList(1, args.length));
+        command(Path.of(args[0]), List.of(), List.of(args).subList(1, args.length));
     System.exit(new ProcessBuilder(command).inheritIO().start().waitFor());
+  }
+
+  private static List<String> command(Path dir, List<Path> overlays, List<String> arguments)
+      throws IOException {
+    boolean isShort = Seeds.parse(arguments.get(0)).count() <= SHORT_SEEDS_MAX;
+    List<String> command =
+        new ArrayList<>(SimulationJvm.command(dir, Seeds.class, overlays, isShort));
+    command.addAll(arguments);
+    return command;
   }
 
   /** Waits for the end. The JVM itself ends a seed that hangs. */

@@ -49,12 +49,14 @@ final class FollowerProgress {
   void onMatch(MemberId member, long index) {
     View view = view(member);
     view.match = Math.max(view.match, index);
-    view.next = Math.max(view.next, view.match + 1);
+    view.next = Math.max(view.next, index + 1);
   }
 
+  /** As Ratis, this also goes back before the match, because the member may have an older disk. */
   void onMismatch(MemberId member, long tryAfter) {
     View view = view(member);
-    view.next = Math.max(view.match + 1, Math.min(view.next - 1, tryAfter + 1));
+    long first = view.next > view.match + 1 ? view.match + 1 : 0;
+    view.next = Math.max(first, Math.min(view.next - 1, tryAfter + 1));
   }
 
   /** The greatest index that a majority has synced. */

@@ -27,7 +27,6 @@ public final class SimulationJvm {
           "-Xmx2g",
           // Only one thread runs at a time.
           "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
           "-XX:ReservedCodeCacheSize=240m",
           "-Duser.timezone=UTC",
           "-ea:dev.isochrone...");
@@ -38,8 +37,9 @@ public final class SimulationJvm {
    * Writes the agent's jar into a directory, and returns the command without its arguments.
    *
    * @param overlays classes that replace the product's
+   * @param isShort whether to leave out the second compiler, which pays only after some minutes
    */
-  public static List<String> command(Path dir, Class<?> main, List<Path> overlays)
+  public static List<String> command(Path dir, Class<?> main, List<Path> overlays, boolean isShort)
       throws IOException {
     Path agent = dir.resolve("agent.jar");
     writeAgent(agent);
@@ -48,6 +48,9 @@ public final class SimulationJvm {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(OPTIONS);
+    if (isShort) {
+      command.add("-XX:TieredStopAtLevel=1");
+    }
     command.addAll(List.of("-Xbootclasspath/a:" + agent, "-javaagent:" + agent));
     command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath), main.getName()));
     return command;
