@@ -286,6 +286,21 @@ class ErasureTest {
   }
 
   @Test
+  void erase_leaderHasLostThePastOfChildren_hidesItInOtherRegions() throws Exception {
+    fill();
+    sql.run(
+        "INSERT INTO orders VALUES (4, 1, 'given')", "UPDATE orders SET customer = 2 WHERE id = 4");
+    HlcTimestamp before = Cluster.now();
+    sql.run("DELETE FROM lines", "DELETE FROM orders");
+    loseHistory("orders");
+    loseHistory("lines");
+
+    sql.run("SELECT erase('customers', 1)");
+
+    assertThat(asOf(before, VALUES)).containsExactly("bob", "bob-line", "bob-order", "given");
+  }
+
+  @Test
   void erase_attemptHasErasedOnlyTheEntries_findsTheirRows() throws Exception {
     fill();
     HlcTimestamp before = Cluster.now();

@@ -98,6 +98,7 @@ public record DeletedRowsFeature(NodeParts node, DeletedRows deleted) implements
                     .addRowBuilder()
                     .setKey(ProtoBytes.toProto(key.tuple()))
                     .setIsComplete(row.isComplete())
+                    .setChangedAt(row.changedAt().packed())
                     .addAllDocument(Iterables.transform(row.documents(), ProtoBytes::toProto)));
     page.next().ifPresent(next -> answer.setNext(ProtoBytes.toProto(next.encode())));
     return answer.build();

@@ -260,6 +260,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
       long bytes = 0;
       for (StoredKey key : own) {
         FormerVersions.OfRow row = requireNonNull(former.get(key));
+        reader.addChangeTime(key, row);
         if (withConflicts.contains(key)) {
           reader.addLost(key, row);
         }

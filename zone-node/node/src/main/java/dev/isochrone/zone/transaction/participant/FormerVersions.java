@@ -21,6 +21,7 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.PartitionRows;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.scan.Scan;
+import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,6 +52,7 @@ public final class FormerVersions {
     private final Set<Bytes> documents = new HashSet<>();
     private long bytes;
     private boolean isComplete;
+    private HlcTimestamp changedAt = HlcTimestamp.MIN;
 
     private OfRow(boolean isComplete) {
       this.isComplete = isComplete;
@@ -64,6 +66,11 @@ public final class FormerVersions {
     /** Whether it has each version that was replaced within the table's window of history. */
     public boolean isComplete() {
       return isComplete;
+    }
+
+    /** The time of the row's newest version; MIN if it has only conflict records. */
+    public HlcTimestamp changedAt() {
+      return changedAt;
     }
 
     long bytes() {
@@ -141,6 +148,13 @@ public final class FormerVersions {
     } else if (!row.documents.contains(document.get())) {
       row.add(document.get());
       bytes += document.get().length();
+    }
+  }
+
+  void addChangeTime(StoredKey key, OfRow row) throws FormatException {
+    StoredRow newest = leader.store().newest(key).orElse(null);
+    if (newest != null) {
+      row.changedAt = RecordCodec.decode(key, newest.record()).time();
     }
   }
 

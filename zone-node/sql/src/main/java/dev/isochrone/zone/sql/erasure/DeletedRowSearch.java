@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
@@ -20,9 +21,13 @@ import dev.isochrone.zone.sql.erasure.ErasureCalls.Listed;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,23 +41,70 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
   private static final int ENTRIES_PER_STEP = 10_000;
 
   Iterator<@Nullable Object[]> in(Table table, Collection<ScanRange> ranges) {
-    return Iterators.concat(
+    return decode(table, list(table, ranges));
+  }
+
+  /** The children of these parents. */
+  Iterator<@Nullable Object[]> childrenOf(
+      Reference reference, Collection<@Nullable Object[]> rows) {
+    ReferenceReader values = new ReferenceReader(reference);
+    List<@Nullable Object[]> parents =
+        rows.stream().filter(row -> !values.ofParent(row).isEmpty()).toList();
+    Set<List<Object>> wanted = parents.stream().map(values::ofParent).collect(Collectors.toSet());
+    AtomicBoolean lacksVersions = new AtomicBoolean();
+    Iterator<Listed> candidates =
         Iterators.transform(
-            cascade.calls().listDeleted(table.spec(), ranges, 1, fieldsOf(table)),
-            row -> decode(table, row).iterator()));
+            candidates(reference, parents),
+            row -> {
+              lacksVersions.compareAndSet(false, row.versions().isEmpty());
+              return row;
+            });
+    return Iterators.concat(
+        Iterators.filter(
+            decode(reference.child(), candidates), row -> wanted.contains(values.ofChild(row))),
+        laterIf(
+            lacksVersions, () -> decode(reference.child(), withoutVersions(reference, parents))));
   }
 
   /** At least the children of these parents, which have no null in the key's columns. */
-  Iterator<@Nullable Object[]> childrenOf(Reference reference, List<@Nullable Object[]> parents) {
+  private Iterator<Listed> candidates(Reference reference, List<@Nullable Object[]> parents) {
     Index index =
         new ReferenceReader(reference).childIndex().filter(trust::showsDeletedRows).orElse(null);
     if (index == null) {
-      return in(reference.child(), ALL);
+      return list(reference.child(), ALL);
     }
     List<ScanRange> ranges = LookupRanges.of(lookup(reference, index, parents));
     return (index.isKey() || ranges.equals(ALL))
-        ? in(reference.child(), ranges)
+        ? list(reference.child(), ranges)
         : byEntries(index, ranges);
+  }
+
+  /**
+   * The children whose past their leader has lost, as to a full disk. Other replicas may still have
+   * it. The keys of deleted entries need no history, so an index still tells whose they were.
+   */
+  private Iterator<Listed> withoutVersions(Reference reference, List<@Nullable Object[]> parents) {
+    Index index = new ReferenceReader(reference).childIndex().orElse(null);
+    if (index == null || !trust.namesParents(index, reference)) {
+      return Collections.emptyIterator();
+    }
+    List<ScanRange> ranges = LookupRanges.of(lookup(reference, index, parents));
+    return ranges.equals(ALL)
+        ? Collections.emptyIterator()
+        : inSteps(index, ranges, List.of(), entries -> deletedWith(entries, index.table()));
+  }
+
+  /** The rows without versions that have kept these entries to their end, and so their parent. */
+  private Iterator<Listed> deletedWith(List<Listed> entries, Table table) {
+    Map<Key, HlcTimestamp> ends = new LinkedHashMap<>();
+    for (Listed entry : entries) {
+      rowsOf(entry).forEach(row -> ends.merge(row, entry.changedAt(), HlcTimestamp::max));
+    }
+    return Iterators.filter(
+        list(table, ends.keySet().stream().map(ScanRange::of).toList()),
+        row ->
+            row.versions().isEmpty()
+                && !row.changedAt().isAfter(requireNonNull(ends.get(row.key()))));
   }
 
   private static Lookup lookup(Reference reference, Index index, List<@Nullable Object[]> parents) {
@@ -75,25 +127,48 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
    * ones, because a unique entry may have gone to another row. If the former rows of such an entry
    * are not all known, a scan follows.
    */
-  private Iterator<@Nullable Object[]> byEntries(Index index, List<ScanRange> ranges) {
+  private Iterator<Listed> byEntries(Index index, List<ScanRange> ranges) {
     List<String> fields = index.isUnique() ? List.of(EntryCodec.ROW_FIELD) : List.of();
     AtomicBoolean needsScan = new AtomicBoolean();
-    Iterator<List<ScanRange>> named =
-        Iterators.transform(
-            Iterators.partition(
-                cascade.calls().listPast(index.entries().spec(), ranges, fields), ENTRIES_PER_STEP),
+    Iterator<Listed> named =
+        inSteps(
+            index,
+            ranges,
+            fields,
             entries -> {
               needsScan.compareAndSet(false, !entries.stream().allMatch(Listed::isComplete));
-              return entries.stream()
-                  .flatMap(entry -> rowsOf(entry).stream())
-                  .distinct()
-                  .map(ScanRange::of)
-                  .toList();
+              return list(
+                  index.table(),
+                  entries.stream()
+                      .flatMap(entry -> rowsOf(entry).stream())
+                      .distinct()
+                      .map(ScanRange::of)
+                      .toList());
             });
-    Iterator<List<ScanRange>> scan =
-        Iterators.filter(Iterators.singletonIterator(ALL), any -> needsScan.get());
+    return Iterators.concat(named, laterIf(needsScan, () -> list(index.table(), ALL)));
+  }
+
+  /** Lists the entries of some ranges, and then rows for each step of them. */
+  private Iterator<Listed> inSteps(
+      Index index,
+      List<ScanRange> ranges,
+      List<String> fields,
+      Function<List<Listed>, Iterator<Listed>> rows) {
+    Iterator<Listed> entries = cascade.calls().listPast(index.entries().spec(), ranges, fields);
     return Iterators.concat(
-        Iterators.transform(Iterators.concat(named, scan), some -> in(index.table(), some)));
+        Iterators.transform(Iterators.partition(entries, ENTRIES_PER_STEP), rows::apply));
+  }
+
+  /** Tests the condition only when the first element is asked for. */
+  private static <T> Iterator<T> laterIf(AtomicBoolean condition, Supplier<Iterator<T>> elements) {
+    return Iterators.concat(
+        Iterators.transform(
+            Iterators.filter(Iterators.singletonIterator(elements), any -> condition.get()),
+            Supplier::get));
+  }
+
+  private Iterator<Listed> list(Table table, Collection<ScanRange> ranges) {
+    return cascade.calls().listDeleted(table.spec(), ranges, 1, fieldsOf(table));
   }
 
   /** The stored keys of the rows that have had an entry. */
@@ -110,6 +185,10 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
         .flatMap(List::stream)
         .map(at -> table.columns().get(at).field())
         .collect(Collectors.toSet());
+  }
+
+  private static Iterator<@Nullable Object[]> decode(Table table, Iterator<Listed> rows) {
+    return Iterators.concat(Iterators.transform(rows, row -> decode(table, row).iterator()));
   }
 
   /** A row without known versions has nulls outside its key. */

@@ -38,8 +38,9 @@ public interface ErasureCalls {
    *
    * @param isComplete whether it has each version that was replaced within the window of history;
    *     only {@link #listPast} tells
+   * @param changedAt the time of its newest version, such as its deletion
    */
-  record Listed(Key key, List<Document> versions, boolean isComplete) {}
+  record Listed(Key key, List<Document> versions, boolean isComplete, HlcTimestamp changedAt) {}
 
   /**
    * The deleted rows of disjoint ranges that are not erased, lazily, with their last versions. Only

@@ -16,7 +16,6 @@ import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
-import dev.isochrone.sql.write.ReferenceReader;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -24,8 +23,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,22 +61,20 @@ final class Sweep {
         storedKeys(table, rows.prefix().stream().toList()).stream()
             .filter(key -> table.isGlobal() && key.parts().size() == table.spec().key().size())
             .map(table.codec()::decodeKey);
-    search(table, Iterators.concat(listed, named.iterator()), rows.filter());
+    search(
+        table, Iterators.filter(Iterators.concat(listed, named.iterator()), rows.filter()::test));
     while (!steps.isEmpty()) {
       steps.pop().run();
     }
   }
 
-  private void search(
-      Table table, Iterator<@Nullable Object[]> versions, Predicate<@Nullable Object[]> isWanted) {
+  private void search(Table table, Iterator<@Nullable Object[]> versions) {
     steps.push(
         () ->
             nextBatch(
                 table,
                 Iterators.filter(
-                    versions,
-                    row ->
-                        isWanted.test(row) && !open.containsEntry(table, identity(table, row)))));
+                    versions, row -> !open.containsEntry(table, identity(table, row)))));
   }
 
   private void nextBatch(Table table, Iterator<@Nullable Object[]> rows) {
@@ -98,15 +93,7 @@ final class Sweep {
     if (open.putAll(table, batch.keySet())) {
       steps.push(() -> erase(table, batch, absentAt));
       for (Reference reference : cascade.reach().followedFrom(table)) {
-        ReferenceReader values = new ReferenceReader(reference);
-        List<@Nullable Object[]> parents =
-            batch.values().stream().filter(row -> !values.ofParent(row).isEmpty()).toList();
-        Set<List<Object>> wanted =
-            parents.stream().map(values::ofParent).collect(Collectors.toSet());
-        search(
-            reference.child(),
-            deleted.childrenOf(reference, parents),
-            child -> wanted.contains(values.ofChild(child)));
+        search(reference.child(), deleted.childrenOf(reference, batch.values()));
       }
     }
   }

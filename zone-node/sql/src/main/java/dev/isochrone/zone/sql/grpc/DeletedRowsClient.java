@@ -10,6 +10,7 @@ import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
 import dev.isochrone.api.internal.v1.FindConflictsRequest;
 import dev.isochrone.api.internal.v1.ListDeletedAnswer;
 import dev.isochrone.api.internal.v1.ListDeletedRequest;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
@@ -117,7 +118,10 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
         documents.add(DocumentCodec.fromVerifiedRecord(ProtoBytes.fromProto(each)));
       }
       return new Listed(
-          KeyTuple.decode(ProtoBytes.fromProto(row.getKey())), documents, row.getIsComplete());
+          KeyTuple.decode(ProtoBytes.fromProto(row.getKey())),
+          documents,
+          row.getIsComplete(),
+          new HlcTimestamp(row.getChangedAt()));
     } catch (FormatException e) {
       throw SqlState.DATA_CORRUPTED.error("a deleted row is damaged; run 'isochrone verify'");
     }
