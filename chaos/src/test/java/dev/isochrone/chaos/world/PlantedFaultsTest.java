@@ -1,7 +1,9 @@
 package dev.isochrone.chaos.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.chaos.drill.MutatedClass;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,33 +14,46 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The seeds find faults that the product once had, although no workload aims at them. To save time,
- * each search skips the seeds without one workload.
+ * The seeds find planted faults, although no workload aims at them. The product once had the first
+ * six. To save time, each search skips the seeds without one workload.
  */
-@Tag("full")
+@Tag("mutants")
 @Tag("processes")
 class PlantedFaultsTest {
   @ParameterizedTest
   @CsvSource({
-    "COMPLETED_WRITES_LISTED, PAYMENTS, listed as lost",
-    "FOREIGN_READS_UNAWAITED, PAYMENTS, shipments of lost payments",
-    "STRAYS_UNSEARCHED, SHOP, the lines of a moving order",
-    "FORMER_HOMES_OMITTED, BANK, a new child table|children\\d",
-    "DOUBTS_UNRULED, BANK, no progress in 45 s",
-    "LISTENERS_STAY, BANK, a notification"
+    "COMPLETED_WRITES_LISTED, PAYMENTS",
+    "FOREIGN_READS_UNAWAITED, PAYMENTS",
+    "STRAYS_UNSEARCHED, SHOP",
+    "FORMER_HOMES_OMITTED, BANK",
+    "DOUBTS_UNRULED, BANK",
+    "LISTENERS_STAY, BANK",
+    "SNAPSHOTS_PASS_PREPARES, BANK",
+    "INTENTS_NOT_COMPLETED, BANK",
+    "PREPARES_RESOLVED, DIARY",
+    "RANGES_UNVALIDATED, ROOMS",
+    "READS_UNVALIDATED, LISTS"
   })
-  void seeds_withPlantedFault_findIt(
-      MutatedClass fault, Play play, String violation, @TempDir Path dir)
+  void seeds_withPlantedFault_findIt(MutatedClass fault, Play play, @TempDir Path dir)
       throws IOException, InterruptedException {
+    assumeTrue(
+        ("seeds/" + fault).matches(System.getProperty("mutants", ".*")),
+        "not selected by -Dmutants");
     Path mutated = fault.compile(dir, System.getProperty("java.class.path"));
 
-    try (SeedsRun run =
-        new SeedsRun(dir, List.of(mutated), "1-1000", "--playing=" + play, "--until-failure")) {
-      List<SeedsRun.Result> results = run.await();
-      SeedsRun.Result last = results.get(results.size() - 1);
-      System.out.println("seed " + last.seed() + " finds " + fault);
+    SeedsRun.Result found =
+        lastOf(
+            new SeedsRun(dir, List.of(mutated), "1-1000", "--playing=" + play, "--until-failure"));
+    assertThat(found.hasPassed()).as("whether all seeds pass with the fault").isFalse();
+    System.out.println(fault + ": " + found.text());
 
-      assertThat(last.text()).containsPattern(violation);
+    SeedsRun.Result control = lastOf(new SeedsRun(dir, List.of(), Long.toString(found.seed())));
+    assertThat(control.hasPassed()).as("without the fault: %s", control.text()).isTrue();
+  }
+
+  private static SeedsRun.Result lastOf(SeedsRun run) throws IOException, InterruptedException {
+    try (run) {
+      return Iterables.getLast(run.await());
     }
   }
 }
