@@ -301,6 +301,7 @@ class ErasureTest {
   }
 
   @Test
+  @Tag("full")
   void erase_attemptHasErasedOnlyTheEntries_findsTheirRows() throws Exception {
     fill();
     HlcTimestamp before = Cluster.now();

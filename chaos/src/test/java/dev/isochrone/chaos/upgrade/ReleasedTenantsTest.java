@@ -67,6 +67,7 @@ class ReleasedTenantsTest {
   /**
    * At the kill, us-east has written its half of the move, and eu-west has only prepared its half.
    */
+  @Tag("full")
   @Order(2)
   @Test
   void start_afterKillDuringMove_completesItAndUsesAllObjects() throws Exception {

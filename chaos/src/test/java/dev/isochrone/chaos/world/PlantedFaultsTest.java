@@ -3,7 +3,6 @@ package dev.isochrone.chaos.world;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.chaos.drill.MutatedClass;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,7 +52,8 @@ class PlantedFaultsTest {
 
   private static SeedsRun.Result lastOf(SeedsRun run) throws IOException, InterruptedException {
     try (run) {
-      return Iterables.getLast(run.await());
+      List<SeedsRun.Result> results = run.await();
+      return results.get(results.size() - 1);
     }
   }
 }

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -222,7 +223,7 @@ public final class VerifyCommand extends ClientCommand {
       try {
         results.addAll(home.get());
       } catch (ExecutionException e) {
-        Throwables.throwIfInstanceOf(e.getCause(), RefusedException.class);
+        Throwables.throwIfInstanceOf(Objects.requireNonNull(e.getCause()), RefusedException.class);
         throw new IllegalStateException(e.getCause());
       }
     }
