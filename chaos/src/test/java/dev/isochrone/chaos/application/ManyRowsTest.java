@@ -138,13 +138,14 @@ class ManyRowsTest {
   void move_ofCustomersToAnotherRegion_keepsItsBudgets(@TempDir Path dir) throws Exception {
     try (Cluster cluster = new Cluster(dir, Set.of(EU, US), 1);
         Sql sql = cluster.connectSql(EU)) {
-      sql.run("BEGIN", TABLES, ROWS.formatted(500), "COMMIT");
+      // This comes first, because the other region would count earlier rows as they arrive.
       assertThat(
               count(
                   sumOfReplicas(cluster, replica -> replica.store().rowPuts()),
                   sql,
                   "CREATE TABLE copied AS SELECT generate_series(1, 50000) id"))
           .isLessThan(2 * 50_000 / 100);
+      sql.run("BEGIN", TABLES, ROWS.formatted(500), "COMMIT");
       sql.run(
           "ALTER TABLE customers SET (locality = 'by-row')",
           "ALTER TABLE orders SET (home_of = 'customer_id')",
