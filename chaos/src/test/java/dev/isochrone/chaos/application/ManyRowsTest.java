@@ -138,13 +138,11 @@ class ManyRowsTest {
   void move_ofCustomersToAnotherRegion_keepsItsBudgets(@TempDir Path dir) throws Exception {
     try (Cluster cluster = new Cluster(dir, Set.of(EU, US), 1);
         Sql sql = cluster.connectSql(EU)) {
-      // This comes first, because the other region would count earlier rows as they arrive.
-      assertThat(
-              count(
-                  sumOfReplicas(cluster, replica -> replica.store().rowPuts()),
-                  sql,
-                  "CREATE TABLE copied AS SELECT generate_series(1, 50000) id"))
-          .isLessThan(2 * 50_000 / 100);
+      // The other region gets the rows later, and its puts depend on where the link ends a batch.
+      var home = cluster.servers().node(cluster.node(EU).id()).orElseThrow();
+      LongSupplier puts = () -> home.replica(0).orElseThrow().store().rowPuts();
+      assertThat(count(puts, sql, "CREATE TABLE copied AS SELECT generate_series(1, 50000) id"))
+          .isLessThan(50_000 / 100);
       sql.run("BEGIN", TABLES, ROWS.formatted(500), "COMMIT");
       sql.run(
           "ALTER TABLE customers SET (locality = 'by-row')",
