@@ -80,8 +80,9 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
   }
 
   /**
-   * The children whose past their leader has lost, as to a full disk. Other replicas may still have
-   * it. The keys of deleted entries need no history, so an index still tells whose they were.
+   * The children whose past their leader has lost, for example to a full disk. Other replicas may
+   * still have it. The keys of deleted entries need no history, so an index still tells whose they
+   * were.
    */
   private Iterator<Listed> withoutVersions(Reference reference, List<@Nullable Object[]> parents) {
     Index index = new ReferenceReader(reference).childIndex().orElse(null);
@@ -94,7 +95,10 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
         : inSteps(index, ranges, List.of(), entries -> deletedWith(entries, index.table()));
   }
 
-  /** The rows without versions that have kept these entries to their end, and so their parent. */
+  /**
+   * The rows without versions that these entries name. A row that outlived its entry had got
+   * another parent, and is left out.
+   */
   private Iterator<Listed> deletedWith(List<Listed> entries, Table table) {
     Map<Key, HlcTimestamp> ends = new LinkedHashMap<>();
     for (Listed entry : entries) {
