@@ -138,11 +138,15 @@ class ManyRowsTest {
   void move_ofCustomersToAnotherRegion_keepsItsBudgets(@TempDir Path dir) throws Exception {
     try (Cluster cluster = new Cluster(dir, Set.of(EU, US), 1);
         Sql sql = cluster.connectSql(EU)) {
-      // The other region gets the rows later, and its puts depend on where the link ends a batch.
-      var home = cluster.servers().node(cluster.node(EU).id()).orElseThrow();
-      LongSupplier puts = () -> home.replica(0).orElseThrow().store().rowPuts();
-      assertThat(count(puts, sql, "CREATE TABLE copied AS SELECT generate_series(1, 50000) id"))
-          .isLessThan(50_000 / 100);
+      // This comes first, because the other region would count earlier rows as they arrive.
+      sql.run(
+          "CREATE TABLE copied AS SELECT generate_series(1, 50000) id",
+          "SET isochrone.write_concern = 'all'",
+          "INSERT INTO copied VALUES (0)",
+          "RESET isochrone.write_concern");
+      assertThat(sumOfReplicas(cluster, replica -> replica.store().rowPuts()).getAsLong())
+          .isLessThan(2 * 50_000 / 100);
+
       sql.run("BEGIN", TABLES, ROWS.formatted(500), "COMMIT");
       sql.run(
           "ALTER TABLE customers SET (locality = 'by-row')",

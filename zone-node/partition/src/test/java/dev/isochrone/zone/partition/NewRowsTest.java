@@ -88,7 +88,7 @@ class NewRowsTest {
     apply(puts(0, 100), rows -> new RowCommand.Write(Optional.empty(), rows));
     prepare(puts(100, 200));
     commitOldest();
-    receive(LongStream.range(200, 300).boxed().toList(), List.of());
+    receive(everyOther(200, 100), everyOther(201, 100));
 
     assertThat(sorted.store.rowPuts()).isZero();
     assertThat(model.store.rowPuts()).isPositive();
@@ -130,10 +130,11 @@ class NewRowsTest {
 
   /** Two such lists may interleave without sharing a key. */
   private static List<Long> anyIds(Random random) {
-    return LongStream.iterate(random.nextInt(KEYS - 300), id -> id + 2)
-        .limit(random.nextInt(50, 150))
-        .boxed()
-        .toList();
+    return everyOther(random.nextInt(KEYS - 300), random.nextInt(50, 150));
+  }
+
+  private static List<Long> everyOther(int first, int count) {
+    return LongStream.iterate(first, id -> id + 2).limit(count).boxed().toList();
   }
 
   private void lockRange(int from, int keys) {

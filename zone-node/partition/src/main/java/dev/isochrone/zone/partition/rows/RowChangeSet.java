@@ -17,9 +17,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -32,12 +30,22 @@ public final class RowChangeSet {
   private record RowChange(StoredRow row, Optional<StoredRow> replaced, RowObserver.Cause cause) {}
 
   private record Block(List<KeyedRow> rows, RowObserver.Cause cause) {
-    List<StoredKey> keys() {
-      return Lists.transform(rows, KeyedRow::key);
+    Optional<StoredRow> find(StoredKey key) {
+      int position =
+          overlaps(key, key)
+              ? Collections.binarySearch(Lists.transform(rows, KeyedRow::key), key)
+              : -1;
+      return position < 0 ? Optional.empty() : Optional.of(rows.get(position).row());
     }
 
-    StoredKey last() {
-      return rows.get(rows.size() - 1).key();
+    boolean hasAny(List<StoredKey> ascending) {
+      return overlaps(ascending.get(0), ascending.get(ascending.size() - 1))
+          && ascending.stream().anyMatch(key -> find(key).isPresent());
+    }
+
+    private boolean overlaps(StoredKey first, StoredKey last) {
+      return first.compareTo(rows.get(rows.size() - 1).key()) <= 0
+          && last.compareTo(rows.get(0).key()) >= 0;
     }
   }
 
@@ -46,8 +54,8 @@ public final class RowChangeSet {
   private final boolean hasPeers;
   private final Map<StoredKey, RowChange> rowChanges = new LinkedHashMap<>(2);
 
-  /** Blocks of new rows, by their first keys. Their ranges don't overlap. */
-  private final NavigableMap<StoredKey, Block> blocks = new TreeMap<>();
+  /** Blocks of new rows. Those of one load interleave, but no two share a key. */
+  private final List<Block> blocks = new ArrayList<>();
 
   /** Empty for a record that is removed. */
   private final Map<ConflictId, Optional<ConflictRecord>> conflicts = new LinkedHashMap<>(2);
@@ -70,10 +78,9 @@ public final class RowChangeSet {
     this.hasPeers = hasPeers;
   }
 
-  /** Whether ascending keys of one table have no versions, and lie apart from the other blocks. */
+  /** Whether ascending keys of one table have no versions, not even among the collected changes. */
   boolean areNew(List<StoredKey> keys) {
-    Map.Entry<StoredKey, Block> before = blocks.floorEntry(keys.get(keys.size() - 1));
-    return (before == null || before.getValue().last().compareTo(keys.get(0)) < 0)
+    return blocks.stream().noneMatch(block -> block.hasAny(keys))
         && (rowChanges.isEmpty() || keys.stream().noneMatch(rowChanges::containsKey))
         && rows.areNew(keys);
   }
@@ -84,11 +91,13 @@ public final class RowChangeSet {
     if (rowChange != null) {
       return Optional.of(rowChange.row());
     }
-    Map.Entry<StoredKey, Block> block = blocks.floorEntry(key);
-    int position = block == null ? -1 : Collections.binarySearch(block.getValue().keys(), key);
-    return block == null || position < 0
-        ? rows.newest(key)
-        : Optional.of(block.getValue().rows().get(position).row());
+    for (Block block : blocks) {
+      Optional<StoredRow> found = block.find(key);
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return rows.newest(key);
   }
 
   /** Adds rows that this partition has created. Their keys must have passed {@link #areNew}. */
@@ -105,7 +114,7 @@ public final class RowChangeSet {
   }
 
   private void addBlock(List<KeyedRow> fresh, RowObserver.Cause cause) {
-    blocks.put(fresh.get(0).key(), new Block(fresh, cause));
+    blocks.add(new Block(fresh, cause));
     historyChanges.add(history -> history.appendNew(fresh));
   }
 
@@ -210,7 +219,7 @@ public final class RowChangeSet {
   /** Applies all collected changes. */
   public void apply() {
     historyChanges.forEach(change -> change.accept(rows.history()));
-    blocks.values().forEach(block -> rows.append(block.rows(), block.cause()));
+    blocks.forEach(block -> rows.append(block.rows(), block.cause()));
     rowChanges.forEach(
         (key, change) -> rows.replace(key, change.row(), change.replaced(), change.cause()));
     conflicts.forEach(
