@@ -1,6 +1,7 @@
 package dev.isochrone.chaos.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
 import dev.isochrone.chaos.check.Finding;
 import dev.isochrone.chaos.check.Violation;
 import dev.isochrone.chaos.operator.Commands.Result;
@@ -139,8 +140,17 @@ final class Recovery {
     Optional<String> missing = servers.missing(directory);
     return refusal
         .or(() -> missing)
+        .or(() -> unknownUpkeep(status))
         .or(() -> operator.unfinishedCommands().stream().findAny().map(Recovery::unfinished))
         .map(obstacle -> "status finds no problems, but " + obstacle);
+  }
+
+  /** A controller that has just failed counts as a problem only after the time of an election. */
+  private static Optional<String> unknownUpkeep(Result status) {
+    return Streams.stream(status.json().path("upkeep"))
+        .map(JsonNode::asText)
+        .filter(note -> note.contains(": unknown: "))
+        .findAny();
   }
 
   private static String unfinished(String line) {
