@@ -285,8 +285,13 @@ class ErasureTest {
     }
   }
 
-  @Test
-  void erase_leaderHasLostThePastOfChildren_hidesItInOtherRegions() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void erase_leaderHasLostThePastOfChildren_hidesItInOtherRegions(boolean hasIndexes)
+      throws Exception {
+    if (!hasIndexes) {
+      sql.run("DROP INDEX orders_customer_idx, lines_of_order_idx");
+    }
     fill();
     sql.run(
         "INSERT INTO orders VALUES (4, 1, 'given')", "UPDATE orders SET customer = 2 WHERE id = 4");

@@ -6,6 +6,7 @@ import dev.isochrone.api.internal.v1.EraseDeletedAnswer;
 import dev.isochrone.api.internal.v1.EraseDeletedRequest;
 import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
 import dev.isochrone.api.internal.v1.FindConflictsAnswer;
+import dev.isochrone.api.internal.v1.FindLastVersionsRequest;
 import dev.isochrone.api.internal.v1.ListDeletedAnswer;
 import dev.isochrone.api.internal.v1.ListDeletedRequest;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -23,6 +24,7 @@ import dev.isochrone.zone.feature.NodeFeature;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.grpc.CallDeadlines;
 import dev.isochrone.zone.transaction.participant.DeletedRows;
+import dev.isochrone.zone.transaction.participant.LastVersions;
 import dev.isochrone.zone.transaction.protocol.HomesVersion;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -54,6 +56,10 @@ public record DeletedRowsFeature(NodeParts node, DeletedRows deleted) implements
         ids -> FindConflictsAnswer.newBuilder().addAllTableId(ids).build());
     servers.add(
         ErasureStepsGrpc.getListDeletedMethod(), this::listDeleted, DeletedRowsFeature::toAnswer);
+    servers.add(
+        ErasureStepsGrpc.getFindLastVersionsMethod(),
+        this::findLastVersions,
+        DeletedRowsFeature::toAnswer);
     servers.add(
         ErasureStepsGrpc.getEraseDeletedMethod(),
         this::eraseDeleted,
@@ -98,18 +104,32 @@ public record DeletedRowsFeature(NodeParts node, DeletedRows deleted) implements
                     .addRowBuilder()
                     .setKey(ProtoBytes.toProto(key.tuple()))
                     .setIsComplete(row.isComplete())
-                    .setChangedAt(row.changedAt().packed())
                     .addAllDocument(Iterables.transform(row.documents(), ProtoBytes::toProto)));
     page.next().ifPresent(next -> answer.setNext(ProtoBytes.toProto(next.encode())));
     return answer.build();
   }
 
+  private CompletableFuture<Outcome<DeletedRows.Page>> findLastVersions(
+      FindLastVersionsRequest request) throws RefusedException {
+    return new LastVersions(
+            deleted,
+            request.getTableId(),
+            new HlcTimestamp(request.getHlc()),
+            Set.copyOf(request.getFieldList()))
+        .find(decode(request.getKeyList()));
+  }
+
   private CompletableFuture<Outcome<Integer>> eraseDeleted(EraseDeletedRequest request)
       throws RefusedException {
+    return deleted.erase(
+        request.getTableId(), decode(request.getKeyList()), CallDeadlines.of(node.ticker()));
+  }
+
+  private static List<Key> decode(List<ByteString> tuples) throws RefusedException {
     List<Key> keys = new ArrayList<>();
-    for (ByteString key : request.getKeyList()) {
-      keys.add(FieldPath.of("key").decode(key, KeyTuple::decode));
+    for (ByteString tuple : tuples) {
+      keys.add(FieldPath.of("key").decode(tuple, KeyTuple::decode));
     }
-    return deleted.erase(request.getTableId(), keys, CallDeadlines.of(node.ticker()));
+    return keys;
   }
 }

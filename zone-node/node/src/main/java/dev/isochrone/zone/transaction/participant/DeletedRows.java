@@ -68,12 +68,12 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
   /** These bound how long a page holds its thread, and the size of its message. */
   private static final int READ_BYTES_MAX = 16 << 20;
 
-  private static final int PAGE_BYTES_MAX = 1 << 20;
+  static final int PAGE_BYTES_MAX = 1 << 20;
 
   /** Large, because a page costs a round trip, and reads all history whose index is not cached. */
   private static final int PAGE_ROWS_MAX = 10_000;
 
-  private static final Refusal MOVING =
+  static final Refusal MOVING =
       Refusal.of(
           RefusalCode.NOT_READY,
           "rows have moved, or their history or a transaction is on its way");
@@ -260,7 +260,7 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
       long bytes = 0;
       for (StoredKey key : own) {
         FormerVersions.OfRow row = requireNonNull(former.get(key));
-        reader.addChangeTime(key, row);
+
         if (withConflicts.contains(key)) {
           reader.addLost(key, row);
         }

@@ -21,7 +21,6 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.PartitionRows;
 import dev.isochrone.zone.routing.RowSealer;
 import dev.isochrone.zone.scan.Scan;
-import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,8 +31,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Reads the former versions of rows for one page of {@link DeletedRows}. It keeps only some fields,
- * because rows can be large. Blocks on the disk; not thread-safe.
+ * Reads the former versions of rows for one page of an erasure. It keeps only some fields, because
+ * rows can be large. Blocks on the disk; not thread-safe.
  */
 public final class FormerVersions {
   /** These bound {@link #all}, for one row and for all rows. */
@@ -41,7 +40,7 @@ public final class FormerVersions {
 
   private static final int BYTES_MAX = 16 << 20;
 
-  private final PartitionReplica leader;
+  private final PartitionReplica replica;
   private final RowSealer sealer;
   private final TableSpec table;
   private final Set<String> fields;
@@ -49,10 +48,11 @@ public final class FormerVersions {
 
   /** The versions of one row. Those with equal fields count once. */
   public static final class OfRow {
+    static final OfRow UNKNOWN = new OfRow(/* isComplete= */ false);
+
     private final Set<Bytes> documents = new HashSet<>();
     private long bytes;
     private boolean isComplete;
-    private HlcTimestamp changedAt = HlcTimestamp.MIN;
 
     private OfRow(boolean isComplete) {
       this.isComplete = isComplete;
@@ -63,14 +63,9 @@ public final class FormerVersions {
       return Collections.unmodifiableSet(documents);
     }
 
-    /** Whether it has each version that was replaced within the table's window of history. */
+    /** Whether history has lost none of the versions that were asked for. */
     public boolean isComplete() {
       return isComplete;
-    }
-
-    /** The time of the row's newest version; MIN if it has only conflict records. */
-    public HlcTimestamp changedAt() {
-      return changedAt;
     }
 
     long bytes() {
@@ -82,17 +77,17 @@ public final class FormerVersions {
     }
   }
 
-  FormerVersions(PartitionReplica leader, RowSealer sealer, TableSpec table, Set<String> fields) {
-    this.leader = leader;
+  FormerVersions(PartitionReplica replica, RowSealer sealer, TableSpec table, Set<String> fields) {
+    this.replica = replica;
     this.sealer = sealer;
     this.table = table;
     this.fields = fields;
   }
 
-  /** The last versions of each row. They never count as complete. */
+  /** The last versions of each deleted row. They count as complete if the very last is there. */
   Map<StoredKey, OfRow> last(Set<StoredKey> keys, int versionsMax) throws RefusedException {
     Map<StoredKey, NavigableMap<Version, Outcome<Optional<Bytes>>>> found = new HashMap<>();
-    leader
+    replica
         .store()
         .history()
         .forEachFormer(
@@ -107,7 +102,8 @@ public final class FormerVersions {
                 versions.pollFirstEntry();
               }
             });
-    Map<StoredKey, OfRow> rows = Maps.toMap(keys, any -> new OfRow(/* isComplete= */ false));
+    HlcTimestamp floor = replica.store().history().floor(table.id());
+    Map<StoredKey, OfRow> rows = Maps.toMap(keys, key -> new OfRow(isLastKept(key, floor)));
     for (var row : found.entrySet()) {
       for (var version : row.getValue().values()) {
         version.orThrow().ifPresent(requireNonNull(rows.get(row.getKey()))::add);
@@ -116,13 +112,17 @@ public final class FormerVersions {
     return rows;
   }
 
+  private boolean isLastKept(StoredKey key, HlcTimestamp floor) {
+    return replica.store().newest(key).map(row -> row.time().isAfter(floor)).orElse(true);
+  }
+
   /** All versions of each row, as far as they are known and fit. Without fields it reads none. */
   Map<StoredKey, OfRow> all(Set<StoredKey> keys, HybridClock clock) throws RefusedException {
     Map<StoredKey, OfRow> rows = Maps.toMap(keys, any -> new OfRow(/* isComplete= */ true));
     if (fields.isEmpty()) {
       return rows;
     }
-    var history = leader.store().history();
+    var history = replica.store().history();
     history.forEachFormer(
         table.id(), keys, (key, old) -> add(key, old.record(), requireNonNull(rows.get(key))));
     // The floor comes last, because the read raises it if it finds a damaged file.
@@ -151,16 +151,9 @@ public final class FormerVersions {
     }
   }
 
-  void addChangeTime(StoredKey key, OfRow row) throws FormatException {
-    StoredRow newest = leader.store().newest(key).orElse(null);
-    if (newest != null) {
-      row.changedAt = RecordCodec.decode(key, newest.record()).time();
-    }
-  }
-
   /** Adds the versions in a row's conflict records. */
   void addLost(StoredKey key, OfRow row) throws RefusedException, FormatException {
-    for (ConflictRecord lost : PartitionRows.conflicts(leader.store(), key)) {
+    for (ConflictRecord lost : PartitionRows.conflicts(replica.store(), key)) {
       fieldsOf(key, RecordCodec.encode(key, lost.loser())).orThrow().ifPresent(row::add);
     }
   }

@@ -4,7 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
-import dev.isochrone.hlc.HlcTimestamp;
+import com.google.common.collect.SetMultimap;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Chunks;
 import dev.isochrone.model.key.Key;
@@ -21,13 +22,9 @@ import dev.isochrone.zone.sql.erasure.ErasureCalls.Listed;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,19 +48,9 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
     List<@Nullable Object[]> parents =
         rows.stream().filter(row -> !values.ofParent(row).isEmpty()).toList();
     Set<List<Object>> wanted = parents.stream().map(values::ofParent).collect(Collectors.toSet());
-    AtomicBoolean lacksVersions = new AtomicBoolean();
-    Iterator<Listed> candidates =
-        Iterators.transform(
-            candidates(reference, parents),
-            row -> {
-              lacksVersions.compareAndSet(false, row.versions().isEmpty());
-              return row;
-            });
-    return Iterators.concat(
-        Iterators.filter(
-            decode(reference.child(), candidates), row -> wanted.contains(values.ofChild(row))),
-        laterIf(
-            lacksVersions, () -> decode(reference.child(), withoutVersions(reference, parents))));
+    return Iterators.filter(
+        decode(reference.child(), candidates(reference, parents)),
+        row -> wanted.contains(values.ofChild(row)));
   }
 
   /** At least the children of these parents, which have no null in the key's columns. */
@@ -77,38 +64,6 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
     return (index.isKey() || ranges.equals(ALL))
         ? list(reference.child(), ranges)
         : byEntries(index, ranges);
-  }
-
-  /**
-   * The children whose past their leader has lost, for example to a full disk. Other replicas may
-   * still have it. The keys of deleted entries need no history, so an index still tells whose they
-   * were.
-   */
-  private Iterator<Listed> withoutVersions(Reference reference, List<@Nullable Object[]> parents) {
-    Index index = new ReferenceReader(reference).childIndex().orElse(null);
-    if (index == null || !trust.namesParents(index, reference)) {
-      return Collections.emptyIterator();
-    }
-    List<ScanRange> ranges = LookupRanges.of(lookup(reference, index, parents));
-    return ranges.equals(ALL)
-        ? Collections.emptyIterator()
-        : inSteps(index, ranges, List.of(), entries -> deletedWith(entries, index.table()));
-  }
-
-  /**
-   * The rows without versions that these entries name. A row that outlived its entry had got
-   * another parent, and is left out.
-   */
-  private Iterator<Listed> deletedWith(List<Listed> entries, Table table) {
-    Map<Key, HlcTimestamp> ends = new LinkedHashMap<>();
-    for (Listed entry : entries) {
-      rowsOf(entry).forEach(row -> ends.merge(row, entry.changedAt(), HlcTimestamp::max));
-    }
-    return Iterators.filter(
-        list(table, ends.keySet().stream().map(ScanRange::of).toList()),
-        row ->
-            row.versions().isEmpty()
-                && !row.changedAt().isAfter(requireNonNull(ends.get(row.key()))));
   }
 
   private static Lookup lookup(Reference reference, Index index, List<@Nullable Object[]> parents) {
@@ -134,45 +89,48 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
   private Iterator<Listed> byEntries(Index index, List<ScanRange> ranges) {
     List<String> fields = index.isUnique() ? List.of(EntryCodec.ROW_FIELD) : List.of();
     AtomicBoolean needsScan = new AtomicBoolean();
-    Iterator<Listed> named =
-        inSteps(
-            index,
-            ranges,
-            fields,
+    Iterator<List<ScanRange>> named =
+        Iterators.transform(
+            Iterators.partition(
+                cascade.calls().listPast(index.entries().spec(), ranges, fields), ENTRIES_PER_STEP),
             entries -> {
               needsScan.compareAndSet(false, !entries.stream().allMatch(Listed::isComplete));
-              return list(
-                  index.table(),
-                  entries.stream()
-                      .flatMap(entry -> rowsOf(entry).stream())
-                      .distinct()
-                      .map(ScanRange::of)
-                      .toList());
+              return entries.stream()
+                  .flatMap(entry -> rowsOf(entry).stream())
+                  .distinct()
+                  .map(ScanRange::of)
+                  .toList();
             });
-    return Iterators.concat(named, laterIf(needsScan, () -> list(index.table(), ALL)));
-  }
-
-  /** Lists the entries of some ranges, and then rows for each step of them. */
-  private Iterator<Listed> inSteps(
-      Index index,
-      List<ScanRange> ranges,
-      List<String> fields,
-      Function<List<Listed>, Iterator<Listed>> rows) {
-    Iterator<Listed> entries = cascade.calls().listPast(index.entries().spec(), ranges, fields);
+    Iterator<List<ScanRange>> scan =
+        Iterators.filter(Iterators.singletonIterator(ALL), any -> needsScan.get());
     return Iterators.concat(
-        Iterators.transform(Iterators.partition(entries, ENTRIES_PER_STEP), rows::apply));
-  }
-
-  /** Tests the condition only when the first element is asked for. */
-  private static <T> Iterator<T> laterIf(AtomicBoolean condition, Supplier<Iterator<T>> elements) {
-    return Iterators.concat(
-        Iterators.transform(
-            Iterators.filter(Iterators.singletonIterator(elements), any -> condition.get()),
-            Supplier::get));
+        Iterators.transform(Iterators.concat(named, scan), some -> list(index.table(), some)));
   }
 
   private Iterator<Listed> list(Table table, Collection<ScanRange> ranges) {
-    return cascade.calls().listDeleted(table.spec(), ranges, 1, fieldsOf(table));
+    Iterator<Listed> rows = cascade.calls().listDeleted(table.spec(), ranges, 1, fieldsOf(table));
+    return Iterators.concat(
+        Iterators.transform(
+            Iterators.partition(rows, Sweep.KEYS_PER_TRANSACTION),
+            some -> withLostVersions(table, some).iterator()));
+  }
+
+  /**
+   * A leader can lose history, for example to a full disk, while other replicas go on showing it.
+   * Only they can tell whose child such a row was.
+   */
+  private List<Listed> withLostVersions(Table table, List<Listed> rows) {
+    List<Key> lost = rows.stream().filter(row -> !row.isComplete()).map(Listed::key).toList();
+    Set<String> fields = fieldsOf(table);
+    if (lost.isEmpty()
+        || fields.isEmpty()
+        || !cascade.store().isOn(FormatFeature.NARROW_ERASURES)) {
+      return rows;
+    }
+    SetMultimap<Key, Document> found = cascade.calls().findLastVersions(table.spec(), lost, fields);
+    rows.forEach(row -> found.putAll(row.key(), row.versions()));
+    return Lists.transform(
+        rows, row -> new Listed(row.key(), List.copyOf(found.get(row.key())), row.isComplete()));
   }
 
   /** The stored keys of the rows that have had an entry. */

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql.erasure;
 
+import com.google.common.collect.SetMultimap;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.key.Key;
@@ -36,11 +37,10 @@ public interface ErasureCalls {
   /**
    * A stored row with some fields of its former and lost versions, as far as they are known.
    *
-   * @param isComplete whether it has each version that was replaced within the window of history;
-   *     only {@link #listPast} tells
-   * @param changedAt the time of its newest version, such as its deletion
+   * @param isComplete whether its leader still has the last version, or for {@link #listPast} each
+   *     version that was replaced within the window of history. It needs {@code NARROW_ERASURES}
    */
-  record Listed(Key key, List<Document> versions, boolean isComplete, HlcTimestamp changedAt) {}
+  record Listed(Key key, List<Document> versions, boolean isComplete) {}
 
   /**
    * The deleted rows of disjoint ranges that are not erased, lazily, with their last versions. Only
@@ -55,6 +55,13 @@ public interface ErasureCalls {
    */
   Iterator<Listed> listPast(
       TableSpec table, Collection<ScanRange> ranges, Collection<String> fields);
+
+  /**
+   * The last versions of a few deleted rows, as far as any replica has them. It needs {@code
+   * NARROW_ERASURES}, and all nodes that have copies.
+   */
+  SetMultimap<Key, Document> findLastVersions(
+      TableSpec table, List<Key> keys, Collection<String> fields);
 
   /** The ids of those tables that may have conflict records. It needs {@code NARROW_ERASURES}. */
   Set<Integer> findConflicts(List<TableSpec> tables);

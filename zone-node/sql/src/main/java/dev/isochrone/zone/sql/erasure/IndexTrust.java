@@ -6,9 +6,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.ObjectDefinition;
-import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.zone.transaction.participant.FormerVersions;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -48,14 +46,6 @@ final class IndexTrust {
     return filledAt(index).filter(at -> !at.isAfter(start)).isPresent()
         && !FormerVersions.windowStart(index.entries().spec(), now).isAfter(start)
         && isUndisturbed(index, start);
-  }
-
-  /** Whether each entry in a parent's range of the index is of a child of that parent. */
-  boolean namesParents(Index index, Reference reference) {
-    List<Integer> key = reference.childColumns();
-    return isOn
-        && index.hasEntries()
-        && index.columns().stream().takeWhile(key::contains).toList().containsAll(key);
   }
 
   /** Whether each readable deletion of an entry has replaced a readable version of its row. */

@@ -2,15 +2,17 @@ package dev.isochrone.zone.sql.grpc;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import dev.isochrone.api.internal.v1.EraseDeletedRequest;
 import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
 import dev.isochrone.api.internal.v1.FindConflictsRequest;
+import dev.isochrone.api.internal.v1.FindLastVersionsRequest;
 import dev.isochrone.api.internal.v1.ListDeletedAnswer;
 import dev.isochrone.api.internal.v1.ListDeletedRequest;
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
@@ -23,6 +25,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.Placement;
 import dev.isochrone.placement.RangePlacement;
@@ -87,13 +90,13 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
               encode(range));
         } else {
           requests.add(
-              new Request<>(home, query.toBuilder().setPrefix(encode(range.prefix())).build()));
+              leaders.in(home, query.toBuilder().setPrefix(encode(range.prefix())).build()));
         }
       }
     }
     for (Partition partition : shared.keySet()) {
       for (var some : Lists.partition(shared.get(partition), RANGES_PER_CALL)) {
-        requests.add(new Request<>(partition.region, query.toBuilder().addAllRange(some).build()));
+        requests.add(leaders.in(partition.region, query.toBuilder().addAllRange(some).build()));
       }
     }
     return requests;
@@ -118,13 +121,42 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
         documents.add(DocumentCodec.fromVerifiedRecord(ProtoBytes.fromProto(each)));
       }
       return new Listed(
-          KeyTuple.decode(ProtoBytes.fromProto(row.getKey())),
-          documents,
-          row.getIsComplete(),
-          new HlcTimestamp(row.getChangedAt()));
+          KeyTuple.decode(ProtoBytes.fromProto(row.getKey())), documents, row.getIsComplete());
     } catch (FormatException e) {
       throw SqlState.DATA_CORRUPTED.error("a deleted row is damaged; run 'isochrone verify'");
     }
+  }
+
+  /** Asks each node that may have a copy of the rows. The query lacks only the table and keys. */
+  SetMultimap<Key, Document> findLastVersions(
+      TableSpec table, List<Key> keys, FindLastVersionsRequest.Builder query) {
+    Directory directory = context.gateway().directory();
+    List<Region> homes = leaders.homesOf(table, ScanRange.ALL);
+    query.setTableId(table.id());
+    keys.forEach(key -> query.addKey(encode(Optional.of(key))));
+    List<Request<FindLastVersionsRequest>> requests =
+        homes.stream()
+            .flatMap(home -> directory.holders(table, home).stream())
+            .distinct()
+            .flatMap(region -> leaders.nodesOf(region).stream())
+            .map(node -> new Request<>(List.of(node), query.build()))
+            .toList();
+    SetMultimap<Key, Document> found = LinkedHashMultimap.create();
+    leaders
+        .askAll(
+            ErasureStepsGrpc.getFindLastVersionsMethod(),
+            requests,
+            (request, answer) ->
+                Optional.of(
+                        request.getKeyList().subList(answer.getRowCount(), request.getKeyCount()))
+                    .filter(rest -> !rest.isEmpty())
+                    .map(rest -> request.toBuilder().clearKey().addAllKey(rest).build()))
+        .forEachRemaining(
+            answer ->
+                answer.getRowList().stream()
+                    .map(DeletedRowsClient::decode)
+                    .forEach(row -> found.putAll(row.key(), row.versions())));
+    return found;
   }
 
   /** Asks each partition of the tables' homes once. */
@@ -141,7 +173,7 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
                 .addAllTableId(byHome.get(home))
                 .setFirstSlot(partition.slots().get(0).first())
                 .setSlots(partition.slots().stream().mapToInt(SlotRange::size).sum());
-        requests.add(new Request<>(home, request.build()));
+        requests.add(leaders.in(home, request.build()));
       }
     }
     Set<Integer> found = new HashSet<>();
@@ -181,7 +213,7 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
         var request = EraseDeletedRequest.newBuilder().setTableId(table.id());
         batch.keys().forEach(key -> request.addKey(ProtoBytes.toProto(key.tuple())));
         requests.add(
-            new Request<>(routes.locate(batch.keys().get(0)).home().region(), request.build()));
+            leaders.in(routes.locate(batch.keys().get(0)).home().region(), request.build()));
       }
       return requests;
     } catch (RefusedException e) {

@@ -27,7 +27,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +52,11 @@ final class ErasureLeaders {
   private final NodeParts node;
   private final Waiter waiter;
 
-  /** The position of the node at which the next call begins, among the nodes of its region. */
-  private volatile int lastTurn;
+  /** The position of the node that has answered last, among the same candidates. */
+  private final Map<List<NodeEntry>, Integer> lastTurns = new ConcurrentHashMap<>();
 
-  /** A request for a leader in a region. */
-  record Request<Q>(Region region, Q message) {}
+  /** A request that one of these nodes answers. */
+  record Request<Q>(List<NodeEntry> nodes, Q message) {}
 
   ErasureLeaders(StoreContext context, Waiter waiter) {
     this.context = context;
@@ -70,8 +72,17 @@ final class ErasureLeaders {
         .toList();
   }
 
+  List<NodeEntry> nodesOf(Region region) {
+    return List.copyOf(new Routes(context.gateway().directory()).region(region).nodes().values());
+  }
+
+  /** A request for a leader in a region. */
+  <Q> Request<Q> in(Region region, Q message) {
+    return new Request<>(nodesOf(region), message);
+  }
+
   <Q, A> A ask(Region region, MethodDescriptor<Q, A> method, Q message) {
-    return await(List.of(new Call<>(method, new Request<>(region, message)))).get(0);
+    return await(List.of(new Call<>(method, in(region, message)))).get(0);
   }
 
   /**
@@ -103,7 +114,7 @@ final class ErasureLeaders {
     for (int i = 0; i < calls.size(); i++) {
       Request<Q> sent = calls.get(i).request;
       next.apply(sent.message, answers.get(i))
-          .ifPresent(message -> due.add(new Request<>(sent.region, message)));
+          .ifPresent(message -> due.add(new Request<>(sent.nodes, message)));
     }
     return answers;
   }
@@ -124,15 +135,14 @@ final class ErasureLeaders {
     final MethodDescriptor<Q, A> method;
     final Request<Q> request;
     final List<NodeEntry> nodes;
-    volatile int turn = lastTurn;
+    volatile int turn;
     volatile @Nullable A answer;
 
     Call(MethodDescriptor<Q, A> method, Request<Q> request) {
       this.method = method;
       this.request = request;
-      this.nodes =
-          List.copyOf(
-              new Routes(context.gateway().directory()).region(request.region).nodes().values());
+      this.nodes = request.nodes;
+      this.turn = lastTurns.getOrDefault(nodes, 0);
     }
 
     Step<A> attempt() {
@@ -148,7 +158,7 @@ final class ErasureLeaders {
 
     Step<A> onAnswer(A value) {
       answer = value;
-      lastTurn = turn;
+      lastTurns.put(nodes, turn);
       return Step.done(value);
     }
 

@@ -2,10 +2,12 @@ package dev.isochrone.zone.sql.grpc;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.SetMultimap;
 import com.google.common.graph.Traverser;
 import dev.isochrone.api.internal.v1.CreateTableRequest;
 import dev.isochrone.api.internal.v1.DirectoriesGrpc;
 import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
+import dev.isochrone.api.internal.v1.FindLastVersionsRequest;
 import dev.isochrone.api.internal.v1.ListDeletedRequest;
 import dev.isochrone.api.internal.v1.TableAnswer;
 import dev.isochrone.api.v1.EraseAnswer;
@@ -154,6 +156,15 @@ final class GrpcErasureCalls implements ErasureCalls {
         .setHomeVersion(homes.homeVersion())
         .setRemovals(homes.removals())
         .addAllField(fields);
+  }
+
+  @Override
+  public SetMultimap<Key, Document> findLastVersions(
+      TableSpec table, List<Key> keys, Collection<String> fields) {
+    return deleted.findLastVersions(
+        table,
+        keys,
+        FindLastVersionsRequest.newBuilder().setHlc(now().packed()).addAllField(fields));
   }
 
   @Override

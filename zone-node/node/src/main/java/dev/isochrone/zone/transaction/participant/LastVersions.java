@@ -1,0 +1,88 @@
+package dev.isochrone.zone.transaction.participant;
+
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Region;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.model.refusal.Outcome;
+import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.placement.Placement;
+import dev.isochrone.zone.gateway.Gateway;
+import dev.isochrone.zone.partition.replica.PartitionReplica;
+import dev.isochrone.zone.routing.LocatedRow;
+import dev.isochrone.zone.routing.Moments;
+import dev.isochrone.zone.transaction.protocol.Routes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finds the last versions of deleted rows in this node's replicas, for an erasure whose leaders
+ * have lost them. Thread-safe; never blocks.
+ *
+ * @param upTo the rows were deleted by this time
+ */
+public record LastVersions(
+    DeletedRows deleted, int tableId, HlcTimestamp upTo, Set<String> fields) {
+  /** Answers for the first keys, at least one. A row has no version if this node lacks its last. */
+  public CompletableFuture<Outcome<DeletedRows.Page>> find(List<Key> keys) {
+    return deleted.eraser().threads().run(() -> read(keys));
+  }
+
+  private DeletedRows.Page read(List<Key> keys) throws RefusedException {
+    Routes routes = new Routes(deleted.eraser().gateway().directory());
+    TableSpec table = routes.table(tableId);
+    List<StoredKey> all = new ArrayList<>();
+    SetMultimap<PartitionReplica, StoredKey> byReplica = LinkedHashMultimap.create();
+    for (Key key : keys) {
+      LocatedRow row = routes.locate(Placement.place(routes.directory(), table, key).orThrow());
+      all.add(row.place().key());
+      replicaOf(routes, row).ifPresent(replica -> byReplica.put(replica, row.place().key()));
+    }
+    Map<StoredKey, FormerVersions.OfRow> found = new HashMap<>();
+    for (PartitionReplica replica : byReplica.keySet()) {
+      found.putAll(
+          new FormerVersions(replica, deleted.sealer(), table, fields)
+              .last(byReplica.get(replica), 1));
+    }
+    found.values().removeIf(row -> !row.isComplete());
+
+    Map<StoredKey, FormerVersions.OfRow> page = new LinkedHashMap<>();
+    long bytes = 0;
+    for (int i = 0; i < all.size() && bytes < DeletedRows.PAGE_BYTES_MAX; i++) {
+      FormerVersions.OfRow row = found.getOrDefault(all.get(i), FormerVersions.OfRow.UNKNOWN);
+      page.put(all.get(i), row);
+      bytes += row.bytes();
+    }
+    return new DeletedRows.Page(page, Optional.empty());
+  }
+
+  /** This node's replica with a copy of the row, if it has one. It must have the deletion. */
+  private Optional<PartitionReplica> replicaOf(Routes routes, LocatedRow row)
+      throws RefusedException {
+    Gateway gateway = deleted.eraser().gateway();
+    Region home = row.home().region();
+    Optional<PartitionReplica> replica =
+        deleted
+            .eraser()
+            .replicas()
+            .findReadable(routes.ownLayout(gateway.localRegion()).owner(row.place().slot()).id())
+            .filter(any -> routes.directory().holds(row.table(), home, gateway.localRegion()));
+    if (replica.isPresent()) {
+      var rows = new Moments.Rows(routes.directory(), row.table(), List.of(row.home()));
+      Moments.Span span = gateway.moments().span(rows, replica.get());
+      if (span.isCopying() || upTo.isAfter(span.safe())) {
+        throw DeletedRows.MOVING.asException();
+      }
+    }
+    return replica;
+  }
+}
