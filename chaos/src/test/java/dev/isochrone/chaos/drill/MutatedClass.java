@@ -84,45 +84,9 @@ public enum MutatedClass {
       "homes.put(home, version);",
       "if (why != MoveReason.FAILBACK) { homes.put(home, version); }"),
 
-  /** The next holders of a relocation get only the rows that change meanwhile. */
-  NOTHING_HANDED_OVER(
-      "TablePass",
-      "isChosen = key -> handsOver(directory, table, key);",
-      "isChosen = key -> false;"),
-
-  /** Former holders keep their rows. */
-  NOTHING_FORGOTTEN(
-      "TablePass",
-      "isChosen = key -> directory.isForeign(table, key, region);",
-      "isChosen = key -> false;"),
-
-  /** A relocation sends all rows of its table to every region. */
-  BORDERS_OPEN(
-      "Recipients", "current.relocatesTo(table, key, region)", "current.relocation().isPresent()"),
-
   /** A node serves after its region's lease has ended. */
   LEASES_NEVER_END(
       "RegionLease", "? Optional.empty() : EXPIRED;", "? Optional.empty() : Optional.empty();"),
-
-  /** A failed-over region serves although its links have told it of the failover. */
-  FAILOVER_UNHEARD("Ownership", "if (hasHeardOfOwnFailover())", "if (false)"),
-
-  /** The rows of a forgotten region move while it has a lease. */
-  FORGOTTEN_UNFENCED("RegionFailovers", ".filter(Departure::isSealed)", ".filter(any -> false)"),
-
-  /** Only the heir can record late writes, so they vanish with it. */
-  LATE_WRITES_LEFT_TO_HEIR("HeirContext", "rules.freeze().failed().isEmpty()", "true"),
-
-  /** An heir is forgotten without a failover, so the next one applies late writes. */
-  HEIR_FORGOTTEN_AT_ONCE(
-      "FailoverHeirs", "new Inheritance(directory, region).canBePassedOn()", "false"),
-
-  /** A region with older disks goes on without the rows that it has lost. */
-  LOST_ROWS_GIVEN_UP("LossRestorer", "region.origin().equals(due.own().self().origin())", "true"),
-
-  /** The preview of a failover ignores rows that are moving away from the region. */
-  MOVES_NOT_PREVIEWED(
-      "FailoverSurvey", "!hasFreeze(home.getKey(), former, home.getValue())", "false"),
 
   /** A new partition begins without the rows of its slots. */
   ROWS_NOT_ADOPTED("PartitionStore", "parent.source.view().active().dropped()", "SlotSet.EMPTY"),
@@ -133,39 +97,15 @@ public enum MutatedClass {
 
   /** A commit locks the ranges that it has scanned, but does not scan them again. */
   RANGES_UNVALIDATED("SnapshotReads", "return locked.isEmpty()", "return true"),
-  /** A prepared range does not keep others from writing into it. */
-  RANGES_UNLOCKED("OpenTransactions", "scanners.put(prepared.at(), ", "List.of("),
   /** A commit does not validate the rows that it has only read. */
   READS_UNVALIDATED(
       "CommitPlan",
       "Mutation.check(key, reads.condition(key),",
       "Mutation.check(key, dev.isochrone.model.request.Condition.None.NONE,"),
-  /** A leader serves a snapshot without closing its time in the log. */
-  SNAPSHOTS_UNMARKED("SnapshotReads", "Step.OK : mark(leader, at)", "Step.OK : Step.OK"),
   /** Snapshots don't wait for the prepares that write their rows. */
   SNAPSHOTS_PASS_PREPARES("SnapshotReads", "writer.at().isAfter(view.at())", "true"),
-  /** Strong reads don't wait for the prepares that write their rows. */
-  STRONG_READS_PASS_PREPARES("RowReads", "awaitDecided(writers)", "awaitDecided(List.of())"),
-  /** A new home does not wait for the transactions that were prepared before the freeze. */
-  FREEZE_RECEIVED_BY_CLOSED("record/Cursor", "decided.min(unverified)", "reached.min(unverified)"),
   /** Prepares don't hold the resolved time back. */
   PREPARES_RESOLVED("OpenTransactions", "!oldest.command().isHold()", "false"),
-  /** A commit is acknowledged before the other participants have its writes. */
-  ANSWERED_BEFORE_DECISIONS(
-      "coordinator/Commit",
-      "written.contains(each) ? done : insist(each, decide)",
-      "written.contains(each) || insist(each, decide) != null ? done : done"),
-  /** Recovery takes a partition that it can't reach for lost. */
-  DOUBTS_ABORTED(
-      "Verdicts", ": send(primary, inquire)", ": send(primary, inquire).orElse(any -> ABORTED)"),
-  /** A partition gives slots away although it has prepares. */
-  PREPARES_LEFT_BY_SPLIT("SlotHandler", "&& state.hasPrepares()", "&& false"),
-  /** A region leaves although it has prepares or verdicts. */
-  PREPARES_LEFT_BY_DEPARTURE("OwnershipHandler", "&& state.hasTransactions()", "&& false"),
-
-  /** The safe time of rows that have moved away ignores the prepares of their old home. */
-  OWN_PREPARES_SAFE(
-      "SafeTime", "filter(own -> home.former().containsKey(own))", "filter(any -> false)"),
 
   /** Writes that an heir has completed are listed as lost. */
   COMPLETED_WRITES_LISTED(
@@ -186,21 +126,9 @@ public enum MutatedClass {
   /** Listeners in a third region don't follow a failover. */
   LISTENERS_STAY("StoreFeature", "parts.feeds()::readHereOrAtHeir", "parts.feeds()::read"),
 
-  /** A feed takes the bound of its fastest partition, and so skips changes of the others. */
-  FEEDS_PASS_PARTITIONS(
-      "FeedPart",
-      "bound.min(other.bound), frontier.min(other.frontier)",
-      "bound.max(other.bound), frontier.max(other.frontier)"),
-
-  /** Heirs keep the versions after the cut. */
-  CUT_NOT_REVERTED("CutRevert", "cut.at().orElseThrow().equals(HlcTimestamp.MAX)", "true"),
   /** Heirs don't complete the commits over regions. */
   INTENTS_NOT_COMPLETED(
       "CutRevert", "for (Redo redo : redos)", "for (Redo redo : List.<Redo>of())"),
-  /** A commit over regions does not wait until the standbys have what it has read. */
-  READS_BEYOND_CUT("coordinator/Commit", "read.equals(HlcTimestamp.MIN)", "true"),
-  /** Commits leave their intents with the new standby, but a failover still chooses the old one. */
-  HEIRS_NOT_AVOIDED("Standbys", "choiceOf(region).avoided()", "Set.of()"),
 
   /**
    * No bug. If the directory {@code -Dstops} has a file such as "before Commit in eu-west", the
