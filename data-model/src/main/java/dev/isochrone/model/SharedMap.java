@@ -72,7 +72,7 @@ public final class SharedMap<K extends Comparable<K>, V> extends AbstractMap<K, 
         new Values<>(
             spliceChunk(values.chunks, chunk, from, to, newValues),
             size() + newKeys.size() - (to - from),
-            values.latest));
+            values.lines));
   }
 
   private static <T> List<List<T>> spliceChunk(
@@ -207,15 +207,18 @@ public final class SharedMap<K extends Comparable<K>, V> extends AbstractMap<K, 
     final List<List<V>> chunks;
     final Map<Summary<V, ?>, Summary.Known<V, ?>> summaries = new ConcurrentHashMap<>();
 
-    /** The result that each summary has computed last, for any version. All versions share it. */
-    final Map<Summary<V, ?>, Summary.Known<V, ?>> latest;
+    /**
+     * The last result of each summary in each line of versions, newest first. All versions share
+     * it.
+     */
+    final Map<Summary<V, ?>, List<Summary.Known<V, ?>>> lines;
 
     private final int size;
 
-    Values(List<List<V>> chunks, int size, Map<Summary<V, ?>, Summary.Known<V, ?>> latest) {
+    Values(List<List<V>> chunks, int size, Map<Summary<V, ?>, List<Summary.Known<V, ?>>> lines) {
       this.chunks = chunks;
       this.size = size;
-      this.latest = latest;
+      this.lines = lines;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.isochrone.model;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,23 @@ import java.util.function.ToLongFunction;
  * @param <R> immutable
  */
 public final class Summary<V, R> {
+  /** So many lines of versions keep a result to start from. Each open migration is such a line. */
+  private static final int LINES_MAX = 8;
+
+  /** A version that differs in at most so many values continues the line of another one. */
+  private static final int STEP_VALUES_MAX = 32;
+
   record Known<V, R>(List<List<V>> chunks, R result) {}
+
+  private record Step<V, R>(Known<V, R> from, Delta<V> delta) {
+    Step(Known<V, R> from, List<List<V>> to) {
+      this(from, Delta.ofChunks(from.chunks(), to));
+    }
+
+    int values() {
+      return delta.removed().size() + delta.added().size();
+    }
+  }
 
   private final Known<V, R> none;
   private final BiFunction<R, V, R> add;
@@ -59,26 +76,46 @@ public final class Summary<V, R> {
   @SuppressWarnings("unchecked") // Only this summary stores results under itself.
   public R of(Collection<V> all) {
     if (!(all instanceof SharedMap.Values<V> values)) {
-      return update(none, List.of(List.copyOf(all))).result();
+      return resultAfter(new Step<>(none, List.of(List.copyOf(all))));
     }
     Known<V, R> known = (Known<V, R>) values.summaries.get(this);
-    if (known == null) {
-      known = update((Known<V, R>) values.latest.getOrDefault(this, none), values.chunks);
-      values.summaries.put(this, known);
-      values.latest.put(this, known);
-    }
-    return known.result();
+    return (known == null ? compute(values) : known).result();
   }
 
-  private Known<V, R> update(Known<V, R> known, List<List<V>> chunks) {
-    Delta<V> delta = Delta.ofChunks(known.chunks(), chunks);
-    R result = known.result();
-    for (V value : delta.removed()) {
+  private Known<V, R> compute(SharedMap.Values<V> values) {
+    Step<V, R> step = shortestStep(values.lines.getOrDefault(this, List.of()), values.chunks);
+    Known<V, R> known = new Known<>(values.chunks, resultAfter(step));
+    values.summaries.put(this, known);
+    values.lines.merge(this, List.of(known), (lines, only) -> continued(lines, step, known));
+    return known;
+  }
+
+  @SuppressWarnings("unchecked")
+  private Step<V, R> shortestStep(List<Known<V, ?>> lines, List<List<V>> to) {
+    Step<V, R> best = new Step<>(lines.isEmpty() ? none : (Known<V, R>) lines.get(0), to);
+    for (int i = 1; i < lines.size() && best.values() > STEP_VALUES_MAX; i++) {
+      Step<V, R> other = new Step<>((Known<V, R>) lines.get(i), to);
+      best = other.values() < best.values() ? other : best;
+    }
+    return best;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Equality would compare all values.
+  private List<Known<V, ?>> continued(List<Known<V, ?>> lines, Step<V, R> step, Known<V, R> last) {
+    List<Known<V, ?>> next = new ArrayList<>(lines);
+    next.removeIf(each -> each == step.from() && step.values() <= STEP_VALUES_MAX);
+    next.add(0, last);
+    return List.copyOf(next.subList(0, Math.min(next.size(), LINES_MAX)));
+  }
+
+  private R resultAfter(Step<V, R> step) {
+    R result = step.from().result();
+    for (V value : step.delta().removed()) {
       result = remove.apply(result, value);
     }
-    for (V value : delta.added()) {
+    for (V value : step.delta().added()) {
       result = add.apply(result, value);
     }
-    return new Known<>(chunks, result);
+    return result;
   }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class SharedMapTest {
@@ -61,6 +62,33 @@ class SharedMapTest {
       assertThat(List.of(map.firstKey(), map.lastKey()))
           .containsExactly(model.firstKey(), model.lastKey());
     }
+  }
+
+  @Test
+  void summary_ofTwoLinesOfVersionsInTurn_followsEachByItsOwnChanges() {
+    AtomicInteger terms = new AtomicInteger();
+    Summary<Integer, Long> sum =
+        Summary.sum(
+            value -> {
+              terms.incrementAndGet();
+              return value;
+            });
+    SharedMap<Integer, Integer> cluster = SharedMap.copyOf(Map.of(0, 0));
+    SharedMap<Integer, Integer> migration = cluster;
+    for (int key = 1_000; key < 2_000; key++) {
+      migration = migration.with(key, key);
+    }
+    assertThat(sum.of(cluster.values())).isZero();
+    assertThat(sum.of(migration.values())).isPositive();
+    terms.set(0);
+
+    for (int key = 1; key <= 20; key++) {
+      cluster = cluster.with(key, key);
+      migration = migration.with(key, key);
+      assertThat(sum.of(migration.values()) - sum.of(cluster.values())).isEqualTo(1_499_500);
+    }
+
+    assertThat(terms).hasValue(40);
   }
 
   @Test

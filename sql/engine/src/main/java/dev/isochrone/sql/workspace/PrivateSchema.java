@@ -12,9 +12,12 @@ import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Dependency;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SqlObject;
+import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.store.TableChange;
@@ -175,10 +178,8 @@ public final class PrivateSchema {
     if (!hasEdits()) {
       return Optional.of(new PrivateSchema(newest));
     }
-    List<TableSpec> theirs =
-        Delta.between(basis.stored().all(), newest.stored().all()).added().stream()
-            .filter(table -> !has(basis, table))
-            .toList();
+    Delta<TableSpec> delta = Delta.between(basis.stored().all(), newest.stored().all());
+    List<TableSpec> theirs = delta.added().stream().filter(table -> !has(basis, table)).toList();
     Set<TableName> ownNames =
         after.values().stream().map(TableSpec::name).collect(Collectors.toSet());
     if (!before.values().stream().allMatch(table -> has(newest, table))
@@ -187,8 +188,50 @@ public final class PrivateSchema {
         || (!theirs.isEmpty() && !survivors(schema).equals(survivors(basis)))) {
       return Optional.empty();
     }
+    List<TableSpec> exposed =
+        Stream.concat(
+                objectsOf(basis, delta.removed()).flatMap(this::mayNeed),
+                objectsOf(newest, theirs).flatMap(object -> mayCollideWith(newest, object)))
+            .filter(this::isEdited)
+            .distinct()
+            .toList();
     return Optional.of(new PrivateSchema(newest, before, after, schema, newest))
-        .filter(both -> both.keeps(schema, after.values()) && both.keeps(newest, theirs));
+        .filter(both -> both.keeps(schema, exposed) && both.keeps(newest, theirs));
+  }
+
+  /** At least the edited tables that need an object of the basis. */
+  private Stream<TableSpec> mayNeed(SqlObject object) {
+    return isOfTable(object)
+        ? schema.dependencies().on(object.oid()).stream().map(edge -> edge.dependent().spec())
+        : editsAround(basis, object);
+  }
+
+  /** At least the edited tables from which an object of another schema takes a name. */
+  private Stream<TableSpec> mayCollideWith(Schema other, SqlObject object) {
+    return isOfTable(object)
+        ? relationsOf(other, object)
+            .flatMap(relation -> namesake(schema, relation).stream())
+            .flatMap(oid -> schema.objectWithOid(oid).stream())
+            .map(SqlObject::spec)
+        : editsAround(other, object);
+  }
+
+  /** Other objects, such as types and schemas, can concern all of their database. */
+  private static boolean isOfTable(SqlObject object) {
+    ObjectDefinition.Body body = object.definition().body();
+    return body instanceof TableDefinition
+        || body instanceof SequenceDefinition
+        || body instanceof ObjectDefinition.Entries;
+  }
+
+  private Stream<TableSpec> editsAround(Schema other, SqlObject object) {
+    String database = other.databaseOf(object.spec().name()).prefix();
+    return after.values().stream()
+        .filter(table -> schema.databaseOf(table.name()).prefix().equals(database));
+  }
+
+  private static Stream<SqlObject> objectsOf(Schema schema, Collection<TableSpec> tables) {
+    return tables.stream().flatMap(table -> schema.object(table.name()).stream());
   }
 
   /** The databases that pass {@code survive} on. A change of them must see every new table. */
@@ -213,8 +256,7 @@ public final class PrivateSchema {
 
   /** Whether these objects of another schema still have their names, and all that they need. */
   private boolean keeps(Schema other, Collection<TableSpec> tables) {
-    return tables.stream()
-        .flatMap(table -> other.object(table.name()).stream())
+    return objectsOf(other, tables)
         .allMatch(
             object ->
                 keepsNames(other, object)
@@ -222,10 +264,14 @@ public final class PrivateSchema {
   }
 
   private boolean keepsNames(Schema other, SqlObject object) {
+    return relationsOf(other, object)
+        .allMatch(relation -> namesake(other, relation).equals(namesake(schema, relation)));
+  }
+
+  private static Stream<Relation> relationsOf(Schema other, SqlObject object) {
     Stream<Index> indexes =
         other.asTable(object).stream().flatMap(table -> table.allIndexes().stream());
-    return Stream.concat(other.relation(object.oid()).stream(), indexes)
-        .allMatch(relation -> namesake(other, relation).equals(namesake(schema, relation)));
+    return Stream.concat(other.relation(object.oid()).stream(), indexes);
   }
 
   private static Optional<Integer> namesake(Schema schema, Relation relation) {
