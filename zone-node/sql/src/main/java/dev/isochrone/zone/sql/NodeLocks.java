@@ -213,7 +213,18 @@ final class NodeLocks {
     }
   }
 
-  /** Commits without repairs. A conflict ends the transaction. */
+  /**
+   * Commits without repairs, which would need a newer snapshot. DDL on any table can overtake an
+   * attempt; the next one validates the same reads.
+   */
+  Outcome<Transaction.Committed> commitSnapshot(WriteConcern concern) {
+    return waiter.repeatBlocking(
+        waiter.deadline(transaction.commitRows()),
+        refusal -> transaction.isOpen() && Refusals.isOfOtherVersion(refusal),
+        () -> awaitCommit(deadline -> transaction.tryCommit(concern, deadline)));
+  }
+
+  /** Commits in one attempt. A conflict ends the transaction. */
   Outcome<Transaction.Committed> commitOnce(WriteConcern concern) {
     return awaitCommit(deadline -> transaction.commit(concern, deadline));
   }

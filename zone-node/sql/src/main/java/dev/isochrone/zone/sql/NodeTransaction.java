@@ -364,8 +364,11 @@ final class NodeTransaction implements StoreTransaction {
 
   private Transaction.Committed tryCommit() {
     NodeLocks locks = begun().locks();
+    if (!hasLockModes || isJoined) {
+      return SqlErrors.valueOf(locks.commitOnce(options.concern()));
+    }
     return SqlErrors.valueOf(
-        canUndo() ? locks.commit(options.concern()) : locks.commitOnce(options.concern()));
+        canUndo() ? locks.commit(options.concern()) : locks.commitSnapshot(options.concern()));
   }
 
   @Override

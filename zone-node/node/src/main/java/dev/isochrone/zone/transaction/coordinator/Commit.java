@@ -280,13 +280,13 @@ record Commit(
   private Step<HlcTimestamp> prepareRest(
       CommitPlan plan, List<Call.Prepare> ofPrimary, HlcTimestamp first, HlcTimestamp awaited) {
     Stream<Step<HlcTimestamp>> primary =
-        Stream.of(plan.primary()).map(partition -> prepare(partition, ofPrimary));
+        Stream.of(plan.primary()).map(partition -> prepare(plan, partition, ofPrimary));
     Stream<Step<HlcTimestamp>> others =
         plan.others().stream()
-            .map(other -> prepare(other, plan.prepares(id, locks.owner(), other, awaited)));
+            .map(other -> prepare(plan, other, plan.prepares(id, locks.owner(), other, awaited)));
     Stream<Step<HlcTimestamp>> standbys =
         plan.intents(id).entrySet().stream()
-            .map(intents -> prepare(intents.getKey(), intents.getValue()).map(any -> first));
+            .map(intents -> prepare(plan, intents.getKey(), intents.getValue()).map(any -> first));
     return trips
         .together(Streams.concat(primary, others, standbys))
         .orElse(refusal -> abort(plan.shares().keySet(), refusal))
@@ -294,24 +294,33 @@ record Commit(
   }
 
   /** Sends the parts of a participant one after another, and returns the time of the last. */
-  private Step<HlcTimestamp> prepare(OriginPartition partition, List<? extends Call> parts) {
+  private Step<HlcTimestamp> prepare(
+      CommitPlan plan, OriginPartition partition, List<? extends Call> parts) {
     Step<HlcTimestamp> previous = Step.done(HlcTimestamp.MIN);
     for (Call part : parts) {
-      previous = previous.then(any -> sendPart(partition, part)).map(Commit::timeOf);
+      previous = previous.then(any -> sendPart(plan, partition, part)).map(Commit::timeOf);
     }
     return previous;
   }
 
-  private Step<Reply> sendPart(OriginPartition to, Call part) {
+  private Step<Reply> sendPart(CommitPlan plan, OriginPartition to, Call part) {
     TimeLimit answerBy =
         deadline.remainingNanos() < PART_MAX.toNanos() ? deadline : calls.in(PART_MAX);
-    return send(to, part, calls.in(PREPARE_WAIT), answerBy);
+    return calls.repeat(
+        refusal -> Refusals.isTransient(refusal) && !needsNewPlan(plan, refusal),
+        calls.in(PREPARE_WAIT),
+        () -> trips.send(to, part, answerBy));
+  }
+
+  /** A part names the home version of its plan, so no repetition passes a later freeze. */
+  private boolean needsNewPlan(CommitPlan plan, Refusal refusal) {
+    return Refusals.isOfOtherVersion(refusal)
+        && calls.routes().homeVersion() > plan.deciders().homeVersion();
   }
 
   /** Repeats a call only while it certainly had no effect. */
-  private Step<Reply> send(
-      OriginPartition to, Call call, TimeLimit lastAttempt, TimeLimit answerBy) {
-    return calls.repeat(Refusals::isTransient, lastAttempt, () -> trips.send(to, call, answerBy));
+  private Step<Reply> send(OriginPartition to, Call call) {
+    return calls.repeat(Refusals::isTransient, deadline, () -> trips.send(to, call, deadline));
   }
 
   /** No COMMIT was sent, so the transaction certainly has no effect. */
@@ -432,7 +441,7 @@ record Commit(
       }
     }
     return trips
-        .together(waits.stream().map(each -> send(each.to(), each.call(), deadline, deadline)))
+        .together(waits.stream().map(each -> send(each.to(), each.call())))
         .mapRefusal(Commit::unconfirmed)
         .map(any -> new Transaction.Committed(applied.time(), versions));
   }

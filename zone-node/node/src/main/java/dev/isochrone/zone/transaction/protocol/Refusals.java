@@ -3,6 +3,7 @@ package dev.isochrone.zone.transaction.protocol;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
+import dev.isochrone.zone.partition.HomeRefusals;
 import dev.isochrone.zone.routing.AwayRefusals;
 import java.time.Duration;
 
@@ -93,6 +94,12 @@ public final class Refusals {
   public static boolean isClosed(Refusal refusal) {
     return refusal.code() == RefusalCode.LOCKED
         && refusal.message().endsWith("; try again when it has ended");
+  }
+
+  /** Whether a call failed because its servers had different versions of the directory. */
+  public static boolean isOfOtherVersion(Refusal refusal) {
+    return refusal.message().endsWith(OTHER_DIRECTORY.message())
+        || refusal.message().endsWith(HomeRefusals.ROUTED_BEFORE_FREEZE.message());
   }
 
   /** Whether only a node in the rows' residency domain can serve the caller. */
