@@ -215,7 +215,10 @@ public enum FormatFeature {
   PACKED_PATCHES(5),
 
   /** An erasure asks only for the ranges that concern its rows, and repairs mark their indexes. */
-  NARROW_ERASURES(5);
+  NARROW_ERASURES(5),
+
+  /** A forked child links the files of its parent's history, and manifests say so. */
+  SHARED_HISTORY(5);
 
   private final int level;
 

@@ -24,7 +24,7 @@ record HistoryDiskLimit(long diskBytes, double usedFractionMax) {
    * @return the bytes that were deleted
    */
   long enforce(Collection<HistoryLog> logs, double usedFraction) {
-    long overShare = logs.stream().mapToLong(HistoryLog::bytes).sum() - diskBytes / PARTS_OF_DISK;
+    long overShare = HistoryLog.bytesOf(logs) - diskBytes / PARTS_OF_DISK;
     long excess = Math.max(overShare, (long) ((usedFraction - usedFractionMax) * diskBytes));
     long freed = 0;
     while (freed < excess) {
@@ -33,7 +33,11 @@ record HistoryDiskLimit(long diskBytes, double usedFractionMax) {
       if (largest.isEmpty()) {
         break;
       }
-      freed += largest.get().log.evict(largest.get().tableId);
+      long bytes = HistoryLog.bytesOf(logs);
+      largest.get().log.evict(largest.get().tableId);
+      freed +=
+          Math.max(
+              0, bytes - HistoryLog.bytesOf(logs)); // A shared file stays until its last link goes.
     }
     return freed;
   }

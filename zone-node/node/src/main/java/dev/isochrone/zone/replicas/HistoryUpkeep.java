@@ -88,8 +88,7 @@ public final class HistoryUpkeep implements NodeFeature {
     Gauge.builder(
             "isochrone_history_bytes",
             this,
-            upkeep ->
-                upkeep.replicas.histories().values().stream().mapToLong(HistoryLog::bytes).sum())
+            upkeep -> HistoryLog.bytesOf(upkeep.replicas.histories().values()))
         .description("Size of the old versions of rows on disk")
         .register(registry);
     Gauge.builder(

@@ -737,7 +737,9 @@ public final class PartitionStore implements AutoCloseable {
     List<KvChange> records =
         new ArrayList<>(PartitionMetadataCodec.changes(PartitionMetadata.EMPTY, metadata));
     records.add(SessionCodec.digest(metadata.applied(), metadata.sessionDigest()));
-    engine.inherit(parent.engine, parent.source.view().active().dropped(), KvBatch.of(records));
+    SlotSet slots = parent.source.view().active().dropped();
+    historyLog.inherit(parent.historyLog, slots, metadata); // It is never behind the store.
+    engine.inherit(parent.engine, slots, KvBatch.of(records));
     recoveryPoints.onInherited(metadata);
     resume(metadata);
   }

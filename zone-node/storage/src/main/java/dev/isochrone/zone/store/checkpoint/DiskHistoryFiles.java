@@ -44,11 +44,19 @@ public record DiskHistoryFiles(Path directory, FileOperations disk) implements H
   public void write(String name, int offset, Bytes content) throws IOException {
     if (offset == 0) {
       create();
+      delete(name); // A leftover may be linked in another directory.
     }
     try (RandomAccessFile file = new RandomAccessFile(directory.resolve(name).toFile(), "rw")) {
       file.seek(offset);
       file.write(content.shared());
     }
+  }
+
+  @Override
+  public void link(HistoryFiles owner, String name) throws IOException {
+    create();
+    delete(name);
+    disk.link(((DiskHistoryFiles) owner).directory.resolve(name), directory.resolve(name));
   }
 
   @Override

@@ -49,6 +49,11 @@ public record HistoryConfig(
     default boolean hidesLateVersions() {
       return false;
     }
+
+    /** Whether replicas may share segments. Earlier releases can't read such a manifest. */
+    default boolean canShare() {
+      return false;
+    }
   }
 
   /** One write for about 180 puts of 100 bytes. A read of an old version decodes a whole block. */

@@ -22,6 +22,12 @@ public interface HistoryFiles {
   /** Writes at the end of a file, which is created if the offset is 0. Not yet durable. */
   void write(String name, int offset, Bytes content) throws IOException;
 
+  /**
+   * Adds a durable file of another directory of the same kind, in place of any with this name.
+   * Neither may write it afterwards.
+   */
+  void link(HistoryFiles owner, String name) throws IOException;
+
   /** Makes the content of a file durable. */
   void sync(String name) throws IOException;
 

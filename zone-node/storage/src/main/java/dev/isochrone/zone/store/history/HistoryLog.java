@@ -15,6 +15,7 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Departure;
+import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.record.KeyedRow;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SplitProgress;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -119,7 +121,10 @@ public final class HistoryLog {
   @GuardedBy("this") private PartitionMetadata applied;
 
   /** The last log entry that history has seen. It is ahead of {@link #applied} during a replay. */
-  @GuardedBy("this") private LogPosition seen;
+  @GuardedBy("this") private LogPosition seen = LogPosition.START;
+
+  /** Whether history began as that of the parent, so that the split leaves no gap. */
+  @GuardedBy("this") private boolean isInherited;
 
   @GuardedBy("this") private long failures;
 
@@ -133,12 +138,18 @@ public final class HistoryLog {
   public HistoryLog(HistoryConfig config, PartitionMetadata stored) {
     Manifest manifest = Manifest.recover(config.files(), stored);
     this.config = config;
-    this.segments =
-        new Segments(config, manifest.segments().mapToLong(Segment::number).max().orElse(0));
+    this.segments = new Segments(config, manifest.segments().toList());
     this.applied = stored;
-    this.seen = manifest.position();
+    load(manifest);
+  }
+
+  private synchronized void load(Manifest manifest) {
+    seen = manifest.position();
+    isInherited = manifest.isInherited();
+    tables.clear();
     manifest.tables().forEach((id, series) -> table(id).series = series);
     segmentBytes = manifest.segments().mapToLong(Segment::bytes).sum();
+    nextExpiryMillis = 0;
   }
 
   // Apply
@@ -303,6 +314,63 @@ public final class HistoryLog {
 
   // Gaps
 
+  /**
+   * Apply thread: begins as the history that a parent has of some slots, durably. It links the
+   * files. If the parent has a gap or the disk fails, it does nothing, and a copy follows the
+   * split.
+   */
+  public void inherit(HistoryLog parent, SlotSet slots, PartitionMetadata forked) {
+    if (!config.windows().canShare() || !parent.keepsAnyHistory()) {
+      return;
+    }
+    synchronized (parent.diskLock) { // The parent deletes no file meanwhile.
+      Optional<Manifest> shared = parent.share(slots.complement(), forked.applied());
+      if (shared.isPresent()) {
+        synchronized (diskLock) {
+          link(parent, shared.get());
+          endEntry(forked);
+        }
+      }
+    }
+  }
+
+  /** Ends and syncs all segments, and returns the manifest of a child that shares them. */
+  private Optional<Manifest> share(SlotSet hidden, LogPosition forkedAt) {
+    sync();
+    synchronized (this) {
+      if (!gaps.isEmpty()) {
+        return Optional.empty();
+      }
+      tables.values().forEach(table -> table.active = null);
+      Map<SlotSet, SlotSet> unions = new HashMap<>();
+      SortedMap<Integer, Series> all = manifest().tables();
+      all.replaceAll(
+          (id, series) ->
+              series.map(
+                  each ->
+                      each.shared(
+                          each.fileId(), unions.computeIfAbsent(each.hidden(), hidden::union))));
+      return Optional.of(new Manifest(forkedAt, all, /* isInherited= */ true));
+    }
+  }
+
+  private void link(HistoryLog parent, Manifest shared) {
+    try {
+      for (Segment segment : shared.segments().toList()) {
+        segments.link(parent.segments, segment);
+      }
+      config.files().replace(Manifest.FILE_NAME, shared.encode(/* canShare= */ true));
+      load(shared);
+    } catch (IOException e) {
+      onFailure("could not link the files of its parent, and will copy them", e);
+      synchronized (this) {
+        load(new Manifest(shared.position(), new TreeMap<>(), /* isInherited= */ false));
+        dropped.addAll(shared.segments().toList());
+      }
+      deleteDropped(); // The copy will use the same names.
+    }
+  }
+
   /** Apply thread: the store has another replica's content now, with this metadata. */
   public synchronized void onInstalled(PartitionMetadata installed) {
     applied = installed;
@@ -311,13 +379,14 @@ public final class HistoryLog {
     tables.clear();
     segmentBytes = 0;
     bufferedBytes = 0;
+    isInherited = false;
     gaps.clear();
     gaps.add(new Gap(installed.time().last(), installed.time().last(), Optional.empty()));
   }
 
   /** Apply thread: from this time on, the partition has the rows of a split or merge. */
   public synchronized void onSlotsTaken(SplitProgress.SlotTransfer transfer, HlcTimestamp at) {
-    if (!isReplaying()) {
+    if (!isReplaying() && (transfer.isMerge() || !isInherited)) {
       gaps.add(new Gap(at, transfer.giver().time().last(), Optional.of(transfer)));
     }
   }
@@ -421,7 +490,9 @@ public final class HistoryLog {
       written.forEach(this::sync);
       try {
         if (manifest.isPresent()) {
-          config.files().replace(Manifest.FILE_NAME, manifest.get().encode());
+          config
+              .files()
+              .replace(Manifest.FILE_NAME, manifest.get().encode(config.windows().canShare()));
         }
       } catch (IOException e) { // A restart may now find history behind the store.
         onFailure("could not write its manifest", e);
@@ -465,7 +536,7 @@ public final class HistoryLog {
   @GuardedBy("this") private Manifest manifest() {
     SortedMap<Integer, Series> all = new TreeMap<>();
     floors(HlcTimestamp.MAX).forEach((id, floor) -> all.put(id, table(id).series.withFloor(floor)));
-    return new Manifest(seen, all);
+    return new Manifest(seen, all, isInherited);
   }
 
   /** Waits for a running sync. Afterwards only readers use the files. */
@@ -571,20 +642,14 @@ public final class HistoryLog {
   /**
    * Deletes a table's oldest segment before its time. The newest one stays, because running
    * transactions need it. Blocks on the disk.
-   *
-   * @return the bytes that this has freed
    */
-  public long evict(int tableId) {
-    long freed = 0;
+  public void evict(int tableId) {
     synchronized (this) {
       if (evictable().containsKey(tableId)) {
-        Series before = table(tableId).series;
-        raiseFloor(tableId, before.segments().get(0).span().latest());
-        freed = before.bytes() - table(tableId).series.bytes();
+        raiseFloor(tableId, table(tableId).series.segments().get(0).span().latest());
       }
     }
     deleteDropped();
-    return freed;
   }
 
   /** Drops a segment whose entries were written again. */
@@ -661,6 +726,13 @@ public final class HistoryLog {
   /** The size of all segments. */
   public synchronized long bytes() {
     return segmentBytes;
+  }
+
+  /** The size of these histories together. A file that they share counts once. */
+  public static long bytesOf(Collection<HistoryLog> logs) {
+    Map<Long, Integer> sizes = new HashMap<>();
+    logs.forEach(log -> log.allSegments().forEach(each -> sizes.put(each.fileId(), each.bytes())));
+    return sizes.values().stream().mapToLong(size -> size).sum();
   }
 
   /** The metadata after the last log entry that apply has passed to history. */

@@ -8,11 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The indexes of the segments that a node's readers use most. Thread-safe. */
 public final class IndexCache {
-  private record Key(Segments owner, long number) {}
+  private record Built(long fileId, SegmentIndex index) {}
 
-  private record Built(Key key, SegmentIndex index) {}
-
-  private final Cache<Key, SegmentIndex> indexes;
+  /** By the ids of files, so replicas that share a file share its index. */
+  private final Cache<Long, SegmentIndex> indexes;
 
   /**
    * A full Caffeine cache can refuse a new entry over a hundred times. A reader that goes through
@@ -24,20 +23,20 @@ public final class IndexCache {
     this.indexes =
         Caffeine.newBuilder()
             .maximumWeight(bytesMax)
-            .weigher((Key key, SegmentIndex index) -> index.memoryBytes())
+            .weigher((Long fileId, SegmentIndex index) -> index.memoryBytes())
             .executor(Runnable::run)
             .build();
   }
 
   /** The index of a whole segment. If the cached one is shorter, one caller extends it. */
-  SegmentIndex get(Segments owner, Segment segment, UnaryOperator<SegmentIndex> extend) {
-    Key key = new Key(owner, segment.number());
+  SegmentIndex get(Segment segment, UnaryOperator<SegmentIndex> extend) {
+    long key = segment.fileId();
     SegmentIndex cached = indexes.getIfPresent(key);
     if (cached != null && cached.end() >= segment.bytes()) {
       return cached;
     }
     Built built = last;
-    SegmentIndex spare = built != null && built.key.equals(key) ? built.index : SegmentIndex.EMPTY;
+    SegmentIndex spare = built != null && built.fileId == key ? built.index : SegmentIndex.EMPTY;
     SegmentIndex whole =
         Objects.requireNonNull(
             indexes
@@ -47,7 +46,8 @@ public final class IndexCache {
     return whole;
   }
 
-  void remove(Segments owner, Segment segment) {
-    indexes.invalidate(new Key(owner, segment.number()));
+  void remove(Segment segment) {
+    indexes.invalidate(segment.fileId());
+    last = null;
   }
 }

@@ -4,11 +4,14 @@ import com.google.common.collect.Maps;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.ChecksummedFormat;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +29,9 @@ import org.slf4j.LoggerFactory;
  *
  * @param position history has seen all log entries up to here
  * @param tables by id. A table that is missing has never changed
+ * @param isInherited the history began as that of the parent which has forked this replica
  */
-record Manifest(LogPosition position, SortedMap<Integer, Series> tables) {
+record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean isInherited) {
   static final String FILE_NAME = "manifest";
 
   private static final Logger LOG = LoggerFactory.getLogger(Manifest.class);
@@ -37,7 +41,7 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables) {
   /** A flag in the size of a segment. */
   private static final int HAS_ERASURE = 1 << 31;
 
-  Bytes encode() {
+  Bytes encode(boolean canShare) {
     return FORMAT.encode(
         out -> {
           out.u64(position.term()).u64(position.index() + 1).varint(tables.size());
@@ -51,7 +55,18 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables) {
                   out.hlc(segment.span().earliest()).hlc(segment.span().latest());
                 }
               });
+          if (canShare) {
+            encodeSharing(out);
+          }
         });
+  }
+
+  /** Most segments hide the same slots, so each set is written once. */
+  private void encodeSharing(ByteWriter out) {
+    List<SlotSet> sets = segments().map(Segment::hidden).distinct().toList();
+    out.u8(isInherited ? 1 : 0).varint(sets.size());
+    sets.forEach(slots -> slots.write(out));
+    segments().forEach(segment -> out.u64(segment.fileId()).u32(sets.indexOf(segment.hidden())));
   }
 
   static Manifest decode(Bytes bytes) throws FormatException {
@@ -66,8 +81,31 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables) {
       List<Segment> segments = in.list(SEGMENT_BYTES, each -> decodeSegment(id, each));
       tables.put(id, new Series(floor, disorderedUpTo, segments));
     }
+    boolean isInherited = false;
+    if (in.remaining() > 0) {
+      isInherited = in.u8() != 0;
+      decodeSharing(in, tables);
+    }
     in.checkEnd(FORMAT.name());
-    return new Manifest(position, tables);
+    return new Manifest(position, tables, isInherited);
+  }
+
+  private static void decodeSharing(ByteReader in, SortedMap<Integer, Series> tables)
+      throws FormatException {
+    List<SlotSet> sets = in.list(1, SlotSet::read);
+    for (Map.Entry<Integer, Series> table : tables.entrySet()) {
+      Series series = table.getValue();
+      List<Segment> segments = new ArrayList<>();
+      for (Segment segment : series.segments()) {
+        long fileId = in.u64();
+        int set = in.nonNegativeInt("hidden slots");
+        if (set >= sets.size()) {
+          throw FormatException.malformed("a segment hides unknown slots");
+        }
+        segments.add(segment.shared(fileId, sets.get(set)));
+      }
+      table.setValue(new Series(series.floor(), series.disorderedUpTo(), segments));
+    }
   }
 
   private static Segment decodeSegment(int tableId, ByteReader in) throws FormatException {
@@ -120,7 +158,9 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables) {
   private static Manifest startingAt(PartitionMetadata store) {
     Series missed = Series.EMPTY.withFloor(store.time().last());
     return new Manifest(
-        store.applied(), new TreeMap<>(Maps.transformValues(store.parts().rules(), any -> missed)));
+        store.applied(),
+        new TreeMap<>(Maps.transformValues(store.parts().rules(), any -> missed)),
+        /* isInherited= */ false);
   }
 
   Stream<Segment> segments() {

@@ -46,6 +46,11 @@ public final class MemoryHistoryFiles implements HistoryFiles {
   }
 
   @Override
+  public void link(HistoryFiles owner, String name) throws IOException {
+    replace(name, owner.read(name, 0, owner.list().getOrDefault(name, 0)));
+  }
+
+  @Override
   public synchronized void sync(String name) throws IOException {
     replace(name, find(name).content);
   }

@@ -1,13 +1,59 @@
 package dev.isochrone.zone.store.history;
 
+import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.zone.store.kv.SlotSet;
+import java.util.concurrent.ThreadLocalRandom;
+
 /**
- * A file of blocks with entries of one table, as far as it was written at one moment.
+ * A file of blocks with entries of one table, as far as it was written at one moment. After a
+ * split, parent and child have links to the same file.
  *
  * @param number names the file; unique in its replica
  * @param bytes the end of its last block. After a crash the file can be longer
+ * @param fileId random, and equal in all replicas that share the file
+ * @param hidden the slots whose entries belong to those other replicas
  */
-record Segment(int tableId, long number, int bytes, Span span, boolean hasErasure) {
+record Segment(
+    int tableId,
+    long number,
+    int bytes,
+    Span span,
+    boolean hasErasure,
+    long fileId,
+    SlotSet hidden) {
+
+  /** A segment that is not shared. */
+  Segment(int tableId, long number, int bytes, Span span, boolean hasErasure) {
+    this(
+        tableId,
+        number,
+        bytes,
+        span,
+        hasErasure,
+        ThreadLocalRandom.current().nextLong(),
+        SlotSet.EMPTY);
+  }
+
   String fileName() {
     return Long.toString(number);
+  }
+
+  Segment withBlock(int blockBytes, Span ofBlock, boolean blockHasErasure) {
+    return new Segment(
+        tableId,
+        number,
+        bytes + blockBytes,
+        span.join(ofBlock),
+        hasErasure || blockHasErasure,
+        fileId,
+        hidden);
+  }
+
+  Segment shared(long sharedId, SlotSet slotsOfOthers) {
+    return new Segment(tableId, number, bytes, span, hasErasure, sharedId, slotsOfOthers);
+  }
+
+  boolean hides(StoredKey key) {
+    return !hidden.isEmpty() && hidden.contains(key.bytes(), Integer.BYTES);
   }
 }

@@ -37,11 +37,12 @@ final class Segments {
   private final AtomicLong lastNumber;
   private final IndexCache indexes;
 
-  Segments(HistoryConfig config, long lastNumber) {
+  Segments(HistoryConfig config, List<Segment> existing) {
     this.files = config.files();
     this.codec = new BlockCodec(config.keys());
-    this.lastNumber = new AtomicLong(lastNumber);
+    this.lastNumber = new AtomicLong(existing.stream().mapToLong(Segment::number).max().orElse(0));
     this.indexes = config.indexes();
+    existing.forEach(indexes::remove); // An earlier opening may have indexed unsynced blocks.
   }
 
   /** A new segment, which has no file yet. */
@@ -54,17 +55,18 @@ final class Segments {
   Segment append(Segment segment, List<OldVersion> entries, Span span) throws IOException {
     Bytes block = codec.encode(segment, entries);
     files.write(segment.fileName(), segment.bytes(), block);
-    return new Segment(
-        segment.tableId(),
-        segment.number(),
-        segment.bytes() + block.length(),
-        segment.span().join(span),
-        segment.hasErasure() || OldVersion.hasErasure(entries));
+    return segment.withBlock(block.length(), span, OldVersion.hasErasure(entries));
+  }
+
+  /** Gives this replica another one's file, under the same number: encryption binds that. */
+  void link(Segments owner, Segment segment) throws IOException {
+    lastNumber.accumulateAndGet(segment.number(), Math::max);
+    files.link(owner.files, segment.fileName());
   }
 
   void delete(Segment segment) throws IOException {
     files.delete(segment.fileName());
-    indexes.remove(this, segment);
+    indexes.remove(segment);
   }
 
   /** Fails if the directory has other segments than these. */
@@ -77,9 +79,9 @@ final class Segments {
     }
   }
 
-  /** The index of a segment. Reads the blocks that the cached index lacks. */
+  /** The index of a segment, with its hidden rows. Reads the blocks that the cached index lacks. */
   SegmentIndex index(Segment segment) {
-    return indexes.get(this, segment, index -> extend(index, segment));
+    return indexes.get(segment, index -> extend(index, segment));
   }
 
   private SegmentIndex extend(SegmentIndex index, Segment segment) {
@@ -99,7 +101,12 @@ final class Segments {
         segment,
         block.offset(),
         block.bytes(),
-        bytes -> codec.decode(segment, block.offset(), new ByteReader(bytes), isWanted));
+        bytes ->
+            codec.decode(
+                segment,
+                block.offset(),
+                new ByteReader(bytes),
+                key -> !segment.hides(key) && isWanted.test(key)));
   }
 
   private interface Decoder<T> {

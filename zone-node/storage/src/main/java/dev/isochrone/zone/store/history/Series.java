@@ -4,6 +4,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * The history of one table in one replica, without the entries that wait to be written.
@@ -39,6 +40,10 @@ record Series(HlcTimestamp floor, HlcTimestamp disorderedUpTo, List<Segment> seg
         floor.max(to),
         disorderedUpTo,
         useless == 0 ? segments : List.copyOf(segments.subList(useless, segments.size())));
+  }
+
+  Series map(UnaryOperator<Segment> change) {
+    return new Series(floor, disorderedUpTo, segments.stream().map(change).toList());
   }
 
   Series withDisorder(HlcTimestamp upTo) {

@@ -57,4 +57,9 @@ public record TableWindows(Supplier<Directory> directory, IntSupplier formatLeve
   public boolean hidesLateVersions() {
     return FormatFeature.EXACT_LOSSES.isOn(formatLevel.getAsInt());
   }
+
+  @Override
+  public boolean canShare() {
+    return FormatFeature.SHARED_HISTORY.isOn(formatLevel.getAsInt());
+  }
 }

@@ -1,0 +1,103 @@
+package dev.isochrone.chaos.application;
+
+import static dev.isochrone.chaos.application.Cluster.EU;
+import static dev.isochrone.chaos.application.Cluster.US;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.sql.schema.Dependencies;
+import dev.isochrone.zone.store.history.HistoryPage;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Maintenance neither fails nor repeats the work of other sessions, on real nodes. */
+@Tag("ci")
+@Isolated // The counts are those of the whole process.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class NeighboursTest {
+  private Cluster cluster;
+
+  @BeforeAll
+  void start(@TempDir Path dir) throws Exception {
+    cluster = new Cluster(dir, Set.of(EU, US), 2);
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void serializableCommits_besideDdlOnAnotherTable_allSucceed() throws Exception {
+    try (Sql own = cluster.connectSql(EU);
+        Sql other = cluster.connectSql(US)) {
+      own.run(
+          "CREATE TABLE own (id int PRIMARY KEY, n int) WITH (locality = 'by-row')",
+          "INSERT INTO own (id, n, sql_home) VALUES (1, 0, 'eu-west'), (2, 0, 'us-east')");
+      other.run("CREATE TABLE indexed (id int PRIMARY KEY)", "INSERT INTO indexed VALUES (1)");
+      int commits = 0;
+
+      for (int build = 0; build < 6; build++) {
+        CompletableFuture<String> ddl = other.start("CREATE INDEX ON indexed (id)");
+        do {
+          own.run("BEGIN ISOLATION LEVEL SERIALIZABLE", "UPDATE own SET n = n + 1", "COMMIT");
+          commits++;
+        } while (!ddl.isDone());
+        assertThat(ddl.get()).isEqualTo("00000");
+      }
+
+      assertThat(own.rows("SELECT DISTINCT n FROM own")).containsExactly(commits + "");
+    }
+  }
+
+  @Test
+  void migration_besideDdlOnOtherTables_checksNoneOfItsOwnAgain() throws Exception {
+    try (Sql migration = cluster.connectSql(EU);
+        Sql other = cluster.connectSql(EU)) {
+      migration.run("BEGIN");
+      for (int table = 0; table < 20; table++) {
+        migration.run("CREATE TABLE t%s (id serial PRIMARY KEY, n int UNIQUE)".formatted(table));
+      }
+      other.run("CREATE TABLE unrelated (id int PRIMARY KEY)");
+
+      try (var checks = new CallCounter(Dependencies.class, "of")) {
+        long before = checks.getAsLong();
+        migration.run("TABLE unrelated");
+        assertThat(checks.getAsLong() - before).isBetween(1L, 5L);
+      }
+      other.run("CREATE TABLE t7_n_key ()");
+
+      assertThat(migration.state("COMMIT")).isEqualTo("40001");
+    }
+  }
+
+  @Test
+  void split_andARestartRightAfterIt_keepThePastWithoutACopy() throws Exception {
+    try (Sql sql = cluster.connectSql(EU);
+        var pages = new CallCounter(HistoryPage.class, "read")) {
+      sql.run("CREATE TABLE prices AS SELECT generate_series(1, 1000) id, 1 price");
+      HlcTimestamp before = cluster.present();
+      sql.run("UPDATE prices SET price = 2");
+      long copied = pages.getAsLong();
+
+      cluster.split(EU);
+      cluster.kill(EU);
+      cluster.restart(EU);
+
+      try (Sql reader = cluster.connectSql(EU)) {
+        reader.run("BEGIN AS OF SYSTEM TIME '" + before + "'");
+        assertThat(reader.rows("SELECT sum(price) FROM prices")).containsExactly("1000");
+      }
+      assertThat(pages.getAsLong()).isEqualTo(copied);
+    }
+  }
+}
