@@ -154,6 +154,7 @@ public final class ReplicaStores {
         keys(),
         windows,
         historyIndexes,
+        context.random(),
         historyFailures::incrementAndGet,
         HistoryConfig.BLOCK_BYTES);
   }

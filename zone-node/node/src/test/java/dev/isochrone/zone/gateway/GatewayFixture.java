@@ -71,6 +71,7 @@ import dev.isochrone.zone.store.history.IndexCache;
 import dev.isochrone.zone.store.history.MemoryHistoryFiles;
 import dev.isochrone.zone.store.history.TableWindows;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -335,6 +336,7 @@ public final class GatewayFixture implements AutoCloseable {
                 Keyring.of(),
                 new TableWindows(() -> directory, FormatFeature.EXACT_LOSSES::level),
                 new IndexCache(/* bytesMax= */ 1 << 20),
+                new SecureRandom()::nextLong,
                 () -> {},
                 HistoryConfig.BLOCK_BYTES),
             StoreConfig.DEFAULT,

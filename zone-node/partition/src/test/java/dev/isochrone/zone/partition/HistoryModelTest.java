@@ -57,6 +57,7 @@ import dev.isochrone.zone.store.record.StoredRow;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -434,6 +435,7 @@ class HistoryModelTest {
               Keyring.of(),
               table -> window,
               new IndexCache(2_000),
+              new SecureRandom()::nextLong,
               () -> floorMax = at(now),
               200),
           StoreConfig.DEFAULT,

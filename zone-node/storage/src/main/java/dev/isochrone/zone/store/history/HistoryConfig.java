@@ -6,12 +6,15 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.server.encryption.Keyring;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * What a replica's history needs from its node.
  *
+ * @param random gives each new file an id that no other file of the node has
  * @param onFailure counts a damaged segment or a failure of the disk, which history survives
  * @param blockBytes a table's entries are written once they have this size
  */
@@ -20,6 +23,7 @@ public record HistoryConfig(
     Keyring keys,
     Windows windows,
     IndexCache indexes,
+    LongSupplier random,
     Runnable onFailure,
     int blockBytes) {
 
@@ -66,7 +70,14 @@ public record HistoryConfig(
 
   /** For simulations and tests. Blocks are small, so that a few writes fill them. */
   public static HistoryConfig inMemory(HistoryFiles files, Windows windows) {
-    return new HistoryConfig(files, Keyring.of(), windows, new IndexCache(1 << 20), () -> {}, 512);
+    return new HistoryConfig(
+        files,
+        Keyring.of(),
+        windows,
+        new IndexCache(1 << 20),
+        new SecureRandom()::nextLong,
+        () -> {},
+        512);
   }
 
   /** A segment takes no more blocks from this size on. */

@@ -136,7 +136,7 @@ public final class HistoryLog {
 
   /** Continues from the files, for a store that was opened with this metadata. */
   public HistoryLog(HistoryConfig config, PartitionMetadata stored) {
-    Manifest manifest = Manifest.recover(config.files(), stored);
+    Manifest manifest = Manifest.recover(config, stored);
     this.config = config;
     this.segments = new Segments(config, manifest.segments().toList());
     this.applied = stored;

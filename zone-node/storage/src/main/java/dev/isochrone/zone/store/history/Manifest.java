@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +70,8 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
     segments().forEach(segment -> out.u64(segment.fileId()).u32(sets.indexOf(segment.hidden())));
   }
 
-  static Manifest decode(Bytes bytes) throws FormatException {
+  /** An earlier manifest has no ids of files, so they get random ones. */
+  static Manifest decode(Bytes bytes, LongSupplier random) throws FormatException {
     ByteReader in = FORMAT.decode(bytes);
     LogPosition position =
         new LogPosition(in.nonNegativeLong("term"), in.nonNegativeLong("index") - 1);
@@ -78,7 +80,8 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
       int id = in.nonNegativeInt("table id");
       HlcTimestamp floor = in.hlc();
       HlcTimestamp disorderedUpTo = in.hlc();
-      List<Segment> segments = in.list(SEGMENT_BYTES, each -> decodeSegment(id, each));
+      List<Segment> segments =
+          in.list(SEGMENT_BYTES, each -> decodeSegment(id, each, random.getAsLong()));
       tables.put(id, new Series(floor, disorderedUpTo, segments));
     }
     boolean isInherited = false;
@@ -108,7 +111,8 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
     }
   }
 
-  private static Segment decodeSegment(int tableId, ByteReader in) throws FormatException {
+  private static Segment decodeSegment(int tableId, ByteReader in, long fileId)
+      throws FormatException {
     long number = in.nonNegativeLong("number");
     int size = in.u32();
     return new Segment(
@@ -116,18 +120,21 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
         number,
         size & ~HAS_ERASURE,
         new Span(in.hlc(), in.hlc()),
-        (size & HAS_ERASURE) != 0);
+        (size & HAS_ERASURE) != 0,
+        fileId,
+        SlotSet.EMPTY);
   }
 
   /**
    * Reads the manifest, and deletes all files that it does not list. Never fails: history that is
    * missing, unreadable or older than the store begins anew.
    */
-  static Manifest recover(HistoryFiles files, PartitionMetadata store) {
+  static Manifest recover(HistoryConfig config, PartitionMetadata store) {
+    HistoryFiles files = config.files();
     try {
       Map<String, Integer> sizes = files.list();
       Optional<Manifest> found =
-          read(files, sizes).filter(manifest -> !store.applied().isAfter(manifest.position));
+          read(config, sizes).filter(manifest -> !store.applied().isAfter(manifest.position));
       Set<String> unlisted = new TreeSet<>(sizes.keySet());
       if (found.isPresent()) {
         unlisted.remove(FILE_NAME);
@@ -143,11 +150,13 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
     }
   }
 
-  private static Optional<Manifest> read(HistoryFiles files, Map<String, Integer> sizes)
+  private static Optional<Manifest> read(HistoryConfig config, Map<String, Integer> sizes)
       throws IOException {
     Integer size = sizes.get(FILE_NAME);
     try {
-      return size == null ? Optional.empty() : Optional.of(decode(files.read(FILE_NAME, 0, size)));
+      return size == null
+          ? Optional.empty()
+          : Optional.of(decode(config.files().read(FILE_NAME, 0, size), config.random()));
     } catch (FormatException e) {
       LOG.warn("history begins anew, because its manifest is damaged: {}", e.getMessage());
       return Optional.empty();

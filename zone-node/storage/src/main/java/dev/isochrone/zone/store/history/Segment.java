@@ -2,7 +2,6 @@ package dev.isochrone.zone.store.history;
 
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.zone.store.kv.SlotSet;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A file of blocks with entries of one table, as far as it was written at one moment. After a
@@ -21,18 +20,6 @@ record Segment(
     boolean hasErasure,
     long fileId,
     SlotSet hidden) {
-
-  /** A segment that is not shared. */
-  Segment(int tableId, long number, int bytes, Span span, boolean hasErasure) {
-    this(
-        tableId,
-        number,
-        bytes,
-        span,
-        hasErasure,
-        ThreadLocalRandom.current().nextLong(),
-        SlotSet.EMPTY);
-  }
 
   String fileName() {
     return Long.toString(number);

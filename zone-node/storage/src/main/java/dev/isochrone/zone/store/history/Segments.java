@@ -4,6 +4,7 @@ import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKey;
+import dev.isochrone.zone.store.kv.SlotSet;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -36,19 +38,27 @@ final class Segments {
   private final BlockCodec codec;
   private final AtomicLong lastNumber;
   private final IndexCache indexes;
+  private final LongSupplier random;
 
   Segments(HistoryConfig config, List<Segment> existing) {
     this.files = config.files();
     this.codec = new BlockCodec(config.keys());
     this.lastNumber = new AtomicLong(existing.stream().mapToLong(Segment::number).max().orElse(0));
     this.indexes = config.indexes();
+    this.random = config.random();
     existing.forEach(indexes::remove); // An earlier opening may have indexed unsynced blocks.
   }
 
   /** A new segment, which has no file yet. */
   Segment create(int tableId) {
     return new Segment(
-        tableId, lastNumber.incrementAndGet(), 0, Span.EMPTY, /* hasErasure= */ false);
+        tableId,
+        lastNumber.incrementAndGet(),
+        0,
+        Span.EMPTY,
+        /* hasErasure= */ false,
+        random.getAsLong(),
+        SlotSet.EMPTY);
   }
 
   /** Writes a block of entries that have this span, and returns the segment with it. */

@@ -21,6 +21,7 @@ import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
 import java.lang.reflect.Proxy;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -111,6 +112,7 @@ class ChangeSearchTest {
             Keyring.of(),
             table -> Duration.ofDays(1),
             new IndexCache(1 << 20),
+            new SecureRandom()::nextLong,
             () -> {},
             HistoryConfig.BLOCK_BYTES);
     return new HistoryLog(config, PartitionMetadata.EMPTY);

@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -271,7 +272,14 @@ class HistoryFilesTest {
             });
     HistoryLog log =
         new HistoryLog(
-            new HistoryConfig(counting, keys, table -> window, new IndexCache(1), () -> {}, 300),
+            new HistoryConfig(
+                counting,
+                keys,
+                table -> window,
+                new IndexCache(1),
+                new SecureRandom()::nextLong,
+                () -> {},
+                300),
             applied);
     StoredRow first = put(log, 1_000);
     IntStream.range(1_001, 1_500).forEach(millis -> put(log, millis));
@@ -296,6 +304,7 @@ class HistoryFilesTest {
             keys,
             table -> window,
             new IndexCache(1 << 20),
+            new SecureRandom()::nextLong,
             failures::incrementAndGet,
             300),
         applied);

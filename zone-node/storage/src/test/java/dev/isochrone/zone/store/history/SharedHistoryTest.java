@@ -60,6 +60,7 @@ class SharedHistoryTest {
   private final Keyring keys = Keyring.of(DataKey.generate(1));
   private final IndexCache indexes = new IndexCache(1 << 20);
   private final AtomicInteger failures = new AtomicInteger();
+  private final AtomicInteger ids = new AtomicInteger();
   private HistoryLog parent;
 
   @BeforeEach
@@ -153,7 +154,7 @@ class SharedHistoryTest {
     assertThat(manifest.encode(/* canShare= */ true).shared())
         .asHexString()
         .contains("01" + "01" + "01" + "00083FF8" + "0000000000000007" + "00000000");
-    assertThat(Manifest.decode(manifest.encode(/* canShare= */ true))).isEqualTo(manifest);
+    assertThat(Manifest.decode(manifest.encode(/* canShare= */ true), () -> 0)).isEqualTo(manifest);
   }
 
   @Test
@@ -249,7 +250,8 @@ class SharedHistoryTest {
   private HistoryLog open(String name, int second) {
     var files = new DiskHistoryFiles(directory.resolve(name), FileOperations.ofThisMachine());
     return new HistoryLog(
-        new HistoryConfig(files, keys, WINDOWS, indexes, failures::incrementAndGet, 300),
+        new HistoryConfig(
+            files, keys, WINDOWS, indexes, ids::incrementAndGet, failures::incrementAndGet, 300),
         second == 0 ? PartitionMetadata.EMPTY : metadata(second));
   }
 }
