@@ -6,15 +6,15 @@ import dev.isochrone.model.Version;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.server.encryption.Keyring;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
  * What a replica's history needs from its node.
  *
- * @param random gives each new file an id that no other file of the node has
+ * @param fileIds gives each new file an id that no other file of the node has
  * @param onFailure counts a damaged segment or a failure of the disk, which history survives
  * @param blockBytes a table's entries are written once they have this size
  */
@@ -23,7 +23,7 @@ public record HistoryConfig(
     Keyring keys,
     Windows windows,
     IndexCache indexes,
-    LongSupplier random,
+    LongSupplier fileIds,
     Runnable onFailure,
     int blockBytes) {
 
@@ -63,6 +63,8 @@ public record HistoryConfig(
   /** One write for about 180 puts of 100 bytes. A read of an old version decodes a whole block. */
   public static final int BLOCK_BYTES = 32 << 10;
 
+  private static final AtomicLong IDS_IN_MEMORY = new AtomicLong();
+
   /** For a store that keeps no history. */
   public static HistoryConfig none() {
     return inMemory(new MemoryHistoryFiles(), table -> Duration.ZERO);
@@ -75,7 +77,7 @@ public record HistoryConfig(
         Keyring.of(),
         windows,
         new IndexCache(1 << 20),
-        new SecureRandom()::nextLong,
+        IDS_IN_MEMORY::incrementAndGet,
         () -> {},
         512);
   }

@@ -70,8 +70,8 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
     segments().forEach(segment -> out.u64(segment.fileId()).u32(sets.indexOf(segment.hidden())));
   }
 
-  /** An earlier manifest has no ids of files, so they get random ones. */
-  static Manifest decode(Bytes bytes, LongSupplier random) throws FormatException {
+  /** An earlier manifest has no ids of files, so they get new ones. */
+  static Manifest decode(Bytes bytes, LongSupplier fileIds) throws FormatException {
     ByteReader in = FORMAT.decode(bytes);
     LogPosition position =
         new LogPosition(in.nonNegativeLong("term"), in.nonNegativeLong("index") - 1);
@@ -81,7 +81,7 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
       HlcTimestamp floor = in.hlc();
       HlcTimestamp disorderedUpTo = in.hlc();
       List<Segment> segments =
-          in.list(SEGMENT_BYTES, each -> decodeSegment(id, each, random.getAsLong()));
+          in.list(SEGMENT_BYTES, each -> decodeSegment(id, each, fileIds.getAsLong()));
       tables.put(id, new Series(floor, disorderedUpTo, segments));
     }
     boolean isInherited = false;
@@ -156,7 +156,7 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
     try {
       return size == null
           ? Optional.empty()
-          : Optional.of(decode(config.files().read(FILE_NAME, 0, size), config.random()));
+          : Optional.of(decode(config.files().read(FILE_NAME, 0, size), config.fileIds()));
     } catch (FormatException e) {
       LOG.warn("history begins anew, because its manifest is damaged: {}", e.getMessage());
       return Optional.empty();

@@ -38,14 +38,14 @@ final class Segments {
   private final BlockCodec codec;
   private final AtomicLong lastNumber;
   private final IndexCache indexes;
-  private final LongSupplier random;
+  private final LongSupplier fileIds;
 
   Segments(HistoryConfig config, List<Segment> existing) {
     this.files = config.files();
     this.codec = new BlockCodec(config.keys());
     this.lastNumber = new AtomicLong(existing.stream().mapToLong(Segment::number).max().orElse(0));
     this.indexes = config.indexes();
-    this.random = config.random();
+    this.fileIds = config.fileIds();
     existing.forEach(indexes::remove); // An earlier opening may have indexed unsynced blocks.
   }
 
@@ -57,7 +57,7 @@ final class Segments {
         0,
         Span.EMPTY,
         /* hasErasure= */ false,
-        random.getAsLong(),
+        fileIds.getAsLong(),
         SlotSet.EMPTY);
   }
 
