@@ -237,6 +237,7 @@ final class Simulation {
 
   private void check(Workload workload) {
     try (Session admin = session("admin", Draws.oneOf(regions))) {
+      workload.repair(admin);
       admin.insist("the check", Patience.USUAL, () -> workload.check(admin));
     }
   }

@@ -8,10 +8,12 @@ import com.google.common.collect.Sets;
 import dev.isochrone.chaos.world.cluster.Commands;
 import dev.isochrone.chaos.world.cluster.Draws;
 import dev.isochrone.chaos.world.cluster.Failovers;
+import dev.isochrone.chaos.world.cluster.Patience;
 import dev.isochrone.chaos.world.cluster.Shape;
 import dev.isochrone.chaos.world.kernel.Scheduler;
 import dev.isochrone.model.Region;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,10 +110,6 @@ public final class Payments implements Workload {
   public void check(Session session) throws SQLException {
     checkShipments(session);
     List<String> present = session.run("SELECT reference FROM payments");
-    if (failovers.hasReturned()) {
-      replayLost(session.region(), present);
-      present = session.run("SELECT reference FROM payments");
-    }
     assertThat(present).as("the payments").doesNotHaveDuplicates();
     assertThat(present).filteredOn(refused::contains).as("payments that were refused").isEmpty();
     Set<String> owed =
@@ -122,6 +120,21 @@ public final class Payments implements Workload {
     assertThat(Sets.difference(owed, Set.copyOf(present)))
         .as("payments that have vanished")
         .isEmpty();
+  }
+
+  @Override
+  public void repair(Session session) {
+    if (failovers.hasReturned()) {
+      List<String> present = new ArrayList<>();
+      session.insist(
+          "the check before the replay",
+          Patience.USUAL,
+          () -> {
+            checkShipments(session);
+            present.addAll(session.run("SELECT reference FROM payments"));
+          });
+      replayLost(session.region(), present);
+    }
   }
 
   private void replayLost(Region region, List<String> present) {

@@ -18,4 +18,10 @@ public interface Workload {
 
   /** Checks the tables, after all sessions have ended and the cluster is healthy. */
   void check(Session session) throws SQLException;
+
+  /**
+   * Does what the manual asks of a user after faults, before the {@link #check}. Each request has
+   * its own time limit, because their number grows with the damage.
+   */
+  default void repair(Session session) {}
 }
