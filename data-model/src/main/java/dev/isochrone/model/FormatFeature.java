@@ -218,7 +218,10 @@ public enum FormatFeature {
   NARROW_ERASURES(5),
 
   /** A forked child links the files of its parent's history, and manifests say so. */
-  SHARED_HISTORY(5);
+  SHARED_HISTORY(5),
+
+  /** A large transaction stores its row locks in its patches, and leaves their tables open. */
+  STORED_LOCKS(5);
 
   private final int level;
 

@@ -23,6 +23,7 @@ import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.wire.FieldPath;
+import dev.isochrone.wire.ProtoBytes;
 import dev.isochrone.wire.ReadLevelWire;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +103,8 @@ public final class TableWire {
                     .setHomeVersion(open.homeVersion())
                     .setDepartures(open.departures())
                     .setPrepared(open.isPrepared())
-                    .setRoleValue(open.role().number()));
+                    .setRoleValue(open.role().number())
+                    .setLockHolder(ProtoBytes.toProto(open.lockHolder())));
     load.open()
         .flatMap(LoadState.Open::decidedAt)
         .ifPresent(at -> proto.getOpenBuilder().setDecidedAtHlc(at.packed()));
@@ -114,7 +116,8 @@ public final class TableWire {
           .addPatchBuilder()
           .setFromHlc(patch.from().packed())
           .setSealedAtHlc(patch.sealedAt().packed())
-          .setToHlc(patch.to().packed());
+          .setToHlc(patch.to().packed())
+          .setWasOpen(patch.wasOpen());
     }
     return proto.build();
   }
@@ -143,7 +146,8 @@ public final class TableWire {
                         open.getPrepared(),
                         role,
                         open.hasDecidedAtHlc() ? Optional.of(decidedAt) : Optional.empty(),
-                        open.hasSealedAtHlc() ? Optional.of(sealedAt) : Optional.empty())),
+                        open.hasSealedAtHlc() ? Optional.of(sealedAt) : Optional.empty(),
+                        ProtoBytes.fromProto(open.getLockHolder()))),
         path.field("patch")
             .list(
                 load.getPatchList(),
@@ -151,7 +155,8 @@ public final class TableWire {
                     new LoadState.Span(
                         at.hlc(patch.getFromHlc()),
                         at.hlc(patch.getSealedAtHlc()),
-                        at.hlc(patch.getToHlc()))),
+                        at.hlc(patch.getToHlc()),
+                        patch.getWasOpen())),
         load.getLostMoves());
   }
 

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.chaos.application.CommitTrap.Point;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,6 +83,38 @@ class LargeWorkFaultsTest {
   @Test
   void move_gatewayDiesAfterTheDecision_isWhole() throws Exception {
     work_gatewayDiesLate_followsTheDecision(Work.MOVE);
+  }
+
+  @Test
+  void update_ofMostRows_holdsOnlyThoseUntilItIsPublished() throws Exception {
+    try (Sql large = connect(US);
+        Sql other = connect(EU);
+        Sql waiting = connect(EU);
+        CommitTrap trap = cluster.trap(large, Point.SEALING)) {
+      large.run("BEGIN", "UPDATE c SET n = 0 WHERE id > 2", "DELETE FROM p WHERE id = 1500");
+      other.run("SET lock_timeout = '1min'", "UPDATE c SET n = -1 WHERE id = 1");
+      other.run("INSERT INTO c VALUES (0, 7, 0)", "INSERT INTO p VALUES (-1)");
+      assertThat(other.rows("SELECT id FROM c WHERE id < 9 ORDER BY 1 FOR UPDATE SKIP LOCKED"))
+          .containsExactly("0", "1", "2");
+      assertThat(other.state("SELECT FROM p WHERE id = 1500 FOR KEY SHARE NOWAIT"))
+          .isEqualTo("55P03");
+
+      var commit = trap.start("COMMIT"); // All rows are written, but not published.
+      var increment = waiting.start("UPDATE c SET n = n + 100 WHERE id = 3");
+      other.run("UPDATE c SET n = -2 WHERE id = 2");
+      HlcTimestamp within = cluster.present();
+      String first = "SELECT n FROM c WHERE id BETWEEN 1 AND 4 ORDER BY id";
+      assertThat(other.rows(first)).containsExactly("-1", "-2", "3", "4");
+      assertThat(other.rows("SELECT count(*) FROM c")).containsExactly("45001");
+      assertThat(increment).isNotDone();
+      trap.release();
+
+      assertThat(List.of(commit.get(), increment.get())).containsOnly("00000");
+      assertThat(other.rows(first)).containsExactly("-1", "-2", "100", "0");
+      other.run("BEGIN AS OF SYSTEM TIME '" + within + "'");
+      assertThat(other.rows(first)).containsExactly("-1", "-2", "3", "4");
+      assertState(EU, "44971 97 0 1500 3");
+    }
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 package dev.isochrone.model.request;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import java.util.List;
@@ -14,22 +15,42 @@ import java.util.Optional;
  *           | the patch is written   | readers wait     | all of it appears
  * </pre>
  *
- * <p>The table has no other versions in such a span. So a read as of a moment within it reads the
- * store as of its start.
+ * <p>A closed table has no other versions in such a span. So a read as of a moment within it reads
+ * the store as of its start. In an open table, it does that only for the rows whose versions name a
+ * patch as their cause. These rows are locked, so they have no other versions in the span.
  */
 public record Visibility(TableSpec table) {
 
-  /** The time as of which the store has the rows of a moment. MAX stands for the present. */
-  public HlcTimestamp storedAt(HlcTimestamp moment) {
-    return spanAround(moment).map(LoadState.Span::from).orElse(moment.min(hiddenAfter()));
+  /** Which stored versions make up the rows of a moment. MAX stands for the present. */
+  public ReadTime storedAt(HlcTimestamp moment) {
+    Optional<LoadState.Span> span = spanAround(moment);
+    HlcTimestamp from = span.map(LoadState.Span::from).orElse(hiddenAfter());
+    return span.map(LoadState.Span::wasOpen).orElse(table.hasStoredLocks())
+        ? new ReadTime(moment, from)
+        : ReadTime.of(moment.min(from));
   }
 
-  /** The moment from which on readers see a version of this time, unless it is hidden. */
+  /** Whether a verified record with this time appears only later, with the rest of its patch. */
+  public boolean isDelayed(HlcTimestamp time, Bytes record) {
+    ReadTime then = storedAt(time);
+    return time.isAfter(then.at()) || then.hidesPatch(time, record);
+  }
+
+  /**
+   * The moment from which on readers see a verified record with this time; MAX if it is unknown.
+   */
+  public HlcTimestamp shownAt(HlcTimestamp time, Bytes record) {
+    return isDelayed(time, record)
+        ? spanAround(time).map(LoadState.Span::to).orElse(HlcTimestamp.MAX)
+        : time;
+  }
+
+  /** The moment from which on readers see all versions up to this time, unless they are hidden. */
   public HlcTimestamp shownAt(HlcTimestamp time) {
     return spanAround(time).map(LoadState.Span::to).orElse(time);
   }
 
-  /** Later versions belong to a patch that is not published; MAX if there is none. */
+  /** Later versions may belong to a patch that is not published; MAX if there is none. */
   public HlcTimestamp hiddenAfter() {
     return table.patchedSince().orElse(HlcTimestamp.MAX);
   }
@@ -38,13 +59,14 @@ public record Visibility(TableSpec table) {
    * The same for a read of the present; empty if it sees the newest versions. Copies can't hide a
    * patch, because they may have missed its publication. So no level that reads copies does.
    */
-  public Optional<HlcTimestamp> hiddenFrom(ReadLevel level) {
+  public Optional<ReadTime> hiddenFrom(ReadLevel level) {
     return table
         .patchedSince()
         .filter(
             any ->
                 level.consistency() == Consistency.STRONG
-                    || level.consistency() == Consistency.LEASED);
+                    || level.consistency() == Consistency.LEASED)
+        .map(any -> storedAt(HlcTimestamp.MAX));
   }
 
   /** A publication that the directory lacks may precede any later moment. */

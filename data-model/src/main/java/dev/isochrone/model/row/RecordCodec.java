@@ -27,6 +27,12 @@ public final class RecordCodec {
   /** Maximum size of a record: the longest document and its header. */
   public static final int BYTES_MAX = (1 << 20) + (1 << 16);
 
+  /**
+   * The length of a re-home's cause id if the repeated version is of a patch: one more byte follows
+   * it.
+   */
+  public static final int PATCH_SOURCE_BYTES = 17;
+
   private static final int FORMAT = 1;
 
   static final int TOMBSTONE = 1;
@@ -175,6 +181,13 @@ public final class RecordCodec {
   /** Whether a verified record has the cause {@link Cause#ERASURE}. */
   public static boolean isErasure(Bytes record) {
     return isTombstone(record) && record.at(FIXED_BYTES - 1) == Cause.ERASURE.number();
+  }
+
+  /** Whether a verified record of a row with a home has the content that a patch has written. */
+  public static boolean isOfPatch(Bytes record) {
+    int cause = record.at(FIXED_BYTES - 1);
+    return cause == Cause.PATCH.number()
+        || (cause == Cause.RE_HOME.number() && record.at(FIXED_BYTES) == PATCH_SOURCE_BYTES);
   }
 
   /** Whether a verified record is a set of siblings. */

@@ -1,6 +1,7 @@
 package dev.isochrone.model.table;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,8 +56,15 @@ public record LoadState(
    * A table has none of a patch as of {@code from}, and all of it as of {@code to}.
    *
    * @param from {@code MIN} if the span stands for all forgotten ones
+   * @param wasOpen whether other transactions could write the table's other rows meanwhile
    */
-  public record Span(HlcTimestamp from, HlcTimestamp sealedAt, HlcTimestamp to) {}
+  public record Span(HlcTimestamp from, HlcTimestamp sealedAt, HlcTimestamp to, boolean wasOpen) {
+
+    /** The span of a closed table. */
+    public Span(HlcTimestamp from, HlcTimestamp sealedAt, HlcTimestamp to) {
+      this(from, sealedAt, to, /* wasOpen= */ false);
+    }
+  }
 
   /**
    * The part of one table in a load or staged commit.
@@ -71,6 +79,8 @@ public record LoadState(
    * @param decidedAt of a commit that can't fail any more: a time after all other writes to its
    *     tables, and before those of its patches
    * @param sealedAt of a sealed commit: a time before that of its publication
+   * @param lockHolder of a patch whose table stays open until the seal: the encoded id of the
+   *     transaction whose row locks the hidden table stores. Otherwise empty
    */
   public record Open(
       String id,
@@ -81,7 +91,8 @@ public record LoadState(
       boolean isPrepared,
       Role role,
       Optional<HlcTimestamp> decidedAt,
-      Optional<HlcTimestamp> sealedAt) {
+      Optional<HlcTimestamp> sealedAt,
+      Bytes lockHolder) {
 
     /** The part of a table in a load. */
     public Open(
@@ -100,7 +111,8 @@ public record LoadState(
           isPrepared,
           Role.LOAD,
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          Bytes.EMPTY);
     }
 
     /** The part of a table that joins a staged commit. */
@@ -114,7 +126,8 @@ public record LoadState(
           /* isPrepared= */ false,
           role,
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          Bytes.EMPTY);
     }
 
     /** Clients of all releases can read this name. No two loads share it. */
@@ -132,12 +145,22 @@ public record LoadState(
           /* isPrepared= */ true,
           role,
           decidedAt,
-          sealedAt);
+          sealedAt,
+          lockHolder);
     }
 
     public Open withSeal(Optional<HlcTimestamp> at) {
       return new Open(
-          id, table, hiddenId, homeVersion, departures, at.isPresent(), role, decidedAt, at);
+          id,
+          table,
+          hiddenId,
+          homeVersion,
+          departures,
+          at.isPresent(),
+          role,
+          decidedAt,
+          at,
+          lockHolder);
     }
 
     public Open withDecision(HlcTimestamp at) {
@@ -150,7 +173,27 @@ public record LoadState(
           isPrepared,
           role,
           Optional.of(at),
-          sealedAt);
+          sealedAt,
+          lockHolder);
+    }
+
+    public Open withLockHolder(Bytes holder) {
+      return new Open(
+          id,
+          table,
+          hiddenId,
+          homeVersion,
+          departures,
+          isPrepared,
+          role,
+          decidedAt,
+          sealedAt,
+          holder);
+    }
+
+    /** Whether the patch locks single rows instead of its table. */
+    public boolean locksRows() {
+      return !lockHolder.isEmpty();
     }
   }
 

@@ -499,6 +499,16 @@ public record TableSpec(
     return load.open().isPresent() && !isHidden();
   }
 
+  /** Whether a staged commit has stored locks of some rows, and transactions may write others. */
+  public boolean hasStoredLocks() {
+    return isClosed() && load.open().orElseThrow().locksRows();
+  }
+
+  /** Whether it is closed even to transactions, which respect stored locks. */
+  public boolean isClosedToTransactions() {
+    return isClosed() && (isSealed() || !hasStoredLocks());
+  }
+
   /** Whether other nodes may know already that the table's load or staged commit is published. */
   public boolean isSealed() {
     return load.open().isPresent() && load.open().get().isPrepared();
@@ -514,7 +524,7 @@ public record TableSpec(
     return load.open().map(LoadState.Open::role);
   }
 
-  /** While the table may have a part of a patch: a time as of which it has all other writes. */
+  /** While the table may have a part of a patch: a time before all of that patch. */
   public Optional<HlcTimestamp> patchedSince() {
     return load.open()
         .filter(open -> open.role() == LoadState.Role.PATCH && !isHidden())
@@ -575,6 +585,11 @@ public record TableSpec(
   /** Refuses a write that a load would lose. */
   public Optional<Refusal> checkWritable() {
     return isBeingFilled() ? Optional.empty() : checkChangeable();
+  }
+
+  /** The same for a transaction, which respects stored locks. */
+  public Optional<Refusal> checkWritableByTransaction() {
+    return (hasStoredLocks() && !isSealed()) ? Optional.empty() : checkWritable();
   }
 
   /** Refuses a strong read if other nodes may know already that a load has committed. */

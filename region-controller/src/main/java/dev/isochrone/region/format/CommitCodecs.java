@@ -3,6 +3,8 @@ package dev.isochrone.region.format;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.FormatException;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.OpenCommit;
 import dev.isochrone.region.directory.OpenCommits;
 import dev.isochrone.region.tables.CommitCommand;
@@ -20,6 +22,9 @@ final class CommitCodecs {
   private static final int ROLL_BACK = 5;
   private static final int INHERIT = 6;
 
+  /** Stands for the role of a patch with a lock holder, which follows. */
+  private static final int LOCKING_PATCH = 128;
+
   private CommitCodecs() {}
 
   static void command(ByteWriter out, CommitCommand command) {
@@ -32,7 +37,11 @@ final class CommitCodecs {
           stage.hidden(),
           (to, hidden) -> {
             TableCodecs.table(to, hidden.table());
-            to.u8(hidden.role().number());
+            if (hidden.lockHolder().isEmpty()) {
+              to.u8(hidden.role().number());
+            } else {
+              to.u8(LOCKING_PATCH).bytes(hidden.lockHolder());
+            }
           });
     } else if (command instanceof CommitCommand.Inherit inherit) {
       out.u8(INHERIT).string(inherit.id()).u32(inherit.hiddenId()).varint(inherit.tokens().size());
@@ -58,10 +67,7 @@ final class CommitCodecs {
               in.u32(),
               CodecSupport.list(in, ByteReader::u32),
               CodecSupport.list(in, ByteReader::u32),
-              CodecSupport.list(
-                  in,
-                  from ->
-                      new CommitCommand.Hidden(TableCodecs.table(from), LoadCodecs.role(from))));
+              CodecSupport.list(in, CommitCodecs::hidden));
       case INHERIT ->
           new CommitCommand.Inherit(
               in.string(), in.u32(), CodecSupport.map(in, ByteReader::bytes, ByteReader::bytes));
@@ -72,6 +78,15 @@ final class CommitCodecs {
       default ->
           throw new FormatException(FormatException.Problem.NEWER_FORMAT, "step of kind " + kind);
     };
+  }
+
+  private static CommitCommand.Hidden hidden(ByteReader in) throws FormatException {
+    TableSpec table = TableCodecs.table(in);
+    int role = in.u8();
+    return role == LOCKING_PATCH
+        ? new CommitCommand.Hidden(table, LoadState.Role.PATCH, in.bytes())
+        : new CommitCommand.Hidden(
+            table, LoadCodecs.role(new ByteReader(new ByteWriter().u8(role).toBytes())));
   }
 
   static void commits(ByteWriter out, OpenCommits commits) {

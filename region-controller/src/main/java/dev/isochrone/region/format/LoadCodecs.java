@@ -3,6 +3,7 @@ package dev.isochrone.region.format;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.region.tables.DefinitionCommand;
@@ -27,24 +28,35 @@ final class LoadCodecs {
   private static final int STAGED = 2;
   private static final int PATCHES = 4;
   private static final int LOST_MOVES = 8;
+  private static final int LOCK_HOLDER = 16;
+  private static final int OPEN_PATCHES = 32;
 
   private LoadCodecs() {}
 
   static void state(ByteWriter out, LoadState state) {
     int flags =
         state.open().map(open -> open.role() == LoadState.Role.LOAD ? OPEN : STAGED).orElse(0);
+    boolean locksRows = state.open().filter(LoadState.Open::locksRows).isPresent();
+    boolean hasOpenPatches = state.patches().stream().anyMatch(LoadState.Span::wasOpen);
     out.u32(state.firstId())
         .hlc(state.loadedAt())
         .u8(
             flags
                 | (state.patches().isEmpty() ? 0 : PATCHES)
-                | (state.hasLostMoves() ? LOST_MOVES : 0));
+                | (state.hasLostMoves() ? LOST_MOVES : 0)
+                | (locksRows ? LOCK_HOLDER : 0)
+                | (hasOpenPatches ? OPEN_PATCHES : 0));
     state.open().ifPresent(open -> open(out, open));
     if (!state.patches().isEmpty()) {
       CodecSupport.<LoadState.Span>list(
           out,
           state.patches(),
-          (to, span) -> to.hlc(span.from()).hlc(span.sealedAt()).hlc(span.to()));
+          (to, span) -> {
+            to.hlc(span.from()).hlc(span.sealedAt()).hlc(span.to());
+            if (hasOpenPatches) {
+              to.u8(span.wasOpen() ? 1 : 0);
+            }
+          });
     }
   }
 
@@ -52,17 +64,26 @@ final class LoadCodecs {
     int firstId = in.nonNegativeInt("table id");
     HlcTimestamp loadedAt = in.hlc();
     int flags = in.u8();
-    int kind = flags & ~(PATCHES | LOST_MOVES);
+    int kind = flags & ~(PATCHES | LOST_MOVES | LOCK_HOLDER | OPEN_PATCHES);
     if (kind > STAGED) {
       throw FormatException.malformed("unknown flags of a load state: " + flags);
     }
     return new LoadState(
         firstId,
         loadedAt,
-        kind == 0 ? Optional.empty() : Optional.of(open(in, kind == STAGED)),
+        kind == 0
+            ? Optional.empty()
+            : Optional.of(open(in, kind == STAGED, (flags & LOCK_HOLDER) != 0)),
         (flags & PATCHES) == 0
             ? List.of()
-            : CodecSupport.list(in, from -> new LoadState.Span(from.hlc(), from.hlc(), from.hlc())),
+            : CodecSupport.list(
+                in,
+                from ->
+                    new LoadState.Span(
+                        from.hlc(),
+                        from.hlc(),
+                        from.hlc(),
+                        (flags & OPEN_PATCHES) != 0 && CodecSupport.flag(from))),
         (flags & LOST_MOVES) != 0);
   }
 
@@ -75,9 +96,13 @@ final class LoadCodecs {
           out.u8(open.role().number()), open.decidedAt(), (to, at) -> to.hlc(at));
       CodecSupport.<HlcTimestamp>optional(out, open.sealedAt(), (to, at) -> to.hlc(at));
     }
+    if (open.locksRows()) {
+      out.bytes(open.lockHolder());
+    }
   }
 
-  private static LoadState.Open open(ByteReader in, boolean isStaged) throws FormatException {
+  private static LoadState.Open open(ByteReader in, boolean isStaged, boolean locksRows)
+      throws FormatException {
     return new LoadState.Open(
         in.string(),
         TableCodecs.name(in),
@@ -87,7 +112,8 @@ final class LoadCodecs {
         CodecSupport.flag(in),
         isStaged ? role(in) : LoadState.Role.LOAD,
         isStaged ? CodecSupport.optional(in, ByteReader::hlc) : Optional.empty(),
-        isStaged ? CodecSupport.optional(in, ByteReader::hlc) : Optional.empty());
+        isStaged ? CodecSupport.optional(in, ByteReader::hlc) : Optional.empty(),
+        locksRows ? in.bytes() : Bytes.EMPTY);
   }
 
   static LoadState.Role role(ByteReader in) throws FormatException {

@@ -131,6 +131,10 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
         .add(hide(stage.hidden(), inUse))
         .change(
             next -> {
+              closed.stream()
+                  .distinct()
+                  .filter(TableSpec::hasStoredLocks)
+                  .forEach(table -> release(next, table));
               closed.forEach(table -> close(next, table.name()));
               stage.reopened().stream()
                   .distinct()
@@ -176,7 +180,11 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
           || table.role().orElse(Role.CLOSED) != Role.CLOSED) {
         throw invalid(table.label() + " can't have two hidden tables");
       }
-      hidden.add(ClosedTables.hide(table, new Open(id, table.name(), hiddenId, wanted.role())));
+      hidden.add(
+          ClosedTables.hide(
+              table,
+              new Open(id, table.name(), hiddenId, wanted.role())
+                  .withLockHolder(wanted.lockHolder())));
     }
     return hidden;
   }

@@ -50,13 +50,20 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
    *
    * @param table has the id of the table that it replaces or patches. A new one has a first id
    */
-  record Hidden(TableSpec table, LoadState.Role role) {
+  record Hidden(TableSpec table, LoadState.Role role, Bytes lockHolder) {
+
+    public Hidden(TableSpec table, LoadState.Role role) {
+      this(table, role, Bytes.EMPTY);
+    }
+
     public Hidden {
       if (role == LoadState.Role.LOAD
           || role == LoadState.Role.CLOSED
           || (role == LoadState.Role.NEW && table.load().firstId() == 0)) {
         throw new IllegalArgumentException(
             table.label() + " is no replacement, patch, or new table with a first id");
+      } else if (role != LoadState.Role.PATCH && !lockHolder.isEmpty()) {
+        throw new IllegalArgumentException("only a patch can lock rows of " + table.label());
       }
     }
   }

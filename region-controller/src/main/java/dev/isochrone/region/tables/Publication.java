@@ -135,7 +135,8 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
       tables.put(hidden.name(), hidden.with(hidden.attributes().with(old.attributes().links())));
       return;
     } else if (part.role() == Role.PATCH) {
-      LoadState.Span span = new LoadState.Span(change.at(), part.sealedAt().orElse(at), at);
+      LoadState.Span span =
+          new LoadState.Span(change.at(), part.sealedAt().orElse(at), at, part.locksRows());
       tables.put(old.name(), old.with(old.load().withPatch(span, old.attributes().history())));
     }
     ClosedTables.release(tables, part);

@@ -60,7 +60,10 @@ public final class Environment {
           entry("dev/isochrone/sql/pgwire/TcpTable.read", MACHINE + "SystemCalls.tcpTable"),
           entry(
               "dev/isochrone/sql/transaction/UsedTable.rowsMax",
-              MACHINE + "Machine.transactionRowsMax"));
+              MACHINE + "Machine.transactionRowsMax"),
+          entry(
+              "dev/isochrone/zone/sql/NodeLocks.unstoredMax",
+              MACHINE + "Machine.unstoredLocksMax"));
 
   /** Classes of which {@code new} makes a subclass. */
   public static final Map<String, String> SUBCLASSES =

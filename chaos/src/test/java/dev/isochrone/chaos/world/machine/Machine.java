@@ -166,4 +166,9 @@ public final class Machine {
   public String toString() {
     return name;
   }
+
+  /** Lets a large transaction store its locks several times. */
+  public static int unstoredLocksMax() {
+    return current().transactionRowsMax / 4;
+  }
 }

@@ -149,6 +149,7 @@ public record CommitsService(
     TableSpec table = TableWire.fromProto(hidden.getTable()).orThrow();
     LoadState.Role role =
         path.enumConstant(LoadState.Role.values(), LoadState.Role::number, hidden.getRoleValue());
-    return path.construct(() -> new CommitCommand.Hidden(table, role));
+    return path.construct(
+        () -> new CommitCommand.Hidden(table, role, ProtoBytes.fromProto(hidden.getLockHolder())));
   }
 }

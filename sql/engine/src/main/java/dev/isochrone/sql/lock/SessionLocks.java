@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Knows how long a session keeps each table and advisory lock. A lock of the transaction ends with
@@ -57,7 +58,16 @@ public final class SessionLocks {
         lockForTransaction(new NamedLock(LockName.ofTable(table.id()), mode), /* waits= */ true);
   }
 
-  /** The same, but it leaves the queue after short waits, so that later requests can pass. */
+  /** Whether the transaction holds a table in a mode that keeps all other writers out. */
+  public boolean excludesWriters(TableSpec table) {
+    return Stream.of(LockMode.SHARE_ROW_EXCLUSIVE, LockMode.EXCLUSIVE, LockMode.ACCESS_EXCLUSIVE)
+        .anyMatch(mode -> isHeld(new NamedLock(LockName.ofTable(table.id()), mode)));
+  }
+
+  /**
+   * Waits like {@link #lockTable}, but leaves the queue after short waits, so that later requests
+   * can pass.
+   */
   public void lockGently(TableSpec table, LockMode mode) {
     NamedLock lock = new NamedLock(LockName.ofTable(table.id()), mode);
     Duration waited = Duration.ZERO;

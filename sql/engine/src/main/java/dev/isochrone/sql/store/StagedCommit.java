@@ -1,7 +1,11 @@
 package dev.isochrone.sql.store;
 
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Commits definitions together with any number of rows: docs/adr/0142. Not thread-safe. Calls
@@ -18,7 +22,7 @@ public interface StagedCommit {
     NEW,
     /** They replace all rows of a closed table, which may get another key and placement. */
     REPLACEMENT,
-    /** Puts and deletions in a table that is closed before the commit. */
+    /** Puts and deletions in a table that is closed, or whose rows have stored locks. */
     PATCH
   }
 
@@ -38,6 +42,21 @@ public interface StagedCommit {
    * #close}, which must follow if this returns false.
    */
   boolean holdIfUnused(TableSpec table);
+
+  /**
+   * Stores row locks of a transaction, and leaves their tables open. From then on, so do patches of
+   * tables that are not closed. The locks last until the commit ends.
+   *
+   * @param holder the encoded id of the transaction
+   * @param locks by table. Without a key, a lock can't be stored, and its table is closed instead
+   */
+  void storeLocks(Bytes holder, Map<TableSpec, List<Optional<Key>>> locks);
+
+  /**
+   * Closes a table of children if their parents' table is closed, now or later. Only a stored lock
+   * keeps others from adding a child to a removed parent; a closed table does not.
+   */
+  void closeWith(TableSpec parents, TableSpec children);
 
   /** Takes back a {@link #close}, before the upload. */
   void reopen(List<TableSpec> tables);

@@ -160,6 +160,12 @@ public interface StoreTransaction {
 
   Savepoint savepoint();
 
+  /**
+   * Moves its row locks into a staged commit, now and whenever they become many, so that they have
+   * no limit. It needs READ COMMITTED. Rollbacks to savepoints don't free stored locks.
+   */
+  void storeLocksIn(StagedCommit commit);
+
   Size size();
 
   /** The round trips between regions so far. */

@@ -138,7 +138,7 @@ public final class RunningStatement {
     List<TableSpec> contended = attempts.contended;
     if (!contended.isEmpty()) {
       endAttempts(); // Frees the rows of the statement.
-      transaction.liftLimits(contended);
+      transaction.closeTables(contended);
       beginAttempts();
     }
     renew();

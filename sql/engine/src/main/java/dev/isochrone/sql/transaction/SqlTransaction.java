@@ -284,17 +284,51 @@ public final class SqlTransaction implements AutoCloseable {
   }
 
   /**
-   * Closes tables with their indexes, which lifts their limits. The statement may have to run
-   * again. An empty table is replaced instead of patched, so its rows are written only once. During
-   * an upgrade, other tables keep their limits.
+   * Lets the transaction use any number of rows of these tables. If it can, it stores its row
+   * locks, which lifts the limits of all tables. Otherwise it {@linkplain #closeTables closes}
+   * these.
    */
   public void liftLimits(List<TableSpec> specs) {
+    if (workspace.storesLocks()) {
+      return;
+    } else if (canStoreLocks(closable(specs))) {
+      workspace.storeLocks(stored);
+    } else {
+      closeTables(specs);
+    }
+  }
+
+  /** Only a closed table protects a validated scan. Closing is also faster, if no writer minds. */
+  private boolean canStoreLocks(List<Table> wanted) {
+    return store.isOn(FormatFeature.STORED_LOCKS)
+        && !isValidated()
+        && !wanted.isEmpty()
+        && idsOf(table -> table.use.isScanned).isEmpty()
+        && !workspace.excludesWriters(wanted)
+        && wanted.stream()
+            .allMatch(
+                table ->
+                    table(table.spec()).canUnlock() && table.spec().attributes().hasDefinition())
+        && !wanted.stream().allMatch(this::isReplaceable);
+  }
+
+  private List<Table> closable(List<TableSpec> specs) {
+    return specs.stream()
+        .map(this::table)
+        .filter(UsedTable::isClosable)
+        .map(UsedTable::owner)
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Closes tables with their indexes. The statement may have to run again. An empty table is
+   * replaced instead of patched, so its rows are written only once. During an upgrade, other tables
+   * keep their limits.
+   */
+  public void closeTables(List<TableSpec> specs) {
     List<Table> wanted =
-        specs.stream()
-            .map(this::table)
-            .filter(UsedTable::isClosable)
-            .map(UsedTable::owner)
-            .distinct()
+        closable(specs).stream()
             .filter(table -> store.isOn(FormatFeature.STAGED_COMMITS) || isReplaceable(table))
             .toList();
     // The holders of the tables' locks may be waiting for rows that this statement has locked.
@@ -303,7 +337,7 @@ public final class SqlTransaction implements AutoCloseable {
     }
     for (Table table : wanted) {
       closeTable(table);
-      if (isReplaceable(table)) {
+      if (!workspace.storesLocks() && isReplaceable(table)) {
         workspace.clear(table);
         table.specs().forEach(each -> table(each).write(table(each).stored().written()));
       }
@@ -437,7 +471,7 @@ public final class SqlTransaction implements AutoCloseable {
   private void commitInStages() {
     if (!store.isOn(FormatFeature.STAGED_COMMITS)) {
       Set<Integer> held = idsOf(table -> table.use.isHeld);
-      liftLimits(store.tables().all().stream().filter(spec -> held.contains(spec.id())).toList());
+      closeTables(store.tables().all().stream().filter(spec -> held.contains(spec.id())).toList());
     }
     workspace.commit(stored, idsOf(table -> table.use.isValidated));
   }

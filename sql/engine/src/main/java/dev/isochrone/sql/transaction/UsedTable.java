@@ -18,6 +18,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.spill.Scratch;
 import dev.isochrone.sql.store.Computation;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.RowScan;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class UsedTable implements TableRows {
   /** What the transaction has done with a table, under any definition. */
   static final class Use {
-    // No rollback resets these three, because the client may have acted on what it has seen.
+    // No rollback resets these four, because the client may have acted on what it has seen.
     /** Whether rows were written or locked. */
     boolean isHeld;
 
@@ -55,6 +56,9 @@ public final class UsedTable implements TableRows {
 
     /** Whether the store validates some of its rows, so that a staged commit must close it. */
     boolean isValidated;
+
+    /** Whether it has read rows or ranges that no lock protects, and that must stay as they are. */
+    boolean isScanned;
 
     /** Whether the store's transaction has deleted all stored rows. */
     boolean isTruncated;
@@ -77,7 +81,7 @@ public final class UsedTable implements TableRows {
     Overlay overlay = workspace.overlayOf(spec).orElse(null);
     UnsentRows unsent = unsent();
     if (overlay != null) {
-      return new OverlaidRows(overlay);
+      return isClosed() ? new OverlaidRows(overlay) : new PatchedRows(overlay);
     }
     return unsent == null ? stored() : new MultiMasterRows(unsent);
   }
@@ -94,11 +98,16 @@ public final class UsedTable implements TableRows {
 
   /** Whether no other transaction can write it. That includes new and temporary tables. */
   public boolean isClosed() {
-    return workspace.overlayOf(spec).isPresent();
+    return workspace.isClosed(spec);
   }
 
   /** Whether the store's transaction has its definition and rows as statements see them. */
   boolean isOrdinary() {
+    return workspace.overlayOf(spec).isEmpty() && !workspace.definitions().isEdited(spec);
+  }
+
+  /** Whether the store locks its rows, by the definition that statements see. */
+  private boolean hasRowLocks() {
     return !isClosed() && !workspace.definitions().isEdited(spec);
   }
 
@@ -121,9 +130,13 @@ public final class UsedTable implements TableRows {
     return use.isHeld || use.isGuarded;
   }
 
-  /** How many more rows it can take without being closed. Empty if closing lifts no limit. */
+  /**
+   * How many more rows it can take before {@link #liftLimits}. Empty if that would change nothing.
+   */
   public OptionalLong rowsLeft() {
-    return (isClosable() && transaction.store().isOn(FormatFeature.STAGED_COMMITS))
+    return (isClosable()
+            && !workspace.storesLocks()
+            && transaction.store().isOn(FormatFeature.STAGED_COMMITS))
         ? OptionalLong.of(ROWS_BEFORE_CLOSING_MAX - transaction.stored().size().rows())
         : OptionalLong.empty();
   }
@@ -146,7 +159,10 @@ public final class UsedTable implements TableRows {
     }
     if ((guard != Guard.NONE || transaction.isValidated()) && spec.attributes().isTransactional()) {
       use.isValidated = true;
-      if (transaction.mayCloseTables()
+      use.isScanned |= guard == Guard.VALIDATE;
+      if (guard == Guard.VALIDATE && workspace.storesLocks()) {
+        transaction.closeTables(List.of(spec));
+      } else if (transaction.mayCloseTables()
           && transaction.stored().size().rows() + ranges.size() > rowsMax(use.isHeld)) {
         liftLimits();
       }
@@ -202,6 +218,9 @@ public final class UsedTable implements TableRows {
         liftLimits();
       }
       onUse(Lists.transform(writes, write -> ScanRange.of(write.key())), Guard.LOCK);
+      if (workspace.storesLocks() && isClosable()) {
+        workspace.patch(spec);
+      }
     }
     rows().write(writes);
   }
@@ -251,7 +270,8 @@ public final class UsedTable implements TableRows {
       return keys -> get(keys, guard);
     }
     long mark = transaction.statement().markFor(guard);
-    return keys -> new OverlaidRows(overlay).get(keys, guard, mark);
+    return keys ->
+        (isClosed() ? new OverlaidRows(overlay) : new PatchedRows(overlay)).get(keys, guard, mark);
   }
 
   /** See {@link UnsentRows#keepSibling}. */
@@ -296,7 +316,13 @@ public final class UsedTable implements TableRows {
 
   public void unlock(List<Key> keys) {
     if (canUnlock()) {
-      stored().unlock(keys);
+      Optional<Overlay> overlay = workspace.overlayOf(spec);
+      stored()
+          .unlock(
+              keys.stream()
+                  .filter(
+                      key -> overlay.flatMap(own -> own.rows().find(key, Scratch.NEWEST)).isEmpty())
+                  .toList());
     }
   }
 
@@ -314,7 +340,7 @@ public final class UsedTable implements TableRows {
     // Before the commit, DDL may give the rows another layout.
     Predicate<Guard> isUnreplaced =
         any -> !workspace.hasAllRows(spec) && !workspace.hasAllRows(children);
-    return isOrdinary() && transaction.table(children).isOrdinary()
+    return hasRowLocks() && transaction.table(children).hasRowLocks()
         ? stored().searchChildren(parents, children, isUnreplaced.and(hasOrphans))
         : Guard.VALIDATE;
   }
@@ -322,7 +348,7 @@ public final class UsedTable implements TableRows {
   /** A closed table. Its writes go to an overlay, above the store's rows. It needs no locks. */
   private class OverlaidRows implements TableRows {
     final RunningStatement statement = transaction.statement();
-    private final Overlay overlay;
+    final Overlay overlay;
 
     OverlaidRows(Overlay overlay) {
       this.overlay = overlay;
@@ -373,6 +399,34 @@ public final class UsedTable implements TableRows {
     public boolean isHidden(Key key) {
       return overlay.rows().isWrittenSince(key, statement.markFor(Guard.NONE))
           || (!overlay.isWhole() && stored().isHidden(key));
+    }
+  }
+
+  /**
+   * An open table of a large transaction. The store locks its rows, and an overlay has its writes.
+   */
+  private final class PatchedRows extends OverlaidRows {
+    PatchedRows(Overlay overlay) {
+      super(overlay);
+    }
+
+    @Override
+    Guard below(Guard guard) {
+      return guard;
+    }
+
+    @Override
+    public List<LockedRow> lock(List<Key> keys, RowLockMode mode, LockWait onLocked) {
+      return Streams.zip(
+              keys.stream(),
+              stored().lock(keys, mode, onLocked).stream(),
+              (key, row) ->
+                  overlay
+                      .rows()
+                      .find(key, Scratch.NEWEST)
+                      .map(own -> LockedRow.held(own.document()))
+                      .orElse(row))
+          .toList();
     }
   }
 

@@ -88,13 +88,16 @@ public final class Workspace {
   private final Map<Integer, TableSpec> closed = new LinkedHashMap<>();
 
   /**
-   * By the ids of tables, which are closed, new or temporary. A closed one gets its overlay on
-   * first use. Marks share this map, so each change copies it.
+   * By the ids of tables, which are closed, new, temporary, or written with stored locks. A closed
+   * one gets its overlay on first use. Marks share this map, so each change copies it.
    */
   private Map<Integer, Overlay> overlays = Map.of();
 
   /** Null until the transaction asks for it. */
   private @Nullable PrivateSchema definitions;
+
+  /** Whether the store keeps the transaction's row locks in {@link #staged}, without a limit. */
+  private boolean storesLocks;
 
   /** Null until a table is closed or the commit is staged. */
   private @Nullable StagedCommit staged;
@@ -315,10 +318,36 @@ public final class Workspace {
     return locks.lockAll(wanted, waits);
   }
 
+  /** Whether no other transaction can write a table. That includes new and temporary tables. */
+  public boolean isClosed(TableSpec table) {
+    return closed.containsKey(table.id()) || hasAllRows(table);
+  }
+
+  public boolean storesLocks() {
+    return storesLocks;
+  }
+
+  /** Whether the transaction keeps the writers of one of these tables out, or of any other. */
+  public boolean excludesWriters(List<Table> tables) {
+    return needsStages() || tables.stream().anyMatch(table -> locks.excludesWriters(table.spec()));
+  }
+
+  /** Lifts the limits of all tables without closing them. Their next writes need {@link #patch}. */
+  public void storeLocks(StoreTransaction transaction) {
+    storesLocks = true;
+    transaction.storeLocksIn(staged());
+  }
+
+  /** Gives a table an overlay, although it stays open. */
+  public void patch(TableSpec table) {
+    if (overlayOf(table).isEmpty()) {
+      overlay(List.of(table), /* isWhole= */ false);
+    }
+  }
+
   /** Closes a table with its indexes. Returns false if that was not needed. */
   public boolean close(Table table) {
-    List<TableSpec> open =
-        table.specs().stream().filter(spec -> overlayOf(spec).isEmpty()).toList();
+    List<TableSpec> open = table.specs().stream().filter(spec -> !isClosed(spec)).toList();
     if (!open.isEmpty()) {
       if (store.tables().withIds(Set.of(table.spec().id())).stream()
           .anyMatch(TableSpec::isMultiMaster)) {
@@ -384,7 +413,7 @@ public final class Workspace {
     overlay(table.specs(), /* isWhole= */ true);
   }
 
-  /** Present if a table is closed or new. */
+  /** Present if a table is closed, new or patched. */
   public Optional<Overlay> overlayOf(TableSpec table) {
     if (closed.containsKey(table.id()) && !overlays.containsKey(table.id())) {
       overlay(List.of(table), /* isWhole= */ false);
@@ -435,10 +464,13 @@ public final class Workspace {
     temporary.sequences().retain(mark.definitions().schema());
   }
 
-  /** Opens the tables that were closed after a mark. Their writes must be undone. */
+  /**
+   * Opens the tables that were closed after a mark. Their writes must be undone. With stored locks
+   * they stay closed, because that has replaced their earlier locks.
+   */
   public void reopenSince(Mark mark) {
     List<TableSpec> later = closed.values().stream().skip(mark.closedCount()).toList();
-    if (!later.isEmpty()) {
+    if (!later.isEmpty() && !storesLocks) {
       later.forEach(table -> closed.remove(table.id()));
       staged().reopen(later);
     }
@@ -446,7 +478,9 @@ public final class Workspace {
 
   /** Whether an ordinary commit would not do. */
   public boolean needsStages() {
-    return !closed.isEmpty() || (definitions != null && definitions.hasPermanentEdits());
+    return storesLocks
+        || !closed.isEmpty()
+        || (definitions != null && definitions.hasPermanentEdits());
   }
 
   /**
@@ -457,6 +491,9 @@ public final class Workspace {
   public void commit(StoreTransaction transaction, Set<Integer> used) {
     if (!sequences.isEmpty()) {
       edit(sequences::saveTo);
+    }
+    if (storesLocks) {
+      transaction.storeLocksIn(staged());
     }
     PrivateSchema last = requireRebased();
     List<Upload> all =
@@ -477,11 +514,11 @@ public final class Workspace {
           .forEach(this::warnOfLostMoves);
     }
     delegated.forEach(staged()::delegate);
-    if (!uploads.isEmpty()) {
+    if (!uploads.isEmpty() || storesLocks) {
       // The uploads may have the rows of the dropped tables.
       closeRest(
           Sets.union(
-              used,
+              storesLocks ? Set.of() : used,
               last.toChange().dropped().stream()
                   .filter(this::isLockable)
                   .map(TableSpec::id)
@@ -560,6 +597,7 @@ public final class Workspace {
     overlays = temporary.rows();
 
     closed.clear();
+    storesLocks = false;
     domainLog.clear();
     channels.endTransaction();
     nesting.endTransaction();

@@ -148,9 +148,12 @@ final class ForeignKeys {
                 .pending()
                 .filter(all -> all.has(each -> each.constraint().equals(check.constraint())))
                 .isPresent();
-    // During an upgrade or in a closed table, the removal of a parent may not learn that its child
+    // During an upgrade or in a large transaction, the removal of a parent may not learn that its
+    // child
     // has another key.
-    boolean hidesNewKeys = !context.transaction().table(reference.child().spec()).canUnlock();
+    boolean hidesNewKeys =
+        !context.transaction().table(reference.child().spec()).canUnlock()
+            || context.workspace().storesLocks();
     boolean isHomeKey = reference.isHomeKey(schema);
     // The parents of these children are locked and followed, but may be missing.
     List<@Nullable Object[]> rekeyed = new ArrayList<>();
@@ -342,7 +345,7 @@ final class ForeignKeys {
               .formatted(
                   reference.parent().name(), ChildSearch.VALIDATED_PARENTS_MAX, child.name()));
     }
-    context.transaction().table(child.spec()).liftLimits();
+    context.transaction().closeTables(List.of(child.spec()));
     List<List<?>> keys = new ArrayList<>();
     forParents(
         changes,

@@ -186,6 +186,9 @@ public final class MemoryStore implements Store {
 
   @Override
   public boolean isOn(FormatFeature feature) {
+    if (feature == FormatFeature.STORED_LOCKS) {
+      return false;
+    }
     return feature == FormatFeature.ORDERED_READS ? canScanInOrder : feature.isOn(formatLevel);
   }
 
@@ -697,6 +700,16 @@ public final class MemoryStore implements Store {
 
     @Override
     public void delegate(DomainWork work) {}
+
+    @Override
+    public void storeLocks(Bytes holder, Map<TableSpec, List<Optional<Key>>> locks) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void closeWith(TableSpec parents, TableSpec children) {
+      throw new UnsupportedOperationException();
+    }
 
     @Override
     public void reopen(List<TableSpec> wanted) {

@@ -370,6 +370,11 @@ final class MemoryTransaction implements StoreTransaction {
   }
 
   @Override
+  public void storeLocksIn(StagedCommit commit) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public Size size() {
     return new Size(Math.max(writtenRows(), locked.size()), 0);
   }

@@ -86,6 +86,12 @@ record FeedMerge(
     return new FeedMerge(run.changes(), next, least.wholeUpTo(), isExact, heldUpTo, reaches);
   }
 
+  /** The same page without the other changes. */
+  FeedMerge only(Predicate<StoredChange> isWanted) {
+    return new FeedMerge(
+        changes.stream().filter(isWanted).toList(), positions, upTo, isExact, heldUpTo, reaches);
+  }
+
   /** The time of the last change; MIN if there is none. */
   HlcTimestamp lastChange() {
     return changes.isEmpty() ? HlcTimestamp.MIN : changes.get(changes.size() - 1).position().time();

@@ -352,6 +352,7 @@ public record Feeds(
       parts.add(answer.join().orThrow());
     }
     FeedOrder order = request.scope().order();
+    FeedPatches patches = rows.patches();
     var limit = new ChangeRun.Limit(request.changesMax(), PAGE_BYTES_MAX);
     FeedMerge merged =
         rows.isMultiMaster()
@@ -360,10 +361,12 @@ public record Feeds(
                 Objects.requireNonNull(token.positions().get(rows.origin())),
                 parts,
                 limit)
-            : FeedMerge.of(order, token.positions(), parts, limit);
+            : FeedMerge.of(order, token.positions(), parts, limit).only(patches.inPass(token));
     List<RowChange> changes = new ArrayList<>();
     for (StoredChange change : merged.changes()) {
-      open(change, rows).ifPresent(changes::add);
+      HlcTimestamp time =
+          rows.isMultiMaster() ? change.position().time() : patches.timeOf(token, change);
+      open(change, time, rows).ifPresent(changes::add);
     }
     boolean isResolved =
         order == FeedOrder.TRANSACTION
@@ -372,18 +375,18 @@ public record Feeds(
     FeedPage page =
         new FeedPage(
             changes,
-            rows.patches()
-                .hold(FeedTokens.advance(token, rows, merged))
+            patches
+                .advance(token, FeedTokens.advance(token, rows, merged), merged.upTo())
                 .after(rows.homeVersions().current(), merged.lastChange())
                 .encode(),
             merged.upTo().max(token.since()),
             isResolved,
             new AnswerHeader.Served(rows.region(), node.node()));
-    return new Round(rows.patches().date(page), merged.heldUpTo());
+    return new Round(patches.date(token, page), merged.heldUpTo());
   }
 
   /** Of an erased row, only a deletion shows. The key of an index entry has erased values. */
-  private Optional<RowChange> open(StoredChange change, FeedRows rows)
+  private Optional<RowChange> open(StoredChange change, HlcTimestamp time, FeedRows rows)
       throws FormatException, RefusedException {
     StoredKey key = change.key();
     var reader = new LocalRowReader(node.sealer());
@@ -403,9 +406,7 @@ public record Feeds(
             newestDocument(reader.decode(rows.table(), key, change.before())),
             newestDocument(after),
             change.after().version(),
-            rows.isMultiMaster()
-                ? change.position().time()
-                : rows.visibility().shownAt(change.after().time()),
+            time,
             rows.directory()
                 .regionName(change.origin())
                 .orElseThrow(ReplicaFeed.UNSETTLED::asException),

@@ -147,7 +147,9 @@ final class ReplicaFeed {
       }
     }
     FeedPosition end =
-        reaches.values().stream().map(Reach::bound).reduce(FeedPosition.END, FeedPosition::min);
+        reaches.values().stream()
+            .map(Reach::bound)
+            .reduce(rows.patches().endOfPass(query.token()), FeedPosition::min);
     for (RegionEntry region : rows.directory().regions().values()) {
       reaches.put(region.origin(), search(region));
     }
@@ -181,8 +183,8 @@ final class ReplicaFeed {
     FeedPosition after = known == null ? position(rows.region()) : known;
     // Relays bring versions of a lost region that are beyond its frontier.
     HlcTimestamp last =
-        rows.visibility()
-            .hiddenAfter()
+        rows.patches()
+            .lastShown()
             .min(removal.wasLost() ? HlcTimestamp.MAX : OriginFrontier.greatest(metadata, origin));
     HlcTimestamp now = metadata.time().closed();
     ChangeSearch.Found found = find(origin, after, last, now, /* needsHistory= */ true);
@@ -313,7 +315,7 @@ final class ReplicaFeed {
     } else {
       last = bound.min(OriginFrontier.greatest(metadata, entry.origin()));
     }
-    last = last.min(rows.visibility().hiddenAfter());
+    last = last.min(rows.patches().lastShown());
     FeedPosition after = position(region);
     if (!FeedPosition.endOf(last).isAfter(after)) {
       return new Reach(FeedPosition.endOf(bound), frontier, after);
@@ -346,7 +348,7 @@ final class ReplicaFeed {
             query.scope().order(),
             after,
             last,
-            query.token().since(),
+            rows.patches().since(query.token()),
             skipsUpTo,
             key -> own.contains(key) && rows.contains(key),
             query.limit());

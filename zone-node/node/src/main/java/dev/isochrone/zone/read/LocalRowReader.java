@@ -1,7 +1,6 @@
 package dev.isochrone.zone.read;
 
 import dev.isochrone.conflict.merge.Elements;
-import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Version;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
@@ -13,6 +12,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.ContextToken;
 import dev.isochrone.model.request.ReadAnswer;
+import dev.isochrone.model.request.ReadTime;
 import dev.isochrone.model.request.Sibling;
 import dev.isochrone.model.row.CausalContext;
 import dev.isochrone.model.row.RecordCodec;
@@ -64,7 +64,7 @@ public record LocalRowReader(RowSealer sealer) {
   }
 
   private Outcome<RowContent> read(
-      LocatedRow row, PartitionReplica replica, Optional<HlcTimestamp> at) {
+      LocatedRow row, PartitionReplica replica, Optional<ReadTime> at) {
     TableSpec table = row.table();
     StoredKey key = row.place().key();
     Optional<Refusal> refusal =
@@ -95,7 +95,7 @@ public record LocalRowReader(RowSealer sealer) {
    * @param hiddenAfter later versions belong to a patch that the reader must not see
    */
   Outcome<RowContent> readAtHome(
-      LocatedRow row, PartitionReplica leader, Optional<HlcTimestamp> hiddenAfter) {
+      LocatedRow row, PartitionReplica leader, Optional<ReadTime> hiddenAfter) {
     Outcome<RowContent> read = read(row, leader, hiddenAfter);
     if (hiddenAfter.isPresent() && read instanceof Outcome.Refused<RowContent> refused) {
       return Outcome.refused(
@@ -114,7 +114,7 @@ public record LocalRowReader(RowSealer sealer) {
   }
 
   private static Optional<RowVersion> version(
-      StoredKey key, PartitionReplica replica, Optional<HlcTimestamp> at)
+      StoredKey key, PartitionReplica replica, Optional<ReadTime> at)
       throws FormatException, RefusedException {
     if (at.isEmpty()) {
       return replica.records().row(key).orThrow();

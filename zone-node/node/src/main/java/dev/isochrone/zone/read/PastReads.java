@@ -11,6 +11,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.AnswerHeader;
 import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.ReadRequest;
+import dev.isochrone.model.request.ReadTime;
 import dev.isochrone.model.request.VersionPage;
 import dev.isochrone.model.request.VersionsRequest;
 import dev.isochrone.model.request.Visibility;
@@ -72,7 +73,7 @@ record PastReads(
     Checks.require(
         DroppedTable.check(replica.metadata(), row.table().id())
             .or(() -> OwnSlots.checkCopied(replica, key)));
-    HlcTimestamp at = new Visibility(row.table()).storedAt(moment);
+    ReadTime at = new Visibility(row.table()).storedAt(moment);
     Optional<StoredRow> then =
         replica.store().history().asOf(key, replica.store().newest(key), at).orThrow();
     Checks.require(OwnSlots.check(replica.metadata(), key));
@@ -120,12 +121,10 @@ record PastReads(
         return new VersionPage(header, entries, last, floor);
       }
       RowVersion version = RecordCodec.decode(key, stored.record());
-      if (!version.time().isAfter(visibility.hiddenAfter())) {
+      HlcTimestamp shownAt = visibility.shownAt(version.time(), stored.record());
+      if (!shownAt.equals(HlcTimestamp.MAX)) {
         entries.add(
-            new VersionPage.Entry(
-                version.version(),
-                visibility.shownAt(version.time()),
-                sealer.document(key, version)));
+            new VersionPage.Entry(version.version(), shownAt, sealer.document(key, version)));
       }
       last = Optional.of(version.version());
       replacedAt = version.time();

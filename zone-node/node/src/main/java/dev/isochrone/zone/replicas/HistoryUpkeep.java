@@ -138,7 +138,8 @@ public final class HistoryUpkeep implements NodeFeature {
   static HlcTimestamp withWholePatches(TableSpec table, HlcTimestamp end) {
     long windowMillis = table.attributes().history().toMillis();
     HlcTimestamp start = HlcTimestamp.of(Math.max(0, end.millis() - windowMillis), 0);
-    return HlcTimestamp.of(new Visibility(table).storedAt(start).millis() + windowMillis, 0);
+    return HlcTimestamp.of(
+        new Visibility(table).storedAt(start).earliest().millis() + windowMillis, 0);
   }
 
   /** A failover may come long after its region has stopped, and needs the history since then. */

@@ -209,7 +209,7 @@ public final class Moments {
         .store()
         .history()
         .floor(table.id())
-        .max(new Visibility(table).storedAt(windowStart(table)));
+        .max(new Visibility(table).storedAt(windowStart(table)).earliest());
   }
 
   private HlcTimestamp windowStart(TableSpec table) {

@@ -9,6 +9,7 @@ import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.ReadTime;
 import dev.isochrone.zone.store.history.RowHistory;
 import dev.isochrone.zone.store.memory.SkippingRows;
 import dev.isochrone.zone.store.memory.StoreSnapshot;
@@ -38,23 +39,27 @@ public final class RowCursor {
   /**
    * What cursors read, while the snapshot is open.
    *
-   * @param times by the id of a table. The snapshot must have all versions up to that time; MAX for
-   *     the newest versions
+   * @param times by the id of a table. The snapshot must have all versions up to that time
    * @param showsTombstones whether tombstones count as rows, as transactions of 0.3.0 expect
    */
   public record Source(
       StoreSnapshot snapshot,
       RowHistory history,
-      IntFunction<HlcTimestamp> times,
+      IntFunction<ReadTime> times,
       boolean showsTombstones) {
     public Source(StoreSnapshot snapshot, RowHistory history, HlcTimestamp at) {
-      this(snapshot, history, table -> at, /* showsTombstones= */ false);
+      this(snapshot, history, ReadTime.of(at));
+    }
+
+    public Source(StoreSnapshot snapshot, RowHistory history, ReadTime time) {
+      this(snapshot, history, table -> time, /* showsTombstones= */ false);
     }
   }
 
   private final Source source;
-  private final HlcTimestamp at;
+  private final ReadTime time;
   private final RowHistory.Reader history;
+  private final RowHistory.Reader beforePatch;
   private final Filter filter;
 
   /** The stamps of multi-master rows don't tell since when this region has them. */
@@ -71,12 +76,15 @@ public final class RowCursor {
 
   public RowCursor(Source source, StoredKeyRange range, ScanDirection direction, Filter filter) {
     this.source = source;
-    this.at = source.times().apply(range.tableId());
-    this.history = source.history().reader(at);
+    this.time = source.times().apply(range.tableId());
+    this.history = source.history().reader(time.at());
+    this.beforePatch = source.history().reader(time.patchesAt());
     this.filter = filter;
     ActiveRule rule = source.snapshot().metadata().parts().rules().get(range.tableId());
-    this.isPastOfCopy = !at.equals(HlcTimestamp.MAX) && rule != null && rule.policy().isPresent();
-    HlcTimestamp skippedUpTo = source.showsTombstones() || isPastOfCopy ? HlcTimestamp.MIN : at;
+    this.isPastOfCopy =
+        !time.at().equals(HlcTimestamp.MAX) && rule != null && rule.policy().isPresent();
+    HlcTimestamp skippedUpTo =
+        source.showsTombstones() || isPastOfCopy ? HlcTimestamp.MIN : time.earliest();
     SkippingRows rows = source.snapshot().skippingRows(range, direction, skippedUpTo);
     this.stored = rows;
     this.skipped = rows::skipped;
@@ -85,9 +93,10 @@ public final class RowCursor {
   /** Walks the newest versions of only these keys. */
   RowCursor(Source source, SortedSet<StoredKey> keys, Filter filter) {
     this.source = source;
-    this.at = HlcTimestamp.MAX;
+    this.time = ReadTime.NEWEST;
     this.isPastOfCopy = false;
-    this.history = source.history().reader(at);
+    this.history = source.history().reader(time.at());
+    this.beforePatch = history;
     this.filter = filter;
     this.stored =
         Iterators.peekingIterator(
@@ -129,13 +138,19 @@ public final class RowCursor {
 
     if (!filter.test(key)) {
       return null;
-    } else if (at.equals(HlcTimestamp.MAX) || (!isPastOfCopy && !newest.row().time().isAfter(at))) {
+    } else if (time.earliest().equals(HlcTimestamp.MAX)
+        || (!isPastOfCopy && !newest.row().time().isAfter(time.earliest()))) {
       return newest;
     }
-    Optional<StoredRow> old =
-        isPastOfCopy
-            ? source.history().asOf(key, Optional.of(newest.row()), at).orThrow()
-            : history.findOld(key, newest.row()).orThrow();
+    Optional<StoredRow> old = Optional.of(newest.row());
+    if (isPastOfCopy) {
+      old = source.history().asOf(key, old, time.at()).orThrow();
+    } else if (newest.row().time().isAfter(time.at())) {
+      old = history.findOld(key, newest.row()).orThrow();
+    }
+    if (old.filter(row -> time.hidesPatch(row.time(), row.record())).isPresent()) {
+      old = beforePatch.findOld(key, newest.row()).orThrow();
+    }
     return old.map(row -> new KeyedRow(key, row)).orElse(null);
   }
 

@@ -16,6 +16,7 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.ContextToken;
+import dev.isochrone.model.request.ReadTime;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.row.RowVersion;
 import dev.isochrone.model.row.SiblingCodec;
@@ -66,7 +67,7 @@ public final class Scan implements AutoCloseable {
    * A segment that is being read.
    *
    * @param selection its snapshot must be closed by the owner of this segment
-   * @param storedAt the time as of which to read the snapshot; MAX for the newest versions
+   * @param storedAt the versions to read in the snapshot
    * @param freshUntil expires when the rows become staler than requested; empty if the request does
    *     not limit their staleness
    */
@@ -75,7 +76,7 @@ public final class Scan implements AutoCloseable {
       ScanHeader header,
       ScanFilters.Selection selection,
       RowHistory history,
-      HlcTimestamp storedAt,
+      ReadTime storedAt,
       Optional<TimeLimit> freshUntil) {
     StoreSnapshot snapshot() {
       return selection.snapshot();

@@ -4,6 +4,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.request.ReadTime;
 import dev.isochrone.model.request.Visibility;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -78,11 +79,11 @@ record ScanMoments(ScanManager.Context context, ScanStaleness staleness) {
   }
 
   /** The time as of which a scan reads the store. Call it after {@link #check}. */
-  HlcTimestamp storedAt(LocatedScan scan) {
+  ReadTime storedAt(LocatedScan scan) {
     return scan.moment()
         .map(moment -> new Visibility(staleness.rows(scan).table()).storedAt(moment))
         .or(() -> new Visibility(scan.table()).hiddenFrom(scan.level()))
-        .orElse(HlcTimestamp.MAX);
+        .orElse(ReadTime.NEWEST);
   }
 
   private Optional<Refusal> toLeader(LocatedScan scan, PartitionReplica replica) {

@@ -234,7 +234,8 @@ class BulkWriterTest extends BankFixture {
             /* isPrepared= */ false,
             role,
             decided,
-            Optional.empty());
+            Optional.empty(),
+            Bytes.EMPTY);
     banks.change(table.with(LoadState.NONE.with(Optional.of(open))));
   }
 

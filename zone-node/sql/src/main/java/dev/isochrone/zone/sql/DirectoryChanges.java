@@ -18,8 +18,13 @@ public interface DirectoryChanges {
    *
    * @param table has the id of the table that it replaces or patches. A new one has a reserved
    *     first id. A patch gets the key and the placement of its table
+   * @param lockHolder as in {@link LoadState.Open}
    */
-  record Hidden(TableSpec table, LoadState.Role role) {}
+  record Hidden(TableSpec table, LoadState.Role role, Bytes lockHolder) {
+    public Hidden(TableSpec table, LoadState.Role role) {
+      this(table, role, Bytes.EMPTY);
+    }
+  }
 
   /**
    * The directory's side of a staged commit (docs/adr/0142). It is renewed until it ends, or until

@@ -49,7 +49,7 @@ final class MovedKeys {
     return !lacksMoves();
   }
 
-  private boolean lacksMoves() {
+  boolean lacksMoves() {
     return movesOf(hidden).size() + tokens.size() < movesOf(old).size();
   }
 

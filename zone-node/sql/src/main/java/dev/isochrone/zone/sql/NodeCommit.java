@@ -3,8 +3,11 @@ package dev.isochrone.zone.sql;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -36,6 +39,7 @@ import dev.isochrone.zone.sql.SchemaGrants.Need;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +78,17 @@ final class NodeCommit implements StagedCommit {
   private final AtomicReference<SessionToken> seen;
   private final List<Need> replacements = new ArrayList<>();
   private final Map<PatchTable, Iterable<EncodedWrite>> patches = new LinkedHashMap<>();
+
+  /** The patches that store row locks, by the ids of their tables. */
+  private final Map<Integer, PatchTable> locking = new HashMap<>();
+
+  private final Set<Integer> closedIds = new HashSet<>();
+
+  /** See {@link #closeWith}. */
+  private final SetMultimap<Integer, Integer> childrenOf = LinkedHashMultimap.create();
+
+  /** Empty until it stores locks. */
+  private Bytes lockHolder = Bytes.EMPTY;
 
   /** The hidden tables that get all rows of a table, by the ids that the transaction uses. */
   private final Map<Integer, TableSpec> filled = new HashMap<>();
@@ -122,13 +138,96 @@ final class NodeCommit implements StagedCommit {
   }
 
   @Override
-  public void close(List<TableSpec> tables) {
+  public void close(List<TableSpec> wanted) {
+    Set<Integer> ids = Sets.newHashSet(Lists.transform(wanted, TableSpec::id));
+    List<TableSpec> tables = new ArrayList<>(wanted);
+    for (int i = 0; i < tables.size(); i++) {
+      childrenOf.get(tables.get(i).id()).stream()
+          .filter(child -> !closedIds.contains(child) && ids.add(child))
+          .forEach(child -> context.directory().table(child).ifPresent(tables::add));
+    }
     tables.forEach(table -> grants.close(stored(table)));
     tables.forEach(this::requireHomesPresent);
     closed.forgetFence();
     HlcTimestamp fencedAt =
         closed.repeat(() -> obstaclesAmong(tables), waiter, () -> steps().close(tables));
     closed.onFenced(steps().id(), fencedAt);
+    tables.forEach(table -> closedIds.add(table.id()));
+    locking.keySet().removeAll(closedIds); // Closing a table drops its stored locks.
+  }
+
+  @Override
+  public void closeWith(TableSpec parents, TableSpec children) {
+    childrenOf.put(parents.id(), children.id());
+    if (closedIds.contains(parents.id()) && !closedIds.contains(children.id())) {
+      close(List.of(children));
+    }
+  }
+
+  @Override
+  public void storeLocks(Bytes holder, Map<TableSpec, List<Optional<Key>>> locks) {
+    lockHolder = holder;
+    addLocking(List.copyOf(locks.keySet()));
+    List<TableSpec> unfit =
+        locks.keySet().stream()
+            .filter(
+                table ->
+                    locking.containsKey(table.id()) && locks.get(table).contains(Optional.empty()))
+            .toList();
+    if (!unfit.isEmpty()) {
+      close(unfit);
+    }
+    if (locks.isEmpty()) {
+      return;
+    }
+    try (CommitWriter writer = new CommitWriter(context, steps().id(), waiter)) {
+      locks.forEach(
+          (table, keys) -> {
+            PatchTable patch = locking.get(table.id());
+            if (patch != null) {
+              writer.write(
+                  patch.hidden(),
+                  Iterators.transform(
+                      keys.iterator(), key -> PatchTable.lockAt(key.orElseThrow())));
+            }
+          });
+      writer.finish();
+    }
+  }
+
+  /**
+   * Gives the open ones of these tables a patch for their locks, and returns when all writers know
+   * it. A table with single moved keys is closed instead, because their locks would not move.
+   */
+  private void addLocking(List<TableSpec> tables) {
+    List<TableSpec> added =
+        tables.stream()
+            .filter(table -> !closedIds.contains(table.id()) && !locking.containsKey(table.id()))
+            .map(this::stored)
+            .toList();
+    if (added.isEmpty()) {
+      return;
+    }
+    added.forEach(this::requireHomesPresent);
+    List<DirectoryChanges.Hidden> wanted =
+        Lists.transform(
+            added, table -> new DirectoryChanges.Hidden(table, LoadState.Role.PATCH, lockHolder));
+    List<PatchTable> created =
+        Streams.zip(
+                closed
+                    .repeat(() -> obstaclesAmong(added), waiter, () -> steps().create(wanted))
+                    .stream(),
+                added.stream(),
+                PatchTable::new)
+            .toList();
+    created.forEach(patch -> locking.put(patch.target().id(), patch));
+    close(
+        created.stream()
+            .filter(
+                patch ->
+                    new MovedKeys(context, waiter, patch.target(), patch.hidden()).lacksMoves())
+            .map(PatchTable::target)
+            .toList());
   }
 
   @Override
@@ -195,23 +294,24 @@ final class NodeCommit implements StagedCommit {
   @Override
   public void reopen(List<TableSpec> tables) {
     steps().reopen(tables);
+    tables.forEach(table -> closedIds.remove(table.id()));
   }
 
   @Override
   public List<TableSpec> upload(List<Upload> uploads) {
-    List<DirectoryChanges.Hidden> wanted = uploads.stream().map(this::admit).toList();
-    uploads.forEach(upload -> requireHomesPresent(upload.table()));
-    PatchRecovery.checkPossible(
-        context,
+    List<TableSpec> patched =
         uploads.stream()
             .filter(upload -> upload.role() == Role.PATCH)
             .map(upload -> stored(upload.table()))
+            .toList();
+    PatchRecovery.checkPossible(
+        context,
+        Stream.concat(patched.stream(), locking.values().stream().map(PatchTable::target))
             .toList());
-    List<TableSpec> hidden =
-        closed.repeat(
-            () -> obstaclesAmong(Lists.transform(uploads, Upload::table)),
-            waiter,
-            () -> steps().create(wanted));
+    if (!lockHolder.isEmpty()) {
+      addLocking(patched);
+    }
+    List<TableSpec> hidden = hide(uploads);
     List<TableSpec> unmoved = carryMoves(uploads, hidden);
     Map<TableSpec, Long> patchBytes = new HashMap<>();
     try (CommitWriter writer = new CommitWriter(context, steps().id(), waiter)) {
@@ -233,6 +333,25 @@ final class NodeCommit implements StagedCommit {
     }
     requireRoom(patchBytes);
     return unmoved;
+  }
+
+  /** Returns the hidden table of each upload, and creates those that are missing. */
+  private List<TableSpec> hide(List<Upload> uploads) {
+    List<Upload> missing =
+        uploads.stream().filter(upload -> !locking.containsKey(upload.table().id())).toList();
+    List<DirectoryChanges.Hidden> wanted = missing.stream().map(this::admit).toList();
+    uploads.forEach(upload -> requireHomesPresent(upload.table()));
+    Iterator<TableSpec> created =
+        closed
+            .repeat(
+                () -> obstaclesAmong(Lists.transform(missing, Upload::table)),
+                waiter,
+                () -> steps().create(wanted))
+            .iterator();
+    return uploads.stream()
+        .map(upload -> Optional.ofNullable(locking.get(upload.table().id())))
+        .map(patch -> patch.map(PatchTable::hidden).orElseGet(created::next))
+        .toList();
   }
 
   private void writePatch(CommitWriter writer, TableSpec hidden, Iterator<EncodedWrite> writes) {

@@ -3,6 +3,7 @@ package dev.isochrone.zone.sql;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeLocks {
   private static final int REPAIRS_MAX = 20;
+
   private static final Duration MEMORY_PAUSE = Duration.ofMillis(250);
 
   /** Waiting for the writers of a parent can deadlock, so only later repairs do it. */
@@ -63,6 +65,9 @@ final class NodeLocks {
   private @Nullable StatementUndo undo;
 
   private int searchesBeforeAttempt;
+
+  /** Null while all locks are in memory. */
+  private @Nullable LockStorage storage;
 
   NodeLocks(
       Transaction transaction,
@@ -104,12 +109,49 @@ final class NodeLocks {
     }
   }
 
+  /** A large transaction stores its locks when it has so many in memory. */
+  private static int unstoredMax() {
+    return TransactionLimits.ROWS_BEFORE_CLOSING_MAX / 4;
+  }
+
+  /** See {@link StoreTransaction#storeLocksIn}. */
+  void storeIn(LockStorage target) {
+    storage = target;
+    store(target);
+    searches.forEach(search -> target.protect(search.parents(), search.children()));
+  }
+
+  /**
+   * A lock in memory may have been lost, and its row changed. So the rows are validated once more,
+   * when no other commit can pass their stored locks.
+   */
+  private void store(LockStorage target) {
+    target.storeAll();
+    Step.Ok unused = SqlErrors.valueOf(endAfterConflict(validateRows()));
+    unused = SqlErrors.valueOf(waiter.uncancellable().await(locking.forgetStored()));
+    if (undo != null) {
+      undo.onStored();
+    }
+  }
+
+  /** No further attempt of the statement would make an earlier read valid again. */
+  private <T> Outcome<T> endAfterConflict(Outcome<T> outcome) {
+    if (outcome instanceof Outcome.Refused<?> refused
+        && refused.refusal().kind() == RefusalKind.READ_AGAIN) {
+      transaction.rollBack();
+    }
+    return outcome;
+  }
+
   /** Locks any number of rows, in parts that fit into an answer. */
   List<LockedRows> lockParts(List<PlacedKey> keys, RowLockMode mode, LockWait onLocked) {
     LockRequest request = new LockRequest(mode, onLocked, timeout.get(), waiter::deadline);
     return inParts(
         keys,
         some -> {
+          if (storage != null && locking.count() >= unstoredMax()) {
+            store(storage);
+          }
           Outcome<LockedRows> locked = run(any -> locking.lock(some, request));
           if (undo != null) {
             undo.onLocked(some, locked);
@@ -150,8 +192,26 @@ final class NodeLocks {
             parents.stream().filter(key -> locking.modeOf(key) != RowLockMode.KEY_WRITE).toList(),
             RowLockMode.KEY_WRITE,
             LockWait.WAIT);
+    if (storage != null) {
+      store(storage);
+      storage.protect(parents, table);
+      return searchOnce(parents, table);
+    }
     searches.add(new Search(parents, table, hasOrphans));
     return locking.searchChildren(parents, table);
+  }
+
+  /**
+   * No child can pass the stored locks of these parents, so the commit need not search again.
+   * Locking them once more waits for the commits that have checked them before.
+   */
+  private Transaction.View searchOnce(List<PlacedKey> parents, TableSpec table) {
+    int mark = locking.mark();
+    var unused = lockParts(parents, RowLockMode.KEY_WRITE, LockWait.WAIT);
+    Transaction.View view = locking.searchChildren(parents, table);
+    locking.forgetSearches();
+    Step.Ok unusedOk = SqlErrors.valueOf(await(locking.unlockSince(mark)));
+    return view;
   }
 
   /** A rollback tells the listener the mark after which it frees the locks. */
@@ -246,11 +306,14 @@ final class NodeLocks {
 
   /** Checks the conditions of a commit without committing. */
   Outcome<Step.Ok> validate() {
-    Outcome<Step.Ok> outcome =
-        await(transaction.staging().validate(waiter.deadline(transaction.rowCount())));
+    Outcome<Step.Ok> outcome = validateRows();
     return outcome instanceof Outcome.Done && findsOrphans()
         ? Outcome.refused(Refusals.CHECKED)
         : outcome;
+  }
+
+  private Outcome<Step.Ok> validateRows() {
+    return await(transaction.staging().validate(waiter.deadline(transaction.rowCount())));
   }
 
   private static boolean needsRepair(Refusal refusal) {

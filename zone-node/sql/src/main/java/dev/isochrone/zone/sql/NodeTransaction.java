@@ -17,6 +17,7 @@ import dev.isochrone.sql.activity.Notification;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.MultiMasterStore;
+import dev.isochrone.sql.store.StagedCommit;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.Traffic;
 import dev.isochrone.zone.transaction.coordinator.Locking;
@@ -243,7 +244,7 @@ final class NodeTransaction implements StoreTransaction {
   }
 
   private boolean canLockAhead(TableSpec table) {
-    return table(table).canUnlock() && closed.closedAmong(List.of(table)).isEmpty();
+    return table(table).canUnlock() && closed.isOpen(table);
   }
 
   /** Leaves out the keys in other regions, and those that the caller may not read. */
@@ -292,6 +293,12 @@ final class NodeTransaction implements StoreTransaction {
   public Savepoint savepoint() {
     var unused = held();
     return begun().locks().savepoint(lockMark -> statement.onUnlockedSince(lockMark));
+  }
+
+  @Override
+  public void storeLocksIn(StagedCommit commit) {
+    var unused = held();
+    begun().locks().storeIn(new LockStorage(context, commit, begun().transaction()));
   }
 
   /** The engine asks often while it writes private rows, which shows that it is not idle. */

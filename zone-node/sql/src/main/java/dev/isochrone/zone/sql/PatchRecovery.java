@@ -124,7 +124,7 @@ public final class PatchRecovery implements AutoCloseable {
         .orElseGet(
             () ->
                 patch.target().placement().isResidentByHome()
-                    ? patch.read(context, waiter).hasNext()
+                    ? context.scanClosed(patch.hidden(), waiter).hasNext()
                     : directory.mayHold(patch.target(), here));
   }
 

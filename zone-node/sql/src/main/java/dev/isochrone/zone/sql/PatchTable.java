@@ -10,6 +10,7 @@ import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.Value;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
@@ -27,18 +28,20 @@ import java.util.function.Function;
 
 /**
  * The hidden table with the changes that a staged commit makes to another table. Its rows have one
- * of three forms. The last two have a single field, whose name no column can have.
+ * of four forms. The last three have a single field, whose name no column can have.
  *
  * <pre>
  *   a put        is stored as it is
  *   a deletion   has null in that field
  *   a pack       has writes of one home there, each as "bytes tuple, bytes document". Its key is
  *                that of the first write
+ *   a lock       has true there, and changes nothing: see {@code StoredLocks}
  * </pre>
  */
 record PatchTable(TableSpec hidden, TableSpec target) {
   private static final String FIELD = "\0";
   private static final Bytes DELETION = documentOf(Value.Null.NULL);
+  private static final Bytes LOCK = documentOf(new Value.Bool(true));
   private static final int PACK_BYTES = 16 << 10;
 
   /** Empty unless a patch is being applied to the table. */
@@ -77,6 +80,10 @@ record PatchTable(TableSpec hidden, TableSpec target) {
     return rows.iterator();
   }
 
+  static EncodedWrite lockAt(Key key) {
+    return new EncodedWrite(KeyTuple.encode(key), LOCK);
+  }
+
   private static EncodedWrite nextPack(Iterator<EncodedWrite> writes) {
     EncodedWrite first = writes.next();
     ByteWriter out = new ByteWriter().bytes(first.tuple()).bytes(first.document());
@@ -100,6 +107,9 @@ record PatchTable(TableSpec hidden, TableSpec target) {
 
   static List<EncodedWrite> decode(Row row) {
     Value marked = row.document().fields().get(FIELD);
+    if (marked instanceof Value.Bool) {
+      return List.of();
+    }
     if (!(marked instanceof Value.Binary pack)) {
       return List.of(EncodedWrite.of(marked == null ? Write.put(row) : Write.delete(row.key())));
     }

@@ -60,6 +60,12 @@ final class StatementUndo {
     }
   }
 
+  /** Stored locks are never given back. */
+  void onStored() {
+    locked.clear();
+    kept.clear();
+  }
+
   /** Returns false if the transaction can't commit any more. */
   boolean undo() {
     if (hasLostLock || transaction.rollBackTo(SAVEPOINT).isPresent()) {

@@ -72,7 +72,7 @@ final class TableWaits {
         context
             .directory()
             .table(table.id())
-            .filter(now -> now.load().open().isPresent())
+            .filter(now -> now.load().open().isPresent() && !now.hasStoredLocks())
             .filter(now -> ownerOf(now).isPresent()) // A load does not learn the time of its fence.
             .flatMap(now -> now.load().open())
             .map(LoadState.Open::id);
@@ -98,12 +98,17 @@ final class TableWaits {
         .toList();
   }
 
+  /** Whether this connection can lock and write rows of a table without waiting for a commit. */
+  boolean isOpen(TableSpec table) {
+    return !is(table, TableSpec::isClosedToTransactions) || closedAmong(List.of(table)).isEmpty();
+  }
+
   /**
    * Waits before a lock or write, while the statement can still run again with a new definition.
    */
   void awaitOpen(TableSpec table, Waiter waiter) {
-    if (is(table, TableSpec::isClosed)) {
-      await(() -> closedAmong(List.of(table)), limited(waiter));
+    if (!isOpen(table)) {
+      await(() -> isOpen(table) ? List.of() : closedAmong(List.of(table)), limited(waiter));
       context.requireDefinition(table);
     }
   }

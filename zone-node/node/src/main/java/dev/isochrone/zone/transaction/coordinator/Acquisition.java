@@ -8,17 +8,20 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.row.TransactionId;
+import dev.isochrone.placement.Directory;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
+import dev.isochrone.zone.transaction.protocol.StoredLocks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Takes the locks of one request, in the order that all transactions use. If it fails in time, it
@@ -157,6 +160,25 @@ final class Acquisition {
       String by = holders.isEmpty() ? "" : " by transaction " + holders.get(0);
       return Step.refused(Refusal.of(RefusalCode.LOCKED, "the row is locked" + by));
     }
-    return waits.await(holders, deadline).then(any -> next(PATIENCE));
+    return leaveStored(holders)
+        .then(any -> waits.await(holders, deadline))
+        .then(any -> next(PATIENCE));
+  }
+
+  /**
+   * A large transaction frees a row in memory when it has stored its lock. The queue then grants
+   * that row to this request, which must not keep it.
+   */
+  private Step<Step.Ok> leaveStored(List<TransactionId> holders) {
+    List<StoredKey> asked = batches.get(replies.size()).keys();
+    Directory directory = statements.calls().routes().directory();
+    return asked.stream()
+            .anyMatch(
+                key ->
+                    StoredLocks.holder(directory, key.tableId())
+                        .filter(holders::contains)
+                        .isPresent())
+        ? locks.weaken(new TreeSet<>(asked))
+        : Step.OK;
   }
 }

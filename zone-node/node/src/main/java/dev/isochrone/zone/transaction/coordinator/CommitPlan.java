@@ -10,6 +10,8 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.SessionSequence;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.model.row.TransactionId;
@@ -25,6 +27,7 @@ import dev.isochrone.zone.partition.transaction.TransactionCommand;
 import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Routes;
+import dev.isochrone.zone.transaction.protocol.StoredLocks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -154,6 +157,9 @@ record CommitPlan(
               : Mutation.Effect.PRESENCE_CHECK;
       shares.values().forEach(share -> share.checkOnlyPresence(rows, check));
     }
+    for (Mutation check : checksOfStoredLocks(routes, reads, shares.values())) {
+      shareOf.apply(routes.partition(routes.locate(check.key()))).mutations().add(check);
+    }
     return new CommitPlan(
         shares,
         new Deciders(
@@ -164,6 +170,45 @@ record CommitPlan(
         deputy.isPresent() ? standbys(routes, shares) : Collections.emptySortedMap(),
         reads.parents().searchedAt(),
         Survival.isRequired(routes, shares.values()));
+  }
+
+  /**
+   * Row locks make a commit wait for a large transaction. These checks hold if it has lost them.
+   */
+  private static List<Mutation> checksOfStoredLocks(
+      Routes routes, Reads reads, Collection<Share> shares) throws RefusedException {
+    List<Mutation> checks = new ArrayList<>();
+    for (Share share :
+        routes.directory().sqlTables().inLoads().isEmpty() ? List.<Share>of() : shares) {
+      for (Mutation row : share.mutations()) {
+        RowLockMode mode = modeOf(row, routes.table(row.key().tableId()), reads);
+        for (LocatedRow lock :
+            mode == RowLockMode.NONE
+                ? List.<LocatedRow>of()
+                : StoredLocks.excluding(routes, row.key(), mode)) {
+          checks.add(
+              Mutation.check(lock.place().key(), Condition.Absent.ABSENT, Routes.routedBy(lock)));
+        }
+      }
+    }
+    return checks;
+  }
+
+  /**
+   * A read comes before a patch that is undecided. Later, some of its rows may be written already.
+   */
+  private static RowLockMode modeOf(Mutation row, TableSpec table, Reads reads) {
+    if (!row.isCheck()) {
+      return row.removesKey() ? RowLockMode.KEY_WRITE : RowLockMode.WRITE;
+    } else if (reads.needed().containsKey(row.key())) {
+      return toStore(table, RowLockMode.KEY_SHARE);
+    }
+    return table.patchedSince().isPresent() ? RowLockMode.SHARE : RowLockMode.NONE;
+  }
+
+  /** The stored lock that protects what a commit would check for a lock in memory. */
+  static RowLockMode toStore(TableSpec table, RowLockMode held) {
+    return isIndex(table) && held == RowLockMode.KEY_SHARE ? RowLockMode.SHARE : held;
   }
 
   /** An entry must keep its version, because the next one may name another row. */

@@ -31,6 +31,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,9 +63,15 @@ final class HeldLocks {
   private final NewLeaders leaders;
   private final NavigableSet<OriginPartition> asked = new ConcurrentSkipListSet<>();
 
-  @GuardedBy("this") private final NavigableMap<StoredKey, Held> held = new TreeMap<>();
+  @GuardedBy("this")
+  private final NavigableMap<StoredKey, Held> held = new TreeMap<>();
 
-  @GuardedBy("this") private final List<StoredKey> grants = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<StoredKey> grants = new ArrayList<>();
+
+  /** The number of grants before those in {@link #grants}, which were stored. */
+  @GuardedBy("this")
+  private int storedGrants;
 
   private volatile boolean isReleased;
   private volatile Optional<Supplier<Optional<Refusal>>> lease = Optional.empty();
@@ -183,7 +190,7 @@ final class HeldLocks {
       return false;
     }
     Set<StoredKey> skipped = new HashSet<>(reply.skipped());
-    Held shared = new Held(mode, batch.partition().origin(), grants.size(), null);
+    Held shared = new Held(mode, batch.partition().origin(), mark(), null);
     for (StoredKey key : batch.keys()) {
       Held before = held.get(key);
       if (!(before == null ? RowLockMode.NONE : before.mode()).covers(mode)
@@ -201,24 +208,42 @@ final class HeldLocks {
 
   /** Names the present moment for {@link #dropSince}. */
   synchronized int mark() {
-    return grants.size();
+    return storedGrants + grants.size();
+  }
+
+  @GuardedBy("this")
+  private List<StoredKey> grantsSince(int mark) {
+    return grants.subList(Math.max(0, mark - storedGrants), grants.size());
+  }
+
+  synchronized SortedMap<StoredKey, RowLockMode> modes() {
+    return new TreeMap<>(Maps.transformValues(held, Held::mode));
+  }
+
+  /** Forgets all locks, because they are stored, and returns their rows. Marks stay valid. */
+  synchronized SortedSet<StoredKey> dropStored() {
+    SortedSet<StoredKey> dropped = new TreeSet<>(held.navigableKeySet());
+    storedGrants = mark();
+    grants.clear();
+    held.clear();
+    return dropped;
   }
 
   synchronized Set<StoredKey> grantedSince(int mark) {
-    return new HashSet<>(grants.subList(mark, grants.size()));
+    return new HashSet<>(grantsSince(mark));
   }
 
   /** Forgets the grants after a mark, and returns their rows. Leaders need a {@link #weaken}. */
   synchronized SortedSet<StoredKey> dropSince(int mark) {
     SortedSet<StoredKey> dropped = dropSince(mark, any -> true);
-    grants.subList(mark, grants.size()).clear();
+    grantsSince(mark).clear();
     return dropped;
   }
 
   /** The same for some rows only. */
   synchronized SortedSet<StoredKey> dropSince(int mark, Predicate<StoredKey> isUnwanted) {
     SortedSet<StoredKey> dropped = new TreeSet<>();
-    for (StoredKey key : grants.subList(mark, grants.size())) {
+    for (StoredKey key : grantsSince(mark)) {
       if (isUnwanted.test(key) && dropLast(key, mark)) {
         dropped.add(key);
       }

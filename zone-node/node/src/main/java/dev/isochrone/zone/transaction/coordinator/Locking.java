@@ -21,6 +21,7 @@ import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -312,6 +313,26 @@ public final class Locking {
     Transaction.View view = transaction.newView();
     view.statements.reads().notBefore(lockedAt);
     return view;
+  }
+
+  /** The number of its locks in memory. */
+  public long count() {
+    return locks.count();
+  }
+
+  /** Its locks in memory, with the modes in which they must be stored. */
+  public SortedMap<StoredKey, RowLockMode> toStore() throws RefusedException {
+    Routes routes = node.calls().routes();
+    SortedMap<StoredKey, RowLockMode> modes = locks.modes();
+    for (Map.Entry<StoredKey, RowLockMode> lock : modes.entrySet()) {
+      lock.setValue(CommitPlan.toStore(routes.table(lock.getKey().tableId()), lock.getValue()));
+    }
+    return modes;
+  }
+
+  /** Frees the memory of its locks and their conditions, once they are stored and validated. */
+  public CompletableFuture<Outcome<Step.Ok>> forgetStored() {
+    return transaction.statement(() -> giveBack(locks.dropStored()));
   }
 
   /** Call it before locking all parents and searching their children again. */

@@ -209,7 +209,8 @@ final class WriteBuffer {
   List<TableSpec> closedTables(Directory directory) {
     return schemas.tableIds().stream()
         .flatMap(id -> directory.table(id).stream())
-        .filter(table -> table.isClosed() && (table.isSealed() || hasWrites(table.id())))
+        .filter(
+            table -> table.isClosedToTransactions() && (table.isSealed() || hasWrites(table.id())))
         .toList();
   }
 

@@ -135,7 +135,9 @@ public final class FormerVersions {
   /** No reader sees a change that a table has stored before this time. */
   public static HlcTimestamp windowStart(TableSpec table, HlcTimestamp now) {
     long millis = Math.max(0, now.millis() - table.attributes().history().toMillis());
-    return new Visibility(table).storedAt(HlcTimestamp.of(millis, 0).max(table.load().loadedAt()));
+    return new Visibility(table)
+        .storedAt(HlcTimestamp.of(millis, 0).max(table.load().loadedAt()))
+        .earliest();
   }
 
   private void add(StoredKey key, Bytes record, OfRow row) {

@@ -52,13 +52,18 @@ public record Homes(LocalNode self, Gateway gateway) {
   /** The same for the rows of a command, which must have been routed to this very home. */
   public void admit(List<Mutation> mutations, PartitionReplica leader) throws RefusedException {
     for (Mutation mutation : mutations) {
+      if (mutation.isCheck()
+          && mutation.key().isChunk()
+          && gateway.directory().table(mutation.key().tableId()).isEmpty()) {
+        throw Refusals.OTHER_DIRECTORY.asException(); // Stored locks have ended with their table.
+      }
       LocatedRow row = admit(mutation.key(), leader);
       // With a newer version, the mutation would pass the freeze of a load that is unknown here.
       if (row.home().epoch() != mutation.routedBy().homeEpoch()
           || row.homeVersion() < mutation.routedBy().homeVersion()) {
         throw Refusals.OTHER_DIRECTORY.asException();
       } else if (!mutation.isCheck()) {
-        Checks.require(row.table().checkWritable());
+        Checks.require(row.table().checkWritableByTransaction());
       }
     }
   }

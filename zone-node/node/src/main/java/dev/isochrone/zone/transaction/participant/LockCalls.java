@@ -47,7 +47,7 @@ record LockCalls(
     SnapshotReads reads,
     TransactionEnvironment environment) {
   private static final Duration PATIENCE_WITHOUT_MODES = Duration.ofMillis(250);
-  private static final Duration MEMORY_PAUSE = Duration.ofMillis(50);
+  private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Refusal HELD =
       Refusals.conflict("another transaction has locked a row that this one writes");
 
@@ -71,19 +71,43 @@ record LockCalls(
       TableSpec table = homes.admit(key, leader).table();
       // A patch may change the row, and its gateway may have lost its locks.
       if (call.mode() != RowLockMode.KEY_SHARE && table.patchedSince().isPresent()) {
-        Checks.require(table.checkWritable());
+        Checks.require(table.checkWritableByTransaction());
       }
     }
+    StoredLockSearch search = new StoredLockSearch(homes.routes(), call);
+    if (search.isEmpty()) {
+      return acquire(leader, call, List.of(), deadline);
+    }
+    return Step.on(environment.disk(), () -> Step.done(search.findHeld(leader)))
+        .then(
+            held ->
+                held.isEmpty() || call.patience().isZero()
+                    ? acquire(leader, call, held, deadline)
+                    : waitingFor(search.holderOf(held.get(0))));
+  }
+
+  /** The caller asks again after this pause, since no queue tells when its obstacle has gone. */
+  private Step<Reply> waitingFor(TransactionId holder) {
+    Reply waiting = new Reply.Waiting(List.of(holder));
+    return new Step<>(environment.after(PAUSE).thenApply(any -> Outcome.done(waiting)));
+  }
+
+  /** Takes the locks in memory, except those of the rows that a large transaction holds. */
+  private Step<Reply> acquire(
+      PartitionReplica leader, Call.Acquire call, List<StoredKey> stored, TimeLimit deadline) {
     Optional<TransactionId> largest = locks.reserve(call.id(), call.keys());
     if (largest.isPresent()) {
-      Reply waiting = new Reply.Waiting(List.of(largest.get()));
-      return new Step<>(environment.after(MEMORY_PAUSE).thenApply(any -> Outcome.done(waiting)));
+      return waitingFor(largest.get());
     }
     Step<Step.Ok> recovered = recovery.await(leader);
     if (!recovered.future().isDone()) {
       return recovered.then(any -> acquire(leader, call, deadline));
     } else if (call.patience().isZero()) {
-      return read(leader, call, locks.acquireFree(call.id(), call.keys(), call.mode()));
+      List<StoredKey> rest = new ArrayList<>(call.keys());
+      rest.removeAll(Set.copyOf(stored));
+      List<StoredKey> skipped = new ArrayList<>(stored);
+      skipped.addAll(locks.acquireFree(call.id(), rest, call.mode()));
+      return read(leader, call, skipped);
     }
     Optional<LockQueue.Turn> turn = locks.acquire(call.id(), call.keys(), call.mode());
     if (turn.isPresent() && call.skipsAbsent() && !isKnownPresent(leader, turn.get().key())) {

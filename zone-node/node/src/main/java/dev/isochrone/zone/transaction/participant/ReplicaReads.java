@@ -5,6 +5,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.ReadTime;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.zone.partition.DroppedTable;
 import dev.isochrone.zone.partition.OwnSlots;
@@ -42,8 +43,8 @@ public record ReplicaReads(SnapshotReads reads, PartitionReplica replica, Call.C
     try (StoreSnapshot snapshot = replica.store().snapshot()) {
       check(routes, homes, snapshot.metadata());
       HlcTimestamp at = call.moment().at();
-      IntFunction<HlcTimestamp> times =
-          at.equals(HlcTimestamp.MAX) ? any -> at : reads.storedAt(at);
+      IntFunction<ReadTime> times =
+          at.equals(HlcTimestamp.MAX) ? any -> ReadTime.NEWEST : reads.storedAt(at);
       return reader.read(
           new RowCursor.Source(
               snapshot, replica.store().history(), times, /* showsTombstones= */ false),

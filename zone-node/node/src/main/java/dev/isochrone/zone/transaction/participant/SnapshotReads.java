@@ -10,6 +10,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Condition;
+import dev.isochrone.model.request.ReadTime;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.request.Visibility;
 import dev.isochrone.model.row.RecordCodec;
@@ -294,14 +295,14 @@ public record SnapshotReads(
   }
 
   /** By the id of a table, the time as of which the store has its rows of a moment. */
-  IntFunction<HlcTimestamp> storedAt(HlcTimestamp moment) {
+  IntFunction<ReadTime> storedAt(HlcTimestamp moment) {
     return id ->
         homes
             .gateway()
             .directory()
             .table(id)
             .map(table -> new Visibility(table).storedAt(moment))
-            .orElse(moment);
+            .orElse(ReadTime.of(moment));
   }
 
   /**
@@ -347,20 +348,20 @@ public record SnapshotReads(
    */
   private Step<Reply> get(PartitionReplica leader, List<StoredKey> keys, View view)
       throws RefusedException {
-    IntFunction<HlcTimestamp> times = storedAt(view.at());
+    IntFunction<ReadTime> times = storedAt(view.at());
     if (keys.size() <= KEYS_AT_ONCE_MAX
         && (WaitingThread.admitRead() || keys.stream().noneMatch(leader.store()::needsDisk))) {
-      List<KeyedRow> newest = rows(leader, keys, table -> HlcTimestamp.MAX);
+      List<KeyedRow> newest = rows(leader, keys, table -> ReadTime.NEWEST);
       if (newest.stream()
-          .noneMatch(each -> each.row().time().isAfter(times.apply(each.key().tableId())))) {
+          .noneMatch(
+              each -> each.row().time().isAfter(times.apply(each.key().tableId()).earliest()))) {
         return Step.done(view.reply(newest));
       }
     }
     return onDiskThread(() -> Step.done(view.reply(rows(leader, keys, times))));
   }
 
-  List<KeyedRow> rows(
-      PartitionReplica leader, List<StoredKey> keys, IntFunction<HlcTimestamp> times)
+  List<KeyedRow> rows(PartitionReplica leader, List<StoredKey> keys, IntFunction<ReadTime> times)
       throws RefusedException {
     Routes routes = homes.routes();
     List<KeyedRow> rows = new ArrayList<>(keys.size());
@@ -404,8 +405,7 @@ public record SnapshotReads(
   }
 
   private static Optional<StoredRow> asOf(
-      PartitionReplica leader, StoredKey key, IntFunction<HlcTimestamp> times)
-      throws RefusedException {
+      PartitionReplica leader, StoredKey key, IntFunction<ReadTime> times) throws RefusedException {
     try {
       Optional<StoredRow> row =
           leader

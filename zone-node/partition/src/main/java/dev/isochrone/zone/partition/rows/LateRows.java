@@ -150,7 +150,7 @@ final class LateRows {
             version,
             own.map(RowVersion::tombstone).orElse(true),
             own.orElse(late).writtenBy(),
-            RepeatedVersions.rewriteOf(own.map(RowVersion::version)),
+            RepeatedVersions.rewriteOf(own),
             batch.freeze().isWithheld() ? context : HeirContext.with(context, late, rules),
             own.map(RowVersion::payload).orElse(Bytes.EMPTY));
     StoredRow row = new StoredRow(rewritten.version(), RecordCodec.encode(key, rewritten));

@@ -22,9 +22,18 @@ public final class RepeatedVersions {
   private RepeatedVersions() {}
 
   /** The cause of a rewrite; without a source if the heir had no row. */
-  static RowVersion.CauseOf rewriteOf(Optional<Version> source) {
-    return new RowVersion.CauseOf(
-        Cause.RE_HOME, source.map(RepeatedVersions::encode).orElse(Bytes.EMPTY));
+  static RowVersion.CauseOf rewriteOf(Optional<RowVersion> source) {
+    ByteWriter id = new ByteWriter(RecordCodec.PATCH_SOURCE_BYTES);
+    source.ifPresent(row -> id.raw(encode(row.version())));
+    if (source.filter(RepeatedVersions::isOfPatch).isPresent()) {
+      id.u8(1); // Readers must not see it before its patch is published.
+    }
+    return new RowVersion.CauseOf(Cause.RE_HOME, id.toBytes());
+  }
+
+  private static boolean isOfPatch(RowVersion row) {
+    return row.cause().cause() == Cause.PATCH
+        || (isRewrite(row) && row.cause().id().length() == RecordCodec.PATCH_SOURCE_BYTES);
   }
 
   static RowVersion.CauseOf replayOf(Version source) {
@@ -47,8 +56,11 @@ public final class RepeatedVersions {
 
   /** Whether the row is a rewrite of this version, and so has not changed for its readers. */
   static boolean isRewriteOf(StoredKey key, StoredRow row, Version source) {
-    return row.version().homeEpoch() > source.homeEpoch()
-        && decode(key, row).cause().equals(rewriteOf(Optional.of(source)));
+    if (row.version().homeEpoch() <= source.homeEpoch()) {
+      return false;
+    }
+    RowVersion version = decode(key, row);
+    return isRewrite(version) && version.cause().id().startsWith(encode(source));
   }
 
   /** The version whose content the row has: its source, or itself. Empty if there was no row. */

@@ -53,7 +53,7 @@ public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
             routedBy,
             source.orElseGet(() -> RepeatedVersions.decode(key, lost)).writtenBy(),
             Optional.empty()),
-        RepeatedVersions.rewriteOf(kept.map(StoredRow::version)));
+        RepeatedVersions.rewriteOf(source));
   }
 
   /** Completes a write of a committed transaction; empty if the row has it, or a later one. */

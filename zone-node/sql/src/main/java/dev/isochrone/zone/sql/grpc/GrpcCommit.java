@@ -123,7 +123,8 @@ final class GrpcCommit implements DirectoryChanges.Commit {
       stage
           .addHiddenBuilder()
           .setTable(TableWire.toProto(each.table()))
-          .setRoleValue(each.role().number());
+          .setRoleValue(each.role().number())
+          .setLockHolder(ProtoBytes.toProto(each.lockHolder()));
     }
     stage(request(), stage);
     tables.forEach(each -> roles.add(each.role()));

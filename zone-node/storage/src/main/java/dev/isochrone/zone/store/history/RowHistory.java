@@ -11,6 +11,7 @@ import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.ReadTime;
 import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.model.table.Cut;
 import dev.isochrone.zone.store.record.PartitionIdentity;
@@ -93,6 +94,16 @@ public final class RowHistory {
       return Outcome.done(newest);
     }
     return search(() -> findOld(key, newest.get(), at, block -> {}));
+  }
+
+  /** The same for a read that may have to hide a patch. */
+  public Outcome<Optional<StoredRow>> asOf(
+      StoredKey key, Optional<StoredRow> newest, ReadTime time) {
+    Outcome<Optional<StoredRow>> found = asOf(key, newest, time.at());
+    return found instanceof Outcome.Done<Optional<StoredRow>> done
+            && done.value().filter(row -> time.hidesPatch(row.time(), row.record())).isPresent()
+        ? asOf(key, newest, time.patchesAt())
+        : found;
   }
 
   /**
