@@ -24,6 +24,6 @@ public record ReadTime(HlcTimestamp at, HlcTimestamp patchesAt) {
 
   /** Whether it must not see a verified record with this time, because that belongs to a patch. */
   public boolean hidesPatch(HlcTimestamp time, Bytes record) {
-    return time.isAfter(patchesAt) && RecordCodec.isOfPatch(record);
+    return time.isAfter(patchesAt) && RecordCodec.patchedAt(record).isAfter(patchesAt);
   }
 }

@@ -27,11 +27,8 @@ public final class RecordCodec {
   /** Maximum size of a record: the longest document and its header. */
   public static final int BYTES_MAX = (1 << 20) + (1 << 16);
 
-  /**
-   * The length of a re-home's cause id if the repeated version is of a patch: one more byte follows
-   * it.
-   */
-  public static final int PATCH_SOURCE_BYTES = 17;
+  /** The length of a re-home's cause id if it ends with the {@link #patchedAt} of its source. */
+  private static final int PATCH_SOURCE_BYTES = 24;
 
   private static final int FORMAT = 1;
 
@@ -183,11 +180,16 @@ public final class RecordCodec {
     return isTombstone(record) && record.at(FIXED_BYTES - 1) == Cause.ERASURE.number();
   }
 
-  /** Whether a verified record of a row with a home has the content that a patch has written. */
-  public static boolean isOfPatch(Bytes record) {
+  /** When a patch has written the content of a verified record with a home; MIN if none has. */
+  public static HlcTimestamp patchedAt(Bytes record) {
     int cause = record.at(FIXED_BYTES - 1);
-    return cause == Cause.PATCH.number()
-        || (cause == Cause.RE_HOME.number() && record.at(FIXED_BYTES) == PATCH_SOURCE_BYTES);
+    if (cause == Cause.PATCH.number()) {
+      return new HlcTimestamp((long) U64.get(record.shared(), CRC_END));
+    }
+    return cause == Cause.RE_HOME.number() && record.at(FIXED_BYTES) == PATCH_SOURCE_BYTES
+        ? new HlcTimestamp(
+            (long) U64.get(record.shared(), FIXED_BYTES + 1 + PATCH_SOURCE_BYTES - Long.BYTES))
+        : HlcTimestamp.MIN;
   }
 
   /** Whether a verified record is a set of siblings. */

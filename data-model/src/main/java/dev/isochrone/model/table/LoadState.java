@@ -79,8 +79,8 @@ public record LoadState(
    * @param decidedAt of a commit that can't fail any more: a time after all other writes to its
    *     tables, and before those of its patches
    * @param sealedAt of a sealed commit: a time before that of its publication
-   * @param lockHolder of a patch whose table stays open until the seal: the encoded id of the
-   *     transaction whose row locks the hidden table stores. Otherwise empty
+   * @param lockHolder empty unless transactions may still write the old table. Of a patch, it is
+   *     the encoded id of the transaction whose row locks the hidden table stores
    */
   public record Open(
       String id,
@@ -191,8 +191,8 @@ public record LoadState(
           holder);
     }
 
-    /** Whether the patch locks single rows instead of its table. */
-    public boolean locksRows() {
+    /** Whether transactions may write the old table, unless it is sealed. */
+    public boolean staysOpen() {
       return !lockHolder.isEmpty();
     }
   }

@@ -501,12 +501,17 @@ public record TableSpec(
 
   /** Whether a staged commit has stored locks of some rows, and transactions may write others. */
   public boolean hasStoredLocks() {
-    return isClosed() && load.open().orElseThrow().locksRows();
+    return staysOpen() && role().orElseThrow() == LoadState.Role.PATCH;
+  }
+
+  /** Whether its staged commit lets transactions write it, until the seal. */
+  public boolean staysOpen() {
+    return isClosed() && load.open().orElseThrow().staysOpen();
   }
 
   /** Whether it is closed even to transactions, which respect stored locks. */
   public boolean isClosedToTransactions() {
-    return isClosed() && (isSealed() || !hasStoredLocks());
+    return isClosed() && (isSealed() || !staysOpen());
   }
 
   /** Whether other nodes may know already that the table's load or staged commit is published. */
@@ -589,7 +594,7 @@ public record TableSpec(
 
   /** The same for a transaction, which respects stored locks. */
   public Optional<Refusal> checkWritableByTransaction() {
-    return (hasStoredLocks() && !isSealed()) ? Optional.empty() : checkWritable();
+    return (staysOpen() && !isSealed()) ? Optional.empty() : checkWritable();
   }
 
   /** Refuses a strong read if other nodes may know already that a load has committed. */

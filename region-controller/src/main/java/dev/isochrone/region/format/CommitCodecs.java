@@ -2,9 +2,8 @@ package dev.isochrone.region.format;
 
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
-import dev.isochrone.model.table.LoadState;
-import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.region.directory.OpenCommit;
 import dev.isochrone.region.directory.OpenCommits;
 import dev.isochrone.region.tables.CommitCommand;
@@ -22,14 +21,18 @@ final class CommitCodecs {
   private static final int ROLL_BACK = 5;
   private static final int INHERIT = 6;
 
-  /** Stands for the role of a patch with a lock holder, which follows. */
-  private static final int LOCKING_PATCH = 128;
+  /** A stage whose hidden tables each have a lock holder, which may be empty. */
+  private static final int STAGE_WITH_HOLDERS = 7;
 
   private CommitCodecs() {}
 
   static void command(ByteWriter out, CommitCommand command) {
     if (command instanceof CommitCommand.Stage stage) {
-      out.u8(STAGE).string(stage.id()).u32(stage.after()).u32(stage.step());
+      boolean hasHolders = stage.hidden().stream().anyMatch(each -> !each.lockHolder().isEmpty());
+      out.u8(hasHolders ? STAGE_WITH_HOLDERS : STAGE)
+          .string(stage.id())
+          .u32(stage.after())
+          .u32(stage.step());
       CodecSupport.<Integer>list(out, stage.closed(), (to, id) -> to.u32(id));
       CodecSupport.<Integer>list(out, stage.reopened(), (to, id) -> to.u32(id));
       CodecSupport.<CommitCommand.Hidden>list(
@@ -37,10 +40,9 @@ final class CommitCodecs {
           stage.hidden(),
           (to, hidden) -> {
             TableCodecs.table(to, hidden.table());
-            if (hidden.lockHolder().isEmpty()) {
-              to.u8(hidden.role().number());
-            } else {
-              to.u8(LOCKING_PATCH).bytes(hidden.lockHolder());
+            to.u8(hidden.role().number());
+            if (hasHolders) {
+              to.bytes(hidden.lockHolder());
             }
           });
     } else if (command instanceof CommitCommand.Inherit inherit) {
@@ -60,14 +62,20 @@ final class CommitCodecs {
   static CommitCommand command(ByteReader in) throws FormatException {
     int kind = in.u8();
     return switch (kind) {
-      case STAGE ->
+      case STAGE, STAGE_WITH_HOLDERS ->
           new CommitCommand.Stage(
               in.string(),
               in.u32(),
               in.u32(),
               CodecSupport.list(in, ByteReader::u32),
               CodecSupport.list(in, ByteReader::u32),
-              CodecSupport.list(in, CommitCodecs::hidden));
+              CodecSupport.list(
+                  in,
+                  from ->
+                      new CommitCommand.Hidden(
+                          TableCodecs.table(from),
+                          LoadCodecs.role(from),
+                          kind == STAGE ? Bytes.EMPTY : from.bytes())));
       case INHERIT ->
           new CommitCommand.Inherit(
               in.string(), in.u32(), CodecSupport.map(in, ByteReader::bytes, ByteReader::bytes));
@@ -78,15 +86,6 @@ final class CommitCodecs {
       default ->
           throw new FormatException(FormatException.Problem.NEWER_FORMAT, "step of kind " + kind);
     };
-  }
-
-  private static CommitCommand.Hidden hidden(ByteReader in) throws FormatException {
-    TableSpec table = TableCodecs.table(in);
-    int role = in.u8();
-    return role == LOCKING_PATCH
-        ? new CommitCommand.Hidden(table, LoadState.Role.PATCH, in.bytes())
-        : new CommitCommand.Hidden(
-            table, LoadCodecs.role(new ByteReader(new ByteWriter().u8(role).toBytes())));
   }
 
   static void commits(ByteWriter out, OpenCommits commits) {

@@ -36,7 +36,7 @@ final class LoadCodecs {
   static void state(ByteWriter out, LoadState state) {
     int flags =
         state.open().map(open -> open.role() == LoadState.Role.LOAD ? OPEN : STAGED).orElse(0);
-    boolean locksRows = state.open().filter(LoadState.Open::locksRows).isPresent();
+    boolean staysOpen = state.open().filter(LoadState.Open::staysOpen).isPresent();
     boolean hasOpenPatches = state.patches().stream().anyMatch(LoadState.Span::wasOpen);
     out.u32(state.firstId())
         .hlc(state.loadedAt())
@@ -44,7 +44,7 @@ final class LoadCodecs {
             flags
                 | (state.patches().isEmpty() ? 0 : PATCHES)
                 | (state.hasLostMoves() ? LOST_MOVES : 0)
-                | (locksRows ? LOCK_HOLDER : 0)
+                | (staysOpen ? LOCK_HOLDER : 0)
                 | (hasOpenPatches ? OPEN_PATCHES : 0));
     state.open().ifPresent(open -> open(out, open));
     if (!state.patches().isEmpty()) {
@@ -96,12 +96,12 @@ final class LoadCodecs {
           out.u8(open.role().number()), open.decidedAt(), (to, at) -> to.hlc(at));
       CodecSupport.<HlcTimestamp>optional(out, open.sealedAt(), (to, at) -> to.hlc(at));
     }
-    if (open.locksRows()) {
+    if (open.staysOpen()) {
       out.bytes(open.lockHolder());
     }
   }
 
-  private static LoadState.Open open(ByteReader in, boolean isStaged, boolean locksRows)
+  private static LoadState.Open open(ByteReader in, boolean isStaged, boolean staysOpen)
       throws FormatException {
     return new LoadState.Open(
         in.string(),
@@ -113,7 +113,7 @@ final class LoadCodecs {
         isStaged ? role(in) : LoadState.Role.LOAD,
         isStaged ? CodecSupport.optional(in, ByteReader::hlc) : Optional.empty(),
         isStaged ? CodecSupport.optional(in, ByteReader::hlc) : Optional.empty(),
-        locksRows ? in.bytes() : Bytes.EMPTY);
+        staysOpen ? in.bytes() : Bytes.EMPTY);
   }
 
   static LoadState.Role role(ByteReader in) throws FormatException {

@@ -3,6 +3,7 @@ package dev.isochrone.region.tables;
 import static dev.isochrone.region.tables.DefinitionChanges.invalid;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.home.MovedScope;
 import dev.isochrone.model.refusal.Checks;
 import dev.isochrone.model.refusal.Refusal;
@@ -104,6 +105,8 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
       throw ENDED.asException();
     } else if (command instanceof CommitCommand.Inherit inherit) {
       return phase() == Phase.OPEN ? inherit(inherit) : state;
+    } else if (parts().stream().anyMatch(part -> part.staysOpen() && part.role() != Role.PATCH)) {
+      throw invalid("a table must be closed before its replacement can commit");
     } else if (command instanceof CommitCommand.Decide decide) {
       return commit.isDecided() ? state : decide(commit, decide);
     } else if (command instanceof CommitCommand.Seal seal) {
@@ -133,8 +136,8 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
             next -> {
               closed.stream()
                   .distinct()
-                  .filter(TableSpec::hasStoredLocks)
-                  .forEach(table -> release(next, table));
+                  .filter(TableSpec::staysOpen)
+                  .forEach(table -> shut(next, table));
               closed.forEach(table -> close(next, table.name()));
               stage.reopened().stream()
                   .distinct()
@@ -157,6 +160,15 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
       Checks.require(new ClosedTables(state).checkClosable(table));
     }
     return table;
+  }
+
+  /** Closing a table that has stayed open drops its stored locks, but keeps its replacement. */
+  private static void shut(GlobalDraft next, TableSpec table) {
+    if (table.hasStoredLocks()) {
+      release(next, table);
+    } else {
+      ClosedTables.mark(next.tables, table.load().open().orElseThrow().withLockHolder(Bytes.EMPTY));
+    }
   }
 
   private void close(GlobalDraft next, TableName table) {

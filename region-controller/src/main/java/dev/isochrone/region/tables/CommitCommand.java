@@ -62,8 +62,8 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
           || (role == LoadState.Role.NEW && table.load().firstId() == 0)) {
         throw new IllegalArgumentException(
             table.label() + " is no replacement, patch, or new table with a first id");
-      } else if (role != LoadState.Role.PATCH && !lockHolder.isEmpty()) {
-        throw new IllegalArgumentException("only a patch can lock rows of " + table.label());
+      } else if (role == LoadState.Role.NEW && !lockHolder.isEmpty()) {
+        throw new IllegalArgumentException(table.label() + " is new, so it can't stay open");
       }
     }
   }

@@ -136,7 +136,7 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
       return;
     } else if (part.role() == Role.PATCH) {
       LoadState.Span span =
-          new LoadState.Span(change.at(), part.sealedAt().orElse(at), at, part.locksRows());
+          new LoadState.Span(change.at(), part.sealedAt().orElse(at), at, part.staysOpen());
       tables.put(old.name(), old.with(old.load().withPatch(span, old.attributes().history())));
     }
     ClosedTables.release(tables, part);

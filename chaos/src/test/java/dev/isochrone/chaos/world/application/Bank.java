@@ -29,7 +29,7 @@ public final class Bank implements Workload {
   public void play(Session session) throws SQLException {
     int from = Draws.below(ACCOUNTS);
     int to = (from + 1 + Draws.below(ACCOUNTS - 1)) % ACCOUNTS;
-    switch (Draws.below(8)) {
+    switch (Draws.below(11)) {
       case 0 ->
           session.run(
               "UPDATE accounts SET balance = balance + CASE id WHEN %1$s THEN -1 ELSE 1 END WHERE id IN (%1$s, %2$s)"
@@ -43,6 +43,10 @@ public final class Bank implements Workload {
               "UPDATE accounts SET sql_home = '%s' WHERE id = %s"
                   .formatted(Draws.oneOf(Shape.REGIONS), from));
       case 6 -> sumInParts(session);
+      case 9 ->
+          session.run(
+              Draws.oneIn(4) ? "ALTER TABLE accounts SET (locality = 'by-row')" : "TABLE accounts");
+      case 7, 8 -> collect(session, to);
       default -> check(session);
     }
   }
@@ -60,6 +64,20 @@ public final class Bank implements Workload {
                 "UPDATE accounts SET balance = %s WHERE id = %s"
                     .formatted(balance + (id == from ? -amount : amount), id));
           }
+        });
+  }
+
+  /** With small limits, this is a large transaction. It leaves some accounts to others. */
+  private static void collect(Session session, int to) throws SQLException {
+    String fee =
+        "UPDATE accounts SET balance = balance - 1 WHERE id % 3 <> " + to % 3 + " RETURNING id";
+    session.transact(
+        "READ COMMITTED",
+        () -> {
+          int fees = session.run(fee).size();
+          session.run("SAVEPOINT twice; " + fee + "; ROLLBACK TO twice");
+          session.run(
+              "UPDATE accounts SET balance = balance + %s WHERE id = %s".formatted(fees, to));
         });
   }
 

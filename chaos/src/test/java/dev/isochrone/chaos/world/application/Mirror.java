@@ -91,7 +91,8 @@ public final class Mirror implements Workload {
   public void play(Session session) throws SQLException {
     int id = Draws.below(ITEMS);
     session.run(
-        switch (Draws.below(6)) {
+        switch (Draws.below(7)) {
+          case 2 -> "UPDATE items SET n = n + 1 WHERE id <> " + id;
           case 0 -> "DELETE FROM items WHERE id = " + id;
           case 1 ->
               "UPDATE items SET sql_home = '%s' WHERE id = %s"

@@ -62,8 +62,8 @@ public final class Environment {
               "dev/isochrone/sql/transaction/UsedTable.rowsMax",
               MACHINE + "Machine.transactionRowsMax"),
           entry(
-              "dev/isochrone/zone/sql/NodeLocks.unstoredMax",
-              MACHINE + "Machine.unstoredLocksMax"));
+              "dev/isochrone/zone/sql/NodeLocks.unstoredMax", MACHINE + "Machine.unstoredLocksMax"),
+          entry("dev/isochrone/sql/ddl/OnlineRewrites.rowsMin", MACHINE + "Machine.onlineRowsMin"));
 
   /** Classes of which {@code new} makes a subclass. */
   public static final Map<String, String> SUBCLASSES =

@@ -171,4 +171,9 @@ public final class Machine {
   public static int unstoredLocksMax() {
     return current().transactionRowsMax / 4;
   }
+
+  /** With small limits, every change of a locality is online. */
+  public static int onlineRowsMin() {
+    return current().transactionRowsMax / 100;
+  }
 }

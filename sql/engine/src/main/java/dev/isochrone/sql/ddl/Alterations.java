@@ -8,6 +8,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
@@ -89,22 +90,37 @@ final class Alterations {
       SequenceHomes.set(editor, alter.name(), set.options());
     } else {
       EditRights.requireAlterable(view, view.table(alter.name()).object());
-      new Alterations(editor, view.table(alter.name()), alter.actions()).runAll(alter.actions());
-      alter
-          .actions()
-          .forEach(action -> Identities.alterSequence(editor, view.table(alter.name()), action));
-      boolean isPlaced = setsPlacement(editor, alter);
-      SequenceHomes.follow(editor, view.table(alter.name()), view.schema(), isPlaced);
-      if (isPlaced) {
-        ChildHomes.followParent(editor, view.table(alter.name()));
-      }
-      for (var set : Iterables.filter(alter.actions(), Alteration.SetOptions.class)) {
-        Residencies.apply(editor, view.table(alter.name()), set.options());
-      }
-      for (var action : Iterables.filter(alter.actions(), Alteration.ValidateConstraint.class)) {
-        Validation.repeat(editor, view.table(alter.name()), action.name());
+      Table table = view.table(alter.name());
+      if (setsOnlyLocality(editor, table, alter)) {
+        OnlineRewrites.run(editor, table, inner -> alterTable(inner, view.schema(), table, alter));
+      } else {
+        alterTable(editor, view.schema(), table, alter);
       }
     }
+  }
+
+  private static void alterTable(
+      Editor editor, Schema before, Table table, Definition.Alter alter) {
+    new Alterations(editor, table, alter.actions()).runAll(alter.actions());
+    alter.actions().forEach(action -> Identities.alterSequence(editor, table, action));
+    boolean isPlaced = setsPlacement(editor, alter);
+    editor.whenClosed(closed -> SequenceHomes.follow(closed, table, before, isPlaced));
+    if (isPlaced) {
+      ChildHomes.followParent(editor, table);
+    }
+    for (var set : Iterables.filter(alter.actions(), Alteration.SetOptions.class)) {
+      Residencies.apply(editor, table, set.options());
+    }
+    for (var action : Iterables.filter(alter.actions(), Alteration.ValidateConstraint.class)) {
+      Validation.repeat(editor, table, action.name());
+    }
+  }
+
+  private static boolean setsOnlyLocality(Editor editor, Table table, Definition.Alter alter) {
+    return alter.actions().size() == 1
+        && alter.actions().get(0) instanceof Alteration.SetOptions set
+        && set.options().stream().allMatch(option -> Localities.OPTIONS.contains(option.name()))
+        && new Localities(TableOptions.ofTable(set.options(), editor.context())).concerns(table);
   }
 
   private static boolean setsPlacement(Editor editor, Definition.Alter alter) {

@@ -79,7 +79,7 @@ final class ChildHomes {
     HomeNames names = HomeNames.byRow(editor.context().store(), table, placement, List.of(parent));
     extendChildren(table, names);
     editor.run(edit -> plan(edit, edit.current(table), names.homes(), names.applyTo(placement)));
-    SequenceHomes.followHomes(editor, table);
+    editor.whenClosed(closed -> SequenceHomes.followHomes(closed, table));
   }
 
   private static void plan(Edit edit, Table table, List<String> homes, Placement placement) {

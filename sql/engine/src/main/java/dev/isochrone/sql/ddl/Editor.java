@@ -18,8 +18,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Runs edits for a session: it stores their drafts, and does the work that they ask for. */
-record Editor(Library library, Context context, Mode mode) {
+/**
+ * Runs edits for a session: it stores their drafts, and does the work that they ask for.
+ *
+ * @param online if present, it takes the rewrites and the locks, and does that work later
+ */
+record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrites> online) {
 
   /** How edits take effect, and what they exclude from their tables until the commit. */
   enum Mode {
@@ -29,6 +33,10 @@ record Editor(Library library, Context context, Mode mode) {
     GENTLY,
     WITHOUT_WRITERS,
     WITHOUT_READERS
+  }
+
+  Editor(Library library, Context context, Mode mode) {
+    this(library, context, mode, Optional.empty());
   }
 
   Editor(Library library, Context context) {
@@ -49,7 +57,9 @@ record Editor(Library library, Context context, Mode mode) {
   @CanIgnoreReturnValue
   Edit run(Consumer<Edit> step) {
     Edit edit = store(step, each -> mode != Mode.AT_ONCE || each.rewrite().isEmpty());
-    if (edit.rewrite().isPresent()) {
+    if (edit.rewrite().isPresent() && online.isPresent()) {
+      online.get().add(edit);
+    } else if (edit.rewrite().isPresent()) {
       transaction()
           .ifPresentOrElse(
               open -> edit.rewrite().orElseThrow().run(edit, open, context.workspace()),
@@ -58,6 +68,11 @@ record Editor(Library library, Context context, Mode mode) {
     edit.notices().forEach(context::notice);
     edit.validation().ifPresent(validation -> validation.run(this));
     return edit;
+  }
+
+  /** Runs work that would keep writers waiting, once it is their time to wait. */
+  void whenClosed(Consumer<Editor> work) {
+    online.ifPresentOrElse(rewrites -> rewrites.whenClosed(work), () -> work.accept(this));
   }
 
   private void rewriteAtOnce(Consumer<Edit> step) {
@@ -151,6 +166,10 @@ record Editor(Library library, Context context, Mode mode) {
   }
 
   private void lock(TableSpec table) {
+    if (online.isPresent()) {
+      online.get().reserve(table);
+      return;
+    }
     switch (mode) {
       case AT_ONCE, GENTLY -> context.locks().lockGently(table, LockMode.EXCLUSIVE);
       case WITHOUT_WRITERS -> context.locks().lockTable(table, LockMode.EXCLUSIVE);

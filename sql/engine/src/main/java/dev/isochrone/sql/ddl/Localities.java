@@ -19,10 +19,15 @@ import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Sets or removes the {@link Locality} of a table. */
 record Localities(TableOptions options) {
+  /** The options that change nothing but the homes of rows. */
+  static final Set<String> OPTIONS =
+      Set.of("locality", "home", "home_of", "home_column", "arbiter", "random_ids");
+
   /**
    * Whether {@code ALTER} needs this class. Only a locality can keep a home outside the stored key.
    */

@@ -1,9 +1,6 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Sets;
-import dev.isochrone.model.document.Document;
-import dev.isochrone.model.key.Key;
-import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.table.Ancestry;
 import dev.isochrone.model.table.Column;
 import dev.isochrone.model.table.KeyColumn;
@@ -13,31 +10,17 @@ import dev.isochrone.model.table.TableSpec.Placement;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.RowExpression;
-import dev.isochrone.sql.read.TableReader;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
-import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.Reference;
-import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.store.Border;
-import dev.isochrone.sql.store.StoreTransaction.Guard;
-import dev.isochrone.sql.transaction.ChunkWriter;
 import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Workspace;
-import dev.isochrone.sql.write.IndexWriter;
-import dev.isochrone.sql.write.RowChecks;
-import dev.isochrone.sql.write.RowHomes;
-import dev.isochrone.sql.write.RowWriter;
-import dev.isochrone.sql.write.StraySiblings;
-import dev.isochrone.sql.write.Violations;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -166,13 +149,6 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     }
   }
 
-  /** A row keeps its hidden key, so that an erasure by that key finds the row in backups. */
-  private KeyPart hiddenKey(@Nullable Object[] row, Context context) {
-    return before.codec().hasHiddenKey()
-        ? KeyValues.last(RowCodec.keyOf(row))
-        : RowWriter.randomKey(context);
-  }
-
   /** Runs it in a transaction whose workspace has the edit. */
   void run(Edit edit, SqlTransaction transaction, Workspace workspace) {
     Table after = edit.current(before);
@@ -189,73 +165,10 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
 
   /** Copies the rows of this residency domain. */
   void copyRows(Edit edit, SqlTransaction transaction, Workspace workspace) {
-    Context context = edit.context();
-    Table after = edit.current(before);
-    RowWriter.checkWritable(edit.schema(), after);
-    RowChecks checks = RowChecks.of(edit.library(), context, after);
-    transaction.checks().orElseThrow().checkNoneFor(before, "rewrite");
-    transaction.closeTable(after);
-    boolean hasNewLocality = !after.locality().equals(before.locality());
-    boolean isPlaced = hasNewLocality && !keepsHomes(after);
-    Optional<Reference> homeKey = Reference.ofHomes(edit.schema(), after).filter(any -> isPlaced);
-    homeKey.map(Reference::parent).ifPresent(transaction::closeTable);
-    RowHomes homes = new RowHomes(context, Guard.NONE);
+    RowRewriter rewriter = new RowRewriter(this, edit, transaction);
+    transaction.closeTable(rewriter.after());
+    rewriter.homeKey().map(Reference::parent).ifPresent(transaction::closeTable);
     transaction.statement().renew();
-    homeKey.filter(key -> key.parent().oid() != after.oid()).ifPresent(homes::scanParents);
-    Iterator<@Nullable Object[]> old =
-        Residencies.share(
-            before, after, new TableReader(transaction, context).scanToEnd(before, Guard.NONE));
-    workspace.clear(after);
-    RowBatches.forEach(
-        context,
-        before,
-        old,
-        batch -> {
-          if (isPlaced) {
-            homes.place(after, batch);
-          }
-          List<@Nullable Object[]> rows = new ArrayList<>(batch.size());
-          for (@Nullable Object[] row : batch) {
-            @Nullable Object[] next = row.clone();
-            values.forEach(
-                (position, value) -> next[position] = value.apply(row, position, context));
-            checks.checkExisting(next, context);
-            rows.add(after.codec().withKey(next, () -> hiddenKey(row, context)));
-          }
-          if (hasNewLocality) {
-            rows.forEach(row -> homes.check(after, row));
-          }
-          insert(after, rows, transaction, context);
-        });
-    Optional<Key> repeated =
-        workspace
-            .overlayOf(after.spec())
-            .orElseThrow()
-            .rows()
-            .findRepeatedKey(context::checkCancelled);
-    if (repeated.isPresent()) {
-      throw Violations.existingDuplicate(
-          after.primary(), after.codec().decode(repeated.get(), Document.EMPTY), context);
-    }
-  }
-
-  /** Whether each row stays in its home. A row that moved here would leave its children behind. */
-  private boolean keepsHomes(Table after) {
-    return before.isByRow()
-        && after.isByRow()
-        && before.homePosition() == after.homePosition()
-        && before.parentPosition().equals(after.parentPosition());
-  }
-
-  private static void insert(
-      Table table, List<@Nullable Object[]> rows, SqlTransaction transaction, Context context) {
-
-    ChunkWriter batcher = new ChunkWriter(transaction, table.spec());
-    rows.forEach(row -> RowWriter.put(batcher, table, row));
-    batcher.flush();
-    new StraySiblings(table.primary(), transaction, context).checkExisting(rows);
-    table.allIndexes().stream()
-        .filter(Index::hasEntries)
-        .forEach(index -> new IndexWriter(index, transaction, context).fill(rows));
+    rewriter.copyAll(transaction, workspace);
   }
 }

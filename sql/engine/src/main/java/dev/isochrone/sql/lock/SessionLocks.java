@@ -15,11 +15,13 @@ import dev.isochrone.sql.syntax.LockMode;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -69,7 +71,10 @@ public final class SessionLocks {
    * can pass.
    */
   public void lockGently(TableSpec table, LockMode mode) {
-    NamedLock lock = new NamedLock(LockName.ofTable(table.id()), mode);
+    lockGently(new NamedLock(LockName.ofTable(table.id()), mode));
+  }
+
+  private void lockGently(NamedLock lock) {
     Duration waited = Duration.ZERO;
     for (int attempt = 1; !isHeld(lock); attempt++) {
       Duration wait = Comparators.min(GENTLE_WAIT_STEP.multipliedBy(attempt), GENTLE_WAIT_MAX);
@@ -93,6 +98,23 @@ public final class SessionLocks {
    * hand, because their holders may use any order. Only after many rounds does it risk a deadlock.
    */
   public boolean lockAll(List<NamedLock> locks, boolean waits) {
+    return lockAll(locks, busy -> waits && lockForTransaction(busy, /* waits= */ true));
+  }
+
+  /** Like {@link #lockAll}, but it waits as {@link #lockGently} does. */
+  public void lockAllGently(Collection<TableSpec> tables, LockMode mode) {
+    boolean unused =
+        lockAll(
+            tables.stream()
+                .map(table -> new NamedLock(LockName.ofTable(table.id()), mode))
+                .toList(),
+            busy -> {
+              lockGently(busy);
+              return true;
+            });
+  }
+
+  private boolean lockAll(List<NamedLock> locks, Predicate<NamedLock> await) {
     int before = savepoint();
     for (int round = 0; ; round++) {
       Optional<NamedLock> busy =
@@ -102,7 +124,7 @@ public final class SessionLocks {
       } else if (round < BACK_OFFS_MAX) {
         rollBackTo(before);
       }
-      if (!waits || !lockForTransaction(busy.get(), /* waits= */ true)) {
+      if (!await.test(busy.get())) {
         return false;
       }
     }

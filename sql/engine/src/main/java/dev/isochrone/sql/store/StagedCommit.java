@@ -1,5 +1,6 @@
 package dev.isochrone.sql.store;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.table.TableSpec;
@@ -67,6 +68,19 @@ public interface StagedCommit {
    * @return the replaced tables that lose moved homes
    */
   List<TableSpec> upload(List<Upload> uploads);
+
+  /**
+   * The same before a table is closed, and any number of times. Transactions may write the replaced
+   * tables until {@link #close}. Later uploads add puts and deletions, each after a {@link #fence}.
+   */
+  List<TableSpec> uploadAhead(List<Upload> uploads);
+
+  /**
+   * Closes tables, if there are any, and waits until all regions have the uploads so far.
+   *
+   * @return a moment after all writes to the closed tables
+   */
+  HlcTimestamp fence(List<TableSpec> tables);
 
   /** Has a node of each other domain do some work, and add its rows to the uploads so far. */
   void delegate(DomainWork work);

@@ -6,6 +6,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.request.ValuePool;
 import dev.isochrone.model.table.TableSpec;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 
 /**
  * The cluster, for one connection and with its caller's rights. Not thread-safe. Calls block, and
@@ -164,6 +166,17 @@ public interface Store {
 
   /** The next changes of a table, in the order of their times. Empty if some are gone. */
   Optional<FeedPage> changes(TableSpec table, FeedStart start);
+
+  /**
+   * Waits until it has passed on all changes between two moments. Fails with 40001 if some are
+   * gone.
+   */
+  void forEachChange(
+      TableSpec table,
+      HlcTimestamp after,
+      HlcTimestamp upTo,
+      Runnable checkCancelled,
+      Consumer<RowChange> action);
 
   /** Differs between clusters, and after each failover, which may take back rows that were read. */
   int lineage();

@@ -43,6 +43,9 @@ public interface StoreTable extends TableRows {
    */
   Guard searchChildren(List<Key> parents, TableSpec children, Predicate<Guard> hasOrphans);
 
+  /** Lets the commit fail if the table's definition changes, as a write or a lock does. */
+  default void dependOnDefinition() {}
+
   /** The last write of each row, for a {@link StagedCommit}. */
   List<Write> written();
 }

@@ -220,6 +220,7 @@ public final class UsedTable implements TableRows {
       onUse(Lists.transform(writes, write -> ScanRange.of(write.key())), Guard.LOCK);
       if (workspace.storesLocks() && isClosable()) {
         workspace.patch(spec);
+        stored().dependOnDefinition();
       }
     }
     rows().write(writes);
@@ -392,7 +393,7 @@ public final class UsedTable implements TableRows {
 
     @Override
     public void write(List<Write> writes) {
-      overlay.rows().write(writes);
+      overlay.write(writes);
     }
 
     @Override
@@ -424,7 +425,13 @@ public final class UsedTable implements TableRows {
                   overlay
                       .rows()
                       .find(key, Scratch.NEWEST)
-                      .map(own -> LockedRow.held(own.document()))
+                      .map(
+                          own ->
+                              new LockedRow(
+                                  own.document(),
+                                  row.isNew(),
+                                  row.isSkipped(),
+                                  /* mayHaveMoved= */ false))
                       .orElse(row))
           .toList();
     }

@@ -27,8 +27,18 @@ import java.util.function.Supplier;
  * don't see later writes.
  *
  * @param isWhole whether no stored row counts, because the table is new, truncated or rewritten
+ * @param unsent present if the rows were uploaded ahead of the commit: the writes since then
  */
-public record Overlay(PrivateRows rows, boolean isWhole) {
+public record Overlay(PrivateRows rows, boolean isWhole, Optional<PrivateRows> unsent) {
+
+  public Overlay(PrivateRows rows, boolean isWhole) {
+    this(rows, isWhole, Optional.empty());
+  }
+
+  public void write(List<Write> writes) {
+    rows.write(writes);
+    unsent.ifPresent(later -> later.write(writes));
+  }
 
   /** Reads rows. It asks for the stored versions of those that were not written. */
   public List<Optional<Document>> get(
@@ -74,6 +84,9 @@ public record Overlay(PrivateRows rows, boolean isWhole) {
   /** What a commit must store, with the writes from before the table was closed. */
   Iterable<EncodedWrite> writes(
       TableSpec table, Supplier<List<Write>> earlier, Runnable checkCancelled) {
+    if (unsent.isPresent()) {
+      return unsent.get()::encoded;
+    }
     Iterable<EncodedWrite> own = rows.hasSpilled() ? bySlot(table, checkCancelled) : rows::encoded;
     if (isWhole) {
       return Iterables.filter(own, EncodedWrite::isPut);

@@ -50,6 +50,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -402,7 +403,10 @@ public final class Workspace {
     overlay(List.of(sequence.spec()), /* isWhole= */ true);
   }
 
-  /** Removes all rows of a table that is closed or new. Scans that have begun still find them. */
+  /**
+   * Removes all rows of a table that is closed, new, or will be uploaded ahead. Scans that have
+   * begun still find them.
+   */
   public void clear(Table table) {
     Preconditions.checkState(
         !Border.divides(table.spec())
@@ -476,6 +480,59 @@ public final class Workspace {
     }
   }
 
+  /**
+   * Creates the replacements of cleared tables, which stay open, and the new tables of their
+   * indexes. Until {@link #closeAll}, the caller must repeat the writes of others in the
+   * replacements.
+   *
+   * @return a moment at which no failover has ended the commit
+   */
+  public HlcTimestamp beginUploads() {
+    staged().uploadAhead(uploadsAhead()).stream()
+        .map(TableSpec::visibleName)
+        .distinct()
+        .forEach(this::warnOfLostMoves);
+    return staged().fence(List.of());
+  }
+
+  /** Uploads the rows of those tables since the last call, and returns a later moment. */
+  public HlcTimestamp uploadAhead() {
+    List<Upload> uploads = uploadsAhead();
+    var unused = staged().uploadAhead(uploads);
+    Map<Integer, Overlay> next = new HashMap<>(overlays);
+    for (Upload upload : uploads) {
+      next.computeIfPresent(
+          upload.table().id(),
+          (id, sent) ->
+              new Overlay(sent.rows(), /* isWhole= */ true, Optional.of(scratch.newRows())));
+    }
+    overlays = next;
+    return staged().fence(List.of());
+  }
+
+  private List<Upload> uploadsAhead() {
+    return requireRebased().schema().stored().withIds(overlays.keySet()).stream()
+        .filter(table -> !Temporary.has(table))
+        .map(table -> uploadOf(table, List::of))
+        .toList();
+  }
+
+  /**
+   * Closes the replaced tables and these others at once. Returns a moment after all their writes.
+   */
+  public HlcTimestamp closeAll(List<TableSpec> others) {
+    List<TableSpec> all =
+        Stream.concat(
+                uploadsAhead().stream()
+                    .filter(each -> each.role() == Role.REPLACEMENT)
+                    .map(Upload::table),
+                others.stream())
+            .toList();
+    HlcTimestamp at = staged().fence(all);
+    all.forEach(table -> closed.put(table.id(), table));
+    return at;
+  }
+
   /** Whether an ordinary commit would not do. */
   public boolean needsStages() {
     return storesLocks
@@ -492,10 +549,17 @@ public final class Workspace {
     if (!sequences.isEmpty()) {
       edit(sequences::saveTo);
     }
+    PrivateSchema last = requireRebased();
+    // The uploads may have the rows of the dropped tables.
+    Set<Integer> dropped =
+        last.toChange().dropped().stream()
+            .filter(this::isLockable)
+            .map(TableSpec::id)
+            .collect(Collectors.toSet());
     if (storesLocks) {
       transaction.storeLocksIn(staged());
+      closeRest(/* needsFence= */ false, dropped); // Later, that would drop uploaded patches.
     }
-    PrivateSchema last = requireRebased();
     List<Upload> all =
         last.schema().stored().withIds(Sets.union(used, overlays.keySet())).stream()
             .filter(table -> !Temporary.has(table))
@@ -514,15 +578,10 @@ public final class Workspace {
           .forEach(this::warnOfLostMoves);
     }
     delegated.forEach(staged()::delegate);
-    if (!uploads.isEmpty() || storesLocks) {
-      // The uploads may have the rows of the dropped tables.
-      closeRest(
-          Sets.union(
-              storesLocks ? Set.of() : used,
-              last.toChange().dropped().stream()
-                  .filter(this::isLockable)
-                  .map(TableSpec::id)
-                  .collect(Collectors.toSet())));
+    if (storesLocks) {
+      closeRest(/* needsFence= */ true, Set.of());
+    } else if (!uploads.isEmpty()) {
+      closeRest(/* needsFence= */ isPatching, Sets.union(used, dropped));
     }
     transaction.validate();
     while (!staged()
@@ -560,10 +619,14 @@ public final class Workspace {
             .orElseGet(() -> Lists.transform(buffered.get(), EncodedWrite::of)));
   }
 
-  /** The loads of an earlier format level can only close what they replace. */
-  private void closeRest(Set<Integer> used) {
-    if (store.isOn(FormatFeature.STAGED_COMMITS)) {
-      staged().close(store.tables().withIds(Sets.difference(used, closed.keySet())));
+  /**
+   * The loads of an earlier format level can only close what they replace. A patch needs a fence
+   * after its upload; other uploads get that of the seal.
+   */
+  private void closeRest(boolean needsFence, Set<Integer> used) {
+    List<TableSpec> rest = store.tables().withIds(Sets.difference(used, closed.keySet()));
+    if (store.isOn(FormatFeature.STAGED_COMMITS) && (needsFence || !rest.isEmpty())) {
+      staged().close(rest);
     }
   }
 

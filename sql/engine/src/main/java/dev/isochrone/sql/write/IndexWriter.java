@@ -68,6 +68,11 @@ public final class IndexWriter {
     new StraySiblings(index, transaction, context).checkExisting(rows);
   }
 
+  /** Removes the entries of rows that the transaction has deleted. */
+  public void remove(List<@Nullable Object[]> rows) {
+    apply(Lists.transform(rows, row -> new RowEdit(row, null)), RowEdit.Phase.BOTH);
+  }
+
   /**
    * Writes the entries of locked rows again, but not their claims, or the copies in a global
    * table's other homes. Returns the keys of the rows whose unique values another row has.

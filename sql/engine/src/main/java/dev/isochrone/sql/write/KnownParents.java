@@ -63,7 +63,7 @@ public final class KnownParents implements AutoCloseable {
   }
 
   /** Estimates the stored rows. It decodes none, because DDL may have changed their layout. */
-  static long rowsOf(Context context, Table table) {
+  public static long rowsOf(Context context, Table table) {
     PrivateSchema definitions = context.workspace().definitions();
     return definitions.isNew(table.spec()) || Temporary.has(table.spec())
         ? 0

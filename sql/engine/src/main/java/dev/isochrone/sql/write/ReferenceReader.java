@@ -180,6 +180,12 @@ public final class ReferenceReader {
         candidates(parents, reader, guard, confine), child -> wanted.contains(ofChild(child)));
   }
 
+  /** The children of these rows, also those that are not in their homes. */
+  public Iterator<@Nullable Object[]> childrenAnywhere(
+      List<@Nullable Object[]> parents, TableReader reader) {
+    return children(parents, reader, Guard.NONE, lookup -> lookup);
+  }
+
   /** The children that are in the homes which their parents have left. */
   Iterator<@Nullable Object[]> leftBehind(
       List<@Nullable Object[]> formerParents, TableReader reader, Guard guard) {

@@ -57,6 +57,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -488,6 +489,16 @@ public final class MemoryStore implements Store {
   }
 
   @Override
+  public void forEachChange(
+      TableSpec table,
+      HlcTimestamp after,
+      HlcTimestamp upTo,
+      Runnable checkCancelled,
+      Consumer<RowChange> action) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public int lineage() {
     return failovers;
   }
@@ -703,6 +714,16 @@ public final class MemoryStore implements Store {
 
     @Override
     public void storeLocks(Bytes holder, Map<TableSpec, List<Optional<Key>>> locks) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<TableSpec> uploadAhead(List<Upload> all) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public HlcTimestamp fence(List<TableSpec> wanted) {
       throw new UnsupportedOperationException();
     }
 

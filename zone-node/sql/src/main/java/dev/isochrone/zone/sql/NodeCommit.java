@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql;
 
+import com.google.common.base.Preconditions;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
@@ -68,6 +69,9 @@ final class NodeCommit implements StagedCommit {
   /** A row is in the log, in the outbox and in its table, and its predecessor is in the history. */
   private static final int COPIES_ON_DISK = 4;
 
+  /** The lock holder of a replacement whose table stays open. It names no transaction. */
+  private static final Bytes NO_LOCKS = Bytes.wrap(new byte[1]);
+
   private final StoreContext context;
   private final TableGrants grants;
   private final SchemaGrants schema;
@@ -86,6 +90,9 @@ final class NodeCommit implements StagedCommit {
 
   /** See {@link #closeWith}. */
   private final SetMultimap<Integer, Integer> childrenOf = LinkedHashMultimap.create();
+
+  /** Stays positive after a failed fence. Writers may then have passed its stored locks. */
+  private int openFences;
 
   /** Empty until it stores locks. */
   private Bytes lockHolder = Bytes.EMPTY;
@@ -138,7 +145,12 @@ final class NodeCommit implements StagedCommit {
   }
 
   @Override
-  public void close(List<TableSpec> wanted) {
+  public void close(List<TableSpec> tables) {
+    HlcTimestamp unused = fence(tables);
+  }
+
+  @Override
+  public HlcTimestamp fence(List<TableSpec> wanted) {
     Set<Integer> ids = Sets.newHashSet(Lists.transform(wanted, TableSpec::id));
     List<TableSpec> tables = new ArrayList<>(wanted);
     for (int i = 0; i < tables.size(); i++) {
@@ -146,14 +158,23 @@ final class NodeCommit implements StagedCommit {
           .filter(child -> !closedIds.contains(child) && ids.add(child))
           .forEach(child -> context.directory().table(child).ifPresent(tables::add));
     }
+    Preconditions.checkState(
+        patches.keySet().stream()
+            .noneMatch(
+                patch ->
+                    locking.containsKey(patch.target().id()) && ids.contains(patch.target().id())),
+        "closing a table would drop its uploaded patch");
     tables.forEach(table -> grants.close(stored(table)));
     tables.forEach(this::requireHomesPresent);
     closed.forgetFence();
+    openFences++;
     HlcTimestamp fencedAt =
         closed.repeat(() -> obstaclesAmong(tables), waiter, () -> steps().close(tables));
+    openFences--;
     closed.onFenced(steps().id(), fencedAt);
     tables.forEach(table -> closedIds.add(table.id()));
     locking.keySet().removeAll(closedIds); // Closing a table drops its stored locks.
+    return fencedAt;
   }
 
   @Override
@@ -166,7 +187,13 @@ final class NodeCommit implements StagedCommit {
 
   @Override
   public void storeLocks(Bytes holder, Map<TableSpec, List<Optional<Key>>> locks) {
-    lockHolder = holder;
+    if (lockHolder.isEmpty()) {
+      lockHolder = holder;
+      openFences = 0;
+    } else if (openFences > 0) {
+      throw SqlErrors.of(
+          Refusals.conflict("a failed statement has left the transaction's locks in doubt"));
+    }
     addLocking(List.copyOf(locks.keySet()));
     List<TableSpec> unfit =
         locks.keySet().stream()
@@ -212,6 +239,7 @@ final class NodeCommit implements StagedCommit {
     List<DirectoryChanges.Hidden> wanted =
         Lists.transform(
             added, table -> new DirectoryChanges.Hidden(table, LoadState.Role.PATCH, lockHolder));
+    openFences++;
     List<PatchTable> created =
         Streams.zip(
                 closed
@@ -228,6 +256,7 @@ final class NodeCommit implements StagedCommit {
                     new MovedKeys(context, waiter, patch.target(), patch.hidden()).lacksMoves())
             .map(PatchTable::target)
             .toList());
+    openFences--;
   }
 
   @Override
@@ -299,6 +328,15 @@ final class NodeCommit implements StagedCommit {
 
   @Override
   public List<TableSpec> upload(List<Upload> uploads) {
+    return upload(uploads, /* staysOpen= */ false);
+  }
+
+  @Override
+  public List<TableSpec> uploadAhead(List<Upload> uploads) {
+    return upload(uploads, /* staysOpen= */ true);
+  }
+
+  private List<TableSpec> upload(List<Upload> uploads, boolean staysOpen) {
     List<TableSpec> patched =
         uploads.stream()
             .filter(upload -> upload.role() == Role.PATCH)
@@ -311,7 +349,7 @@ final class NodeCommit implements StagedCommit {
     if (!lockHolder.isEmpty()) {
       addLocking(patched);
     }
-    List<TableSpec> hidden = hide(uploads);
+    List<TableSpec> hidden = hide(uploads, staysOpen);
     List<TableSpec> unmoved = carryMoves(uploads, hidden);
     Map<TableSpec, Long> patchBytes = new HashMap<>();
     try (CommitWriter writer = new CommitWriter(context, steps().id(), waiter)) {
@@ -336,10 +374,10 @@ final class NodeCommit implements StagedCommit {
   }
 
   /** Returns the hidden table of each upload, and creates those that are missing. */
-  private List<TableSpec> hide(List<Upload> uploads) {
-    List<Upload> missing =
-        uploads.stream().filter(upload -> !locking.containsKey(upload.table().id())).toList();
-    List<DirectoryChanges.Hidden> wanted = missing.stream().map(this::admit).toList();
+  private List<TableSpec> hide(List<Upload> uploads, boolean staysOpen) {
+    List<Upload> missing = uploads.stream().filter(upload -> findHidden(upload).isEmpty()).toList();
+    List<DirectoryChanges.Hidden> wanted =
+        missing.stream().map(upload -> admit(upload, staysOpen)).toList();
     uploads.forEach(upload -> requireHomesPresent(upload.table()));
     Iterator<TableSpec> created =
         closed
@@ -348,10 +386,14 @@ final class NodeCommit implements StagedCommit {
                 waiter,
                 () -> steps().create(wanted))
             .iterator();
-    return uploads.stream()
-        .map(upload -> Optional.ofNullable(locking.get(upload.table().id())))
-        .map(patch -> patch.map(PatchTable::hidden).orElseGet(created::next))
-        .toList();
+    return uploads.stream().map(upload -> findHidden(upload).orElseGet(created::next)).toList();
+  }
+
+  private Optional<TableSpec> findHidden(Upload upload) {
+    int id = upload.table().id();
+    return Optional.ofNullable(locking.get(id))
+        .map(PatchTable::hidden)
+        .or(() -> Optional.ofNullable(filled.get(id)));
   }
 
   private void writePatch(CommitWriter writer, TableSpec hidden, Iterator<EncodedWrite> writes) {
@@ -443,6 +485,7 @@ final class NodeCommit implements StagedCommit {
     for (int i = 0; i < uploads.size(); i++) {
       Upload upload = uploads.get(i);
       if (upload.role() == Role.REPLACEMENT
+          && !filled.containsKey(upload.table().id())
           && !new MovedKeys(context, waiter, stored(upload.table()), hidden.get(i))
               .carry(upload.writes(), steps())) {
         unmoved.add(upload.table());
@@ -451,18 +494,19 @@ final class NodeCommit implements StagedCommit {
     return unmoved;
   }
 
-  private DirectoryChanges.Hidden admit(Upload upload) {
+  private DirectoryChanges.Hidden admit(Upload upload, boolean staysOpen) {
     TableSpec table = upload.table();
     return switch (upload.role()) {
       case NEW -> new DirectoryChanges.Hidden(table, LoadState.Role.NEW);
       case PATCH -> new DirectoryChanges.Hidden(stored(table), LoadState.Role.PATCH);
       case REPLACEMENT -> {
         List<Need> needs = schema.needsOf(stored(table), table);
-        if (schema.meets(needs) || !onlyAddsRows(stored(table), table)) {
+        if (staysOpen || schema.meets(needs) || !onlyAddsRows(stored(table), table)) {
           schema.admit(needs);
           replacements.addAll(needs);
         }
-        yield new DirectoryChanges.Hidden(table, LoadState.Role.REPLACEMENT);
+        yield new DirectoryChanges.Hidden(
+            table, LoadState.Role.REPLACEMENT, staysOpen ? NO_LOCKS : Bytes.EMPTY);
       }
     };
   }

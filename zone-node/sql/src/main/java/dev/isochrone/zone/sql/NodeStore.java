@@ -13,6 +13,7 @@ import dev.isochrone.model.feed.FeedPage;
 import dev.isochrone.model.feed.FeedRequest;
 import dev.isochrone.model.feed.FeedScope;
 import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.feed.RowChange;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
@@ -47,6 +48,7 @@ import dev.isochrone.sql.store.TableChange;
 import dev.isochrone.wire.failover.Standbys;
 import dev.isochrone.zone.routing.ScannedHomes;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
+import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -58,11 +60,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The cluster for one caller. Not thread-safe. */
 final class NodeStore implements Store {
+  private static final Duration FEED_PAUSE = Duration.ofMillis(20);
 
   private final NodeStores stores;
   private final StoreContext context;
@@ -344,6 +348,44 @@ final class NodeStore implements Store {
 
   @Override
   public Optional<FeedPage> changes(TableSpec table, FeedStart start) {
+    FeedRequest request = feedRequest(table, start);
+    Outcome<FeedPage> page = waiter(() -> {}).await(context.feeds().apply(request));
+    return page instanceof Outcome.Refused<?> refused
+            && (refused.refusal().kind() == RefusalKind.NEVER
+                || refused.refusal().code() == RefusalCode.NOT_HOME)
+        ? Optional.empty()
+        : Optional.of(SqlErrors.valueOf(page));
+  }
+
+  @Override
+  public void forEachChange(
+      TableSpec table,
+      HlcTimestamp after,
+      HlcTimestamp upTo,
+      Runnable checkCancelled,
+      Consumer<RowChange> action) {
+    Waiter waiter = waiter(checkCancelled);
+    FeedStart start = new FeedStart.Moment(after);
+    for (HlcTimestamp reached = after; upTo.isAfter(reached); ) {
+      FeedRequest request = feedRequest(table, start);
+      Outcome<FeedPage> read = waiter.repeat(deadline -> context.feeds().apply(request));
+      if (read instanceof Outcome.Refused<?> refused
+          && refused.refusal().code() == RefusalCode.HISTORY_GONE) {
+        throw SqlErrors.of(Refusals.conflict(refused.refusal().message()));
+      }
+      FeedPage page = SqlErrors.valueOf(read);
+      page.changes().stream().filter(change -> !change.time().isAfter(upTo)).forEach(action);
+      if (page.changes().isEmpty() && upTo.isAfter(page.upTo())) {
+        context.requirePresent(table, context.homes(table, ScanRange.ALL), waiter);
+        waiter.pause(FEED_PAUSE);
+      }
+      checkCancelled.run();
+      start = FeedStart.after(page.token());
+      reached = page.upTo();
+    }
+  }
+
+  private FeedRequest feedRequest(TableSpec table, FeedStart start) {
     context.requireCurrent(table);
     grants.scan(table, List.of(ScanRange.ALL), StoreTransaction.Guard.NONE, ReadLevel.EVENTUAL);
     var scope =
@@ -352,14 +394,7 @@ final class NodeStore implements Store {
             context.domainOf(table, ScanRange.ALL),
             FeedScope.Shard.WHOLE,
             FeedOrder.TRANSACTION);
-    var request =
-        new FeedRequest(context.newHeader(), table.name(), scope, start, 0, Duration.ZERO);
-    Outcome<FeedPage> page = waiter(() -> {}).await(context.feeds().apply(request));
-    return page instanceof Outcome.Refused<?> refused
-            && (refused.refusal().kind() == RefusalKind.NEVER
-                || refused.refusal().code() == RefusalCode.NOT_HOME)
-        ? Optional.empty()
-        : Optional.of(SqlErrors.valueOf(page));
+    return new FeedRequest(context.newHeader(), table.name(), scope, start, 0, Duration.ZERO);
   }
 
   @Override

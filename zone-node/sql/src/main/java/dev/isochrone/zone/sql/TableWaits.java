@@ -72,7 +72,7 @@ final class TableWaits {
         context
             .directory()
             .table(table.id())
-            .filter(now -> now.load().open().isPresent() && !now.hasStoredLocks())
+            .filter(now -> now.load().open().isPresent() && !now.staysOpen())
             .filter(now -> ownerOf(now).isPresent()) // A load does not learn the time of its fence.
             .flatMap(now -> now.load().open())
             .map(LoadState.Open::id);

@@ -287,6 +287,11 @@ final class TransactionalTable extends NodeTable {
   }
 
   @Override
+  public void dependOnDefinition() {
+    owner.held().dependOn(table);
+  }
+
+  @Override
   public boolean isHidden(Key key) {
     return owner
         .context

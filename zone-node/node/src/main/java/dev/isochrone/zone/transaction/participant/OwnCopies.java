@@ -6,6 +6,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.model.request.ReadTime;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.zone.partition.DroppedTable;
@@ -49,7 +50,7 @@ record OwnCopies(SnapshotReads reads, HlcTimestamp upTo) {
       if (replica == null || !hasAllVersions(replica, wanted, byPartition.get(partition))) {
         return Optional.empty();
       }
-      found.addAll(reads.rows(replica, byPartition.get(partition), any -> HlcTimestamp.MAX));
+      found.addAll(reads.rows(replica, byPartition.get(partition), any -> ReadTime.NEWEST));
     }
     return Optional.of(found);
   }

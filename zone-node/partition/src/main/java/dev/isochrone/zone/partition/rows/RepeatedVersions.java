@@ -19,21 +19,26 @@ import java.util.Optional;
  * An heir <b>rewrites</b> its row over a late version, and an operator <b>replays</b> a late one.
  */
 public final class RepeatedVersions {
+  private static final int VERSION_BYTES = 16;
+
   private RepeatedVersions() {}
 
-  /** The cause of a rewrite; without a source if the heir had no row. */
+  /**
+   * The cause of a rewrite; without a source if the heir had no row. If a patch has written the
+   * content, the id ends with that time, because the patch may not be published yet.
+   */
   static RowVersion.CauseOf rewriteOf(Optional<RowVersion> source) {
-    ByteWriter id = new ByteWriter(RecordCodec.PATCH_SOURCE_BYTES);
-    source.ifPresent(row -> id.raw(encode(row.version())));
-    if (source.filter(RepeatedVersions::isOfPatch).isPresent()) {
-      id.u8(1); // Readers must not see it before its patch is published.
-    }
+    ByteWriter id = new ByteWriter();
+    source.ifPresent(row -> id.raw(encode(row.version())).raw(patchTimeOf(row)));
     return new RowVersion.CauseOf(Cause.RE_HOME, id.toBytes());
   }
 
-  private static boolean isOfPatch(RowVersion row) {
-    return row.cause().cause() == Cause.PATCH
-        || (isRewrite(row) && row.cause().id().length() == RecordCodec.PATCH_SOURCE_BYTES);
+  private static Bytes patchTimeOf(RowVersion row) {
+    Bytes id = row.cause().id();
+    if (row.cause().cause() == Cause.PATCH) {
+      return new ByteWriter().hlc(row.time()).toBytes();
+    }
+    return isRewrite(row) && !id.isEmpty() ? id.slice(VERSION_BYTES, id.length()) : Bytes.EMPTY;
   }
 
   static RowVersion.CauseOf replayOf(Version source) {
@@ -99,6 +104,6 @@ public final class RepeatedVersions {
   }
 
   private static Bytes encode(Version version) {
-    return new ByteWriter(16).u32(version.homeEpoch()).stamp(version.stamp()).toBytes();
+    return new ByteWriter(VERSION_BYTES).u32(version.homeEpoch()).stamp(version.stamp()).toBytes();
   }
 }

@@ -1,0 +1,286 @@
+package dev.isochrone.sql.ddl;
+
+import com.google.common.collect.Iterators;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.document.Document;
+import dev.isochrone.model.feed.RowChange;
+import dev.isochrone.model.key.Chunks;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.key.ScanDirection;
+import dev.isochrone.model.request.ReadLevel;
+import dev.isochrone.model.request.WriteConcern;
+import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.StoredContext;
+import dev.isochrone.sql.read.TableReader;
+import dev.isochrone.sql.schema.HomeKeys;
+import dev.isochrone.sql.schema.Reference;
+import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.spill.PrivateRows;
+import dev.isochrone.sql.spill.RowSpool;
+import dev.isochrone.sql.spill.Scratch;
+import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.store.StoreTransaction;
+import dev.isochrone.sql.store.StoreTransaction.Write;
+import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.transaction.SqlTransaction;
+import dev.isochrone.sql.workspace.Workspace;
+import dev.isochrone.sql.write.Batches;
+import dev.isochrone.sql.write.KnownParents;
+import dev.isochrone.sql.write.ReferenceReader;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the localities of tables while others write them. The statement is its own transaction.
+ *
+ * <ol>
+ *   <li>It edits the definitions, and locks the tables only against other DDL.
+ *   <li>It creates the replacements. From now on erasures, moves of homes and large transactions of
+ *       these tables wait, and a failover ends the statement.
+ *   <li>It copies the rows as of one moment, and uploads them.
+ *   <li>In each <b>round</b>, feeds name the rows that have changed up to a later moment. It
+ *       removes their copies, and only then copies them as of that moment. So the replacements
+ *       always equal one snapshot, and two rows can swap a unique value.
+ *   <li>When a round is small, it locks and closes the tables, and runs a last one.
+ * </ol>
+ *
+ * <p>A fence follows each upload, so a late block can't overwrite one of a later round.
+ */
+final class OnlineRewrites {
+  private static final int ROUNDS_MAX = 20;
+  private static final int LAST_ROUND_ROWS_MAX = 2_000;
+
+  private final Editor editor;
+  private final Context context;
+  private final Workspace workspace;
+  private final Schema stored;
+  private final List<RowRewriter> rewriters = new ArrayList<>();
+  private final Map<Integer, TableSpec> reserved = new LinkedHashMap<>();
+  private final List<Consumer<Editor>> whenClosed = new ArrayList<>();
+
+  /** The replacements have the rows of this moment. */
+  private HlcTimestamp copiedAt = HlcTimestamp.MIN;
+
+  private OnlineRewrites(Editor editor) {
+    this.editor = editor;
+    this.context = editor.context();
+    this.workspace = context.workspace();
+    this.stored = workspace.schema();
+  }
+
+  /** Runs the edits of a table's locality, online if that is possible and pays. */
+  static void run(Editor editor, Table table, Consumer<Editor> edits) {
+    OnlineRewrites rewrites = new OnlineRewrites(editor);
+    if (rewrites.suits(table)) {
+      edits.accept(
+          new Editor(editor.library(), editor.context(), editor.mode(), Optional.of(rewrites)));
+      rewrites.finish();
+    } else {
+      edits.accept(editor);
+    }
+  }
+
+  /** Copying fewer rows takes no longer than the last round. */
+  private static int rowsMin() {
+    return 10_000;
+  }
+
+  private boolean suits(Table table) {
+    StoreTransaction.Options options = context.transaction().stored().options();
+    if (!context.store().isOn(FormatFeature.STORED_LOCKS)
+        || !options.isSingleStatement()
+        || !options.isReadCommitted()
+        || workspace.needsStages()) {
+      return false;
+    }
+    List<Table> family =
+        stored.tables().stream()
+            .filter(
+                each ->
+                    Reference.homeLineage(stored, each).stream()
+                        .anyMatch(own -> own.oid() == table.oid()))
+            .toList();
+    return Stream.concat(
+                family.stream(), stored.referencesFrom(table).stream().map(Reference::parent))
+            .allMatch(this::canFollow)
+        && family.stream().mapToLong(each -> KnownParents.rowsOf(context, each)).sum() >= rowsMin();
+  }
+
+  private boolean canFollow(Table table) {
+    TableSpec spec = table.spec();
+    return workspace.isLockable(spec)
+        && spec.attributes().hasDefinition()
+        && spec.attributes().hasHistory()
+        && !Border.divides(spec)
+        && context.store().hasCopy(spec);
+  }
+
+  /** Keeps other DDL away from a table that the statement changes. */
+  void reserve(TableSpec table) {
+    context.locks().lockTable(table, LockMode.SHARE_UPDATE_EXCLUSIVE);
+    reserved.putIfAbsent(table.id(), table);
+  }
+
+  void add(Edit edit) {
+    RowRewriter rewriter =
+        new RowRewriter(edit.rewrite().orElseThrow(), edit, context.transaction());
+    workspace.clear(rewriter.after());
+    rewriters.add(rewriter);
+  }
+
+  void whenClosed(Consumer<Editor> work) {
+    whenClosed.add(work);
+  }
+
+  private void finish() {
+    copiedAt = workspace.beginUploads();
+    rewriters.forEach(rewriter -> rewriter.copyAll(asOf(copiedAt), workspace));
+    for (int round = 1; catchUp(workspace.uploadAhead()) > LAST_ROUND_ROWS_MAX; round++) {
+      if (round == ROUNDS_MAX) {
+        throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+            .error("the rows change faster than the statement copies them")
+            .withHint(
+                "Try again with less load, or block the tables by running it between BEGIN and COMMIT.");
+      }
+    }
+    context.locks().lockAllGently(reserved.values(), LockMode.ACCESS_EXCLUSIVE);
+    long unused = catchUp(workspace.closeAll(parentsAndSequences()));
+    whenClosed.forEach(work -> work.accept(editor));
+  }
+
+  /** The sequences would each need a fence of their own later. */
+  private List<TableSpec> parentsAndSequences() {
+    List<TableSpec> tables = new ArrayList<>();
+    for (RowRewriter rewriter : rewriters) {
+      rewriter.homeKey().ifPresent(key -> tables.add(key.parent().spec()));
+      workspace
+          .schema()
+          .sequencesOf(rewriter.after())
+          .forEach(sequence -> tables.add(sequence.spec()));
+    }
+    return tables;
+  }
+
+  /** Runs a round, and returns the number of changed rows. */
+  private long catchUp(HlcTimestamp moment) {
+    long count = 0;
+    SqlTransaction earlier = asOf(copiedAt);
+    SqlTransaction later = asOf(moment);
+    for (RowRewriter rewriter : rewriters) {
+      PrivateRows changed = findChanged(rewriter, moment, later);
+      batches(changed).forEachRemaining(keys -> rewriter.remove(keys, earlier));
+      for (Iterator<List<Key>> rest = batches(changed); rest.hasNext(); ) {
+        List<Key> keys = rest.next();
+        rewriter.add(keys, later);
+        count += keys.size();
+      }
+    }
+    copiedAt = moment;
+    return count;
+  }
+
+  private Iterator<List<Key>> batches(PrivateRows keys) {
+    return Iterators.partition(
+        Iterators.transform(
+            keys.scan(ScanRange.ALL, ScanDirection.ASCENDING, Scratch.NEWEST), Write::key),
+        TableReader.BATCH_KEYS_MAX);
+  }
+
+  /** The keys of the rows that have changed, or whose parents may have got other homes. */
+  private PrivateRows findChanged(RowRewriter rewriter, HlcTimestamp moment, SqlTransaction then) {
+    PrivateRows keys = workspace.newRows();
+    Table table = rewriter.before();
+    Consumer<Key> note =
+        key ->
+            keys.write(
+                List.of(
+                    Write.delete(
+                        table.isGlobal() ? HomeKeys.withHome(key, table.homes().get(0)) : key)));
+    forEachChange(table, moment, change -> note.accept(change.key()));
+    rewriter
+        .homeKey()
+        .map(this::storedKey)
+        .ifPresent(key -> forEachMovedChild(key, moment, then, note));
+    return keys;
+  }
+
+  private Reference storedKey(Reference edited) {
+    Table child = stored.table(edited.child().id()).orElseThrow();
+    return stored.referencesFrom(child).stream()
+        .filter(key -> key.key().equals(edited.key()))
+        .findAny()
+        .orElseThrow();
+  }
+
+  /** A parent that moves is deleted in its old home. */
+  private void forEachMovedChild(
+      Reference key, HlcTimestamp moment, SqlTransaction then, Consumer<Key> action) {
+    Table parent = key.parent();
+    RowSpool former = new RowSpool(context.memory());
+    forEachChange(
+        parent,
+        moment,
+        change -> {
+          Function<Document, @Nullable Object[]> decode =
+              row -> parent.codec().decode(change.key(), Chunks.withNulls(row));
+          Function<@Nullable Object[], List<?>> values =
+              row -> RowCodec.values(row, key.parentColumns());
+          change
+              .before()
+              .map(decode)
+              .filter(
+                  row ->
+                      !change
+                          .after()
+                          .map(decode)
+                          .map(values)
+                          .equals(Optional.of(values.apply(row))))
+              .ifPresent(former::add);
+        });
+    TableReader reader =
+        new TableReader(
+            then, StoredContext.in(then, new StoredContext(context, stored, context.searchPath())));
+    for (Iterator<@Nullable Object[]> rest = former.iterator(); rest.hasNext(); ) {
+      new ReferenceReader(key)
+          .childrenAnywhere(Batches.take(rest), reader)
+          .forEachRemaining(child -> action.accept(RowCodec.keyOf(child)));
+    }
+  }
+
+  private void forEachChange(Table table, HlcTimestamp moment, Consumer<RowChange> action) {
+    TableSpec spec = workspace.definitions().stored(table.spec());
+    context
+        .store()
+        .forEachChange(
+            spec,
+            copiedAt,
+            moment,
+            context::checkCancelled,
+            change -> {
+              if (!Chunks.isChunk(spec, change.key())) {
+                action.accept(change);
+              }
+            });
+  }
+
+  /** It holds nothing at any server, so it needs no end. */
+  private SqlTransaction asOf(HlcTimestamp moment) {
+    var options = StoreTransaction.Options.ofOwn(ReadLevel.asOf(moment), WriteConcern.HOME);
+    return SqlTransaction.bounded(
+        context.store(), context.store().begin(options, context::checkCancelled));
+  }
+}
