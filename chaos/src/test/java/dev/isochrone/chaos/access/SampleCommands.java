@@ -122,6 +122,7 @@ final class SampleCommands {
           "feed reset",
           "feed run",
           "locality advise",
+          "locality extend",
           "logout",
           "migrate",
           "restore",

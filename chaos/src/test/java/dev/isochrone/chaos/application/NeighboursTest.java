@@ -81,6 +81,37 @@ class NeighboursTest {
   }
 
   @Test
+  void locality_whileRowsChangeAndParentsMove_catchesUp() throws Exception {
+    try (Sql alter = cluster.connectSql(US);
+        Sql slow = cluster.connectSql(EU);
+        Sql other = cluster.connectSql(EU)) {
+      other.run(
+          "CREATE TABLE users (id int PRIMARY KEY) WITH (locality = 'by-row')",
+          "CREATE TABLE posts (id serial PRIMARY KEY, author int REFERENCES users, slug int UNIQUE)",
+          "INSERT INTO users VALUES (1), (2)",
+          "INSERT INTO posts (author, slug) SELECT 1 + (g <= 5)::int, g FROM generate_series(1, 12000) g");
+      slow.run("BEGIN", "DELETE FROM posts WHERE id = 3");
+
+      // It has copied all rows when it waits for the slow writer.
+      var state = cluster.startBlocked(alter, "ALTER TABLE posts SET (home_of = 'author')");
+      other.run(
+          "SET lock_timeout = '1min'",
+          "UPDATE posts SET slug = -slug WHERE id <= 2; UPDATE posts SET slug = 3 + slug WHERE id <= 2",
+          "INSERT INTO posts (author, slug) VALUES (2, 0)",
+          "UPDATE users SET sql_home = 'us-east' WHERE id = 2");
+      slow.run("COMMIT");
+
+      assertThat(state.get()).isEqualTo("00000");
+      assertThat(other.rows("SELECT slug FROM posts WHERE sql_home = 'us-east' ORDER BY id"))
+          .containsExactly("2", "1", "4", "5", "0");
+      assertThat(other.rows("SELECT count(*) FROM posts")).containsExactly("12000");
+      assertThat(other.rows("SELECT verify_indexes('posts'), verify_foreign_keys('posts')"))
+          .isEmpty();
+      assertThat(other.rows("TABLE isochrone_missing_homes")).isEmpty();
+    }
+  }
+
+  @Test
   void split_andARestartRightAfterIt_keepThePastWithoutACopy() throws Exception {
     try (Sql sql = cluster.connectSql(EU);
         var pages = new CallCounter(HistoryPage.class, "read")) {

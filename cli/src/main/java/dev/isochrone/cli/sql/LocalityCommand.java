@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
     name = "locality",
     description = "Helps to make an application of SQL local in every region.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {AdviseCommand.class, CommandLine.HelpCommand.class},
+    subcommands = {AdviseCommand.class, ExtendCommand.class, CommandLine.HelpCommand.class},
     footerHeading = "%nExample:%n",
     footer = "  isochrone locality advise")
 public final class LocalityCommand extends CommandGroup {}

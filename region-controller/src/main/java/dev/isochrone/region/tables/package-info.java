@@ -55,6 +55,16 @@
  * home version of the holds, and raises it. After a refusal the gateway closes the table as above.
  * If the gateway dies, the partitions have the home version raised after two seconds.
  *
+ * <h2>Tables that stay open</h2>
+ *
+ * <p>A large transaction of READ COMMITTED skips the closing in steps 1 to 3. It creates the hidden
+ * tables of its patches early, and writes its row locks there ({@code StoredLocks}). Other
+ * transactions may write all other rows until the seal. For them, the invariants below hold for
+ * each locked row instead of the table. Closing such a table drops its hidden table.
+ *
+ * <p>A change of a locality creates and fills its replacements early, and closes the tables only
+ * for the last changes ({@code OnlineRewrites}). The directory refuses to seal it before that.
+ *
  * <h2>Invariants</h2>
  *
  * <ol>
@@ -79,8 +89,8 @@
  *
  * <h2>Example: the gateway dies during a large update</h2>
  *
- * <p>An {@code UPDATE} adds interest to a million rows of {@code accounts}. That is too many to
- * lock, so it closes the table.
+ * <p>An {@code UPDATE} adds interest to a million rows of {@code accounts}. It is serializable, so
+ * it closes the table.
  *
  * <pre>
  *   step             directory                     a strong read of accounts

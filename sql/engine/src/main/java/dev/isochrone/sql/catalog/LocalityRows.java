@@ -1,15 +1,19 @@
 package dev.isochrone.sql.catalog;
 
+import dev.isochrone.model.Region;
 import dev.isochrone.model.table.HomeRule;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.activity.ObservedStatements.Observation;
 import dev.isochrone.sql.activity.ObservedStatements.Source;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.syntax.Names;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +46,50 @@ final class LocalityRows {
           .set("statement", advice.statement())
           .set("reason", advice.reason());
     }
+  }
+
+  /** Parents come before their children, which follow them. */
+  static void missingHomes(Visible visible, Rows rows) {
+    List<Table> tables =
+        visible.relations(Table.class).stream()
+            .filter(table -> table.locality().isPresent())
+            .sorted(
+                Comparator.comparing(
+                    table ->
+                        table.isGlobal()
+                            ? 0
+                            : Reference.homeLineage(visible.schema(), table).size()))
+            .toList();
+    int step = 0;
+    for (Table table : tables) {
+      List<String> missing =
+          visible.context().store().possibleHomes(table.spec()).stream()
+              .map(Region::name)
+              .filter(
+                  region ->
+                      !table.homes().contains(region)
+                          && HomeKeys.ofRegion(table.spec(), table.homes(), region).isEmpty())
+              .toList();
+      if (!missing.isEmpty()) {
+        rows.add()
+            .set("step", ++step)
+            .set("statement", repetition(table))
+            .set("regions", String.join(", ", missing));
+      }
+    }
+  }
+
+  /** The statement that sets a table's locality again. */
+  private static String repetition(Table table) {
+    return PlacementOptions.ofLocality(table, table.locality().orElseThrow()).stream()
+        .map(option -> option.split("=", 2))
+        .map(option -> option[0] + " = " + Names.literal(option[1]))
+        .collect(
+            Collectors.joining(
+                ", ",
+                "ALTER TABLE %s.%s SET ("
+                    .formatted(Names.quote(table.schema()), Names.quote(table.name())),
+                ")"));
   }
 
   static void remoteStatements(Visible visible, Rows rows) {

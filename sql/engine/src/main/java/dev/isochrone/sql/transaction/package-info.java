@@ -24,6 +24,7 @@
  * <pre>
  *   kind                       a write goes to               a read continues in  the commit
  *   ordinary                   the node's WriteBuffer        the leaders          writes it
+ *   patched                    an Overlay in the workspace   the ordinary table   uploads a patch
  *   closed                     an Overlay in the workspace   the ordinary table   uploads a patch
  *   new, truncated, rewritten  an Overlay in the workspace   nothing              uploads a table
  *   temporary                  an Overlay in the workspace   nothing              keeps it there
@@ -35,11 +36,15 @@
  * <p>The {@code WriteBuffer} keeps each key on the heap beside its lock, and spills only documents.
  * The workspace's {@code PrivateRows} have no locks, and spill whole (docs/adr/0206).
  *
+ * <p>Instead of passing the store's limits, a transaction of READ COMMITTED <b>stores its locks</b>
+ * in a staged commit. Each table that it writes from then on is <b>patched</b>: the store still
+ * locks its rows, and other transactions write the rest.
+ *
  * <p>A table is <b>closed</b> when no other transaction can write it. That happens by DDL that
- * needs all its rows, by a write after its definition has changed, or instead of passing the
- * limits. Its earlier writes stay in the {@code WriteBuffer}, below the overlay. If the table had
- * no other rows, they are copied to an overlay that replaces it. With a closed table or with DDL,
- * the commit is staged, and takes the writes of the ordinary tables along.
+ * needs all its rows, by a write after its definition has changed, or at the limits if locks can't
+ * be stored. Its earlier writes stay in the {@code WriteBuffer}, below the overlay. If the table
+ * had no other rows, they are copied to an overlay that replaces it. With a closed table or with
+ * DDL, the commit is staged, and takes the writes of the ordinary tables along.
  *
  * <h2>Marks</h2>
  *
@@ -62,8 +67,9 @@
  *   DDL, pending checks, LISTEN, NOTIFY  undone                    undone
  *   settings (by the session)            undone                    undone
  *   table locks (by the session)         freed                     kept
- *   row locks                            freed                     kept, if their rows exist
- *   the closing of tables                undone at READ COMMITTED  kept
+ *   row locks                            freed, unless stored      kept, if their rows exist
+ *   the closing of tables                undone at READ COMMITTED, kept
+ *                                        unless locks are stored
  *   serializable reads                   still validated
  *   values drawn from sequences          stay used                 stay used
  * </pre>
@@ -77,6 +83,7 @@
  * <h2>An example</h2>
  *
  * <pre>
+ *   LOCK TABLE t IN EXCLUSIVE MODE;
  *   UPDATE t SET n = 1 WHERE id = 7;  row 7 is locked, and n = 1 is in the WriteBuffer
  *   SAVEPOINT s;
  *   UPDATE t SET n = n + 1;           too many rows: t is closed, and the statement runs again;

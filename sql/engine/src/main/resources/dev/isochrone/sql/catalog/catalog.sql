@@ -166,6 +166,10 @@ CREATE TABLE pg_catalog.isochrone_locality_advice (
   step int4, statement text, reason text
 ) WITH (oid = 12997, view);
 
+CREATE TABLE pg_catalog.isochrone_missing_homes (
+  step int4, statement text, regions text
+) WITH (oid = 12996, view);
+
 CREATE TABLE pg_catalog.isochrone_remote_statements (
   usename name, query text, calls int8, round_trips int8, reason text
 ) WITH (oid = 12998, view);

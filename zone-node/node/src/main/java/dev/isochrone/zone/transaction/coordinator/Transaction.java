@@ -10,6 +10,7 @@ import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.SharedMemory;
@@ -597,8 +598,26 @@ public final class Transaction {
   }
 
   /**
-   * The same, but a conflict leaves the transaction open, with its locks, if another attempt may
-   * succeed. It needs {@code LOCK_MODES}.
+   * The same, but DDL on other tables only causes a further attempt, which validates the same
+   * reads.
+   */
+  public CompletableFuture<Outcome<Committed>> commitBesideDdl(
+      WriteConcern concern, TimeLimit deadline) {
+    if (!node.calls().isOn(FormatFeature.LOCK_MODES)) {
+      return commit(concern, deadline);
+    }
+    return node.calls()
+        .repeat(
+            refusal -> isOpen() && Refusals.isOfOtherVersion(refusal),
+            deadline,
+            () -> new Step<>(tryCommit(concern, deadline)))
+        .always(this::rollBack)
+        .future();
+  }
+
+  /**
+   * Like {@link #commit}, but a conflict leaves the transaction open, with its locks, if another
+   * attempt may succeed. It needs {@code LOCK_MODES}.
    */
   public CompletableFuture<Outcome<Committed>> tryCommit(WriteConcern concern, TimeLimit deadline) {
     if (!state.compareAndSet(State.OPEN, State.COMMITTING)) {

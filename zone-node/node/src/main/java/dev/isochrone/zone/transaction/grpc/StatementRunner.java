@@ -369,7 +369,7 @@ final class StatementRunner {
         throws RefusedException {
       SessionToken before = TransactionWire.sessionToken(commit, node.cluster());
       return begun()
-          .commit(TransactionWire.concern(commit), deadline)
+          .commitBesideDdl(TransactionWire.concern(commit), deadline)
           .thenApply(outcome -> outcome.map(committed -> toResult(committed, before)));
     }
 

@@ -25,11 +25,13 @@ import dev.isochrone.zone.transaction.protocol.Confirmed;
 import dev.isochrone.zone.transaction.protocol.NamedLocks;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
+import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import dev.isochrone.zone.transaction.protocol.TransactionEnvironment;
 import dev.isochrone.zone.write.LockQueue;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -206,25 +208,37 @@ record LockCalls(
   }
 
   private HlcTimestamp keyChangedAt(PartitionReplica leader, List<StoredKey> keys) {
-    boolean hasMoves = Iterables.any(keys, key -> homes.routes().hasMoves(key.tableId()));
-    HlcTimestamp latest = hasMoves ? leader.arrivals().latest() : leader.arrivals().ofSlots();
+    HlcTimestamp latest = lastArrival(leader, keys);
     for (StoredKey key : keys) {
       latest = latest.max(leader.transactions().events().keyChangedAt(key));
     }
     return latest.max(homes.routes().lastPatch(keys));
   }
 
+  /** The leader knows no events of these rows before this time. DDL moves no rows. */
+  private HlcTimestamp lastArrival(PartitionReplica leader, Collection<StoredKey> keys) {
+    Routes routes = homes.routes();
+    int lastMove =
+        keys.stream()
+            .map(StoredKey::tableId)
+            .distinct()
+            .filter(routes::hasMoves)
+            .flatMap(id -> routes.directory().table(id).stream())
+            .mapToInt(routes::lastMove)
+            .max()
+            .orElse(0);
+    return leader.arrivals().ofMoves(lastMove);
+  }
+
   /** Refuses prepared rows that another commit may have checked after these times. */
-  static Optional<Refusal> checkUnchecked(
-      PartitionReplica leader, Map<StoredKey, HlcTimestamp> rows) {
+  Optional<Refusal> checkUnchecked(PartitionReplica leader, Map<StoredKey, HlcTimestamp> rows) {
+    if (rows.isEmpty()) {
+      return Optional.empty();
+    }
     RowEvents events = leader.transactions().events();
+    HlcTimestamp arrived = lastArrival(leader, rows.keySet());
     return rows.entrySet().stream()
-        .filter(
-            row ->
-                events
-                    .checkedAt(row.getKey())
-                    .max(leader.arrivals().latest())
-                    .isAfter(row.getValue()))
+        .filter(row -> events.checkedAt(row.getKey()).max(arrived).isAfter(row.getValue()))
         .findAny()
         .map(any -> Refusals.CHECKED);
   }

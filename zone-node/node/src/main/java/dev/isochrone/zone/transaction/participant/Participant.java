@@ -201,7 +201,7 @@ public final class Participant {
   private Step<Reply> validate(
       PartitionReplica leader, Call.Prepare prepare, HlcTimestamp preparedAt)
       throws RefusedException {
-    Checks.require(LockCalls.checkUnchecked(leader, prepare.unchecked()));
+    Checks.require(lockCalls.checkUnchecked(leader, prepare.unchecked()));
     return reads
         .validate(leader, prepare.ranges())
         .mapRefusal(Refusals::asConflict)

@@ -1,0 +1,62 @@
+package dev.isochrone.cli.sql;
+
+import dev.isochrone.cli.command.ExitCode;
+import dev.isochrone.cli.command.InputException;
+import dev.isochrone.cli.output.CommandOutput;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import picocli.CommandLine.Command;
+
+/** {@code isochrone locality extend}. */
+@Command(
+    name = "extend",
+    description = {
+      "Gives the tables with a locality a home in each region that they lack, parents first.",
+      "Applications go on meanwhile. After an interruption, the same command does the rest."
+    },
+    footerHeading = "%nExample:%n",
+    footer = "  isochrone locality extend --database shop")
+final class ExtendCommand extends SqlPortCommand {
+  private static final String MISSING =
+      "SELECT statement FROM isochrone_missing_homes ORDER BY step";
+
+  @Override
+  protected ExitCode run() throws InputException {
+    try (Connection connection = connect("isochrone locality extend");
+        Statement statement = connection.createStatement()) {
+      Set<String> done = new LinkedHashSet<>();
+      // A statement also extends the descendants of its table, so the list is read again.
+      for (String next = findNext(statement, done);
+          !next.isEmpty();
+          next = findNext(statement, done)) {
+        err().println(next);
+        statement.execute(next);
+        done.add(next);
+      }
+      CommandOutput result =
+          new CommandOutput()
+              .line(done.isEmpty() ? "No table lacks a home." : "The tables have their homes.");
+      done.forEach(result.toJson().putArray("statements")::add);
+      output.print(result);
+      return ExitCode.DONE;
+    } catch (SQLException e) {
+      return fail(e);
+    }
+  }
+
+  /** Empty if none is left. */
+  private static String findNext(Statement statement, Set<String> done) throws SQLException {
+    try (ResultSet rows = statement.executeQuery(MISSING)) {
+      while (rows.next()) {
+        if (!done.contains(rows.getString(1))) {
+          return rows.getString(1);
+        }
+      }
+      return "";
+    }
+  }
+}
