@@ -3,6 +3,7 @@ package dev.isochrone.cli.sql;
 import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.output.CommandOutput;
+import dev.isochrone.model.refusal.RefusalCode;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Command;
     footerHeading = "%nExample:%n",
     footer = "  isochrone locality extend --database shop")
 final class ExtendCommand extends SqlPortCommand {
+  private static final int ATTEMPTS_MAX = 60;
   private static final String MISSING =
       "SELECT statement FROM isochrone_missing_homes ORDER BY step";
 
@@ -34,7 +36,7 @@ final class ExtendCommand extends SqlPortCommand {
           !next.isEmpty();
           next = findNext(statement, done)) {
         err().println(next);
-        statement.execute(next);
+        execute(statement, next);
         done.add(next);
       }
       CommandOutput result =
@@ -45,6 +47,21 @@ final class ExtendCommand extends SqlPortCommand {
       return ExitCode.DONE;
     } catch (SQLException e) {
       return fail(e);
+    }
+  }
+
+  /** A new region must first copy all rows. Each attempt waits ten seconds for that. */
+  private void execute(Statement statement, String sql) throws SQLException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        statement.execute(sql);
+        return;
+      } catch (SQLException e) {
+        if (attempt == ATTEMPTS_MAX || !e.toString().contains(RefusalCode.REGION_BUSY.name())) {
+          throw e;
+        }
+        err().println("waiting for a region that is behind; 'isochrone status' says why");
+      }
     }
   }
 

@@ -213,9 +213,10 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
       GlobalDirectoryState state, String id, Optional<String> obstacle, Duration age) {
     List<TableSpec> tables =
         new ClosedTables(state).tablesOf(ClosedTables.parts(state.tables(), id));
+    boolean isDecided = state.commits().find(id).orElseThrow().isDecided();
     List<String> closed =
         tables.stream()
-            .filter(TableSpec::isClosed)
+            .filter(isDecided ? TableSpec::isClosed : TableSpec::isClosedToTransactions)
             .map(table -> table.visibleName().toString())
             .distinct()
             .limit(NAMED_TABLES_MAX)
@@ -223,7 +224,6 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     if (closed.isEmpty()) {
       return Optional.empty();
     }
-    boolean isDecided = state.commits().find(id).orElseThrow().isDecided();
     String next =
         isDecided
             ? "it can't be rolled back any more. Wait for its end; start a region that is down, or fail it over"
