@@ -112,6 +112,23 @@ class NeighboursTest {
   }
 
   @Test
+  void locality_ofAGlobalTableFromItsSecondHome_keepsEachRowOnce() throws Exception {
+    try (Sql alter = cluster.connectSql(US);
+        Sql slow = cluster.connectSql(EU)) {
+      slow.run(
+          "CREATE TABLE tags (n int) WITH (locality = 'global')",
+          "INSERT INTO tags SELECT generate_series(1, 12000)");
+      slow.run("BEGIN", "DELETE FROM tags WHERE n = 1", "UPDATE tags SET n = 0 WHERE n = 2");
+
+      var state = cluster.startBlocked(alter, "ALTER TABLE tags SET (locality = 'by-row')");
+      slow.run("COMMIT");
+
+      assertThat(state.get()).isEqualTo("00000");
+      assertThat(slow.rows("SELECT n FROM tags WHERE n < 4 ORDER BY n")).containsExactly("0", "3");
+    }
+  }
+
+  @Test
   void split_andARestartRightAfterIt_keepThePastWithoutACopy() throws Exception {
     try (Sql sql = cluster.connectSql(EU);
         var pages = new CallCounter(HistoryPage.class, "read")) {

@@ -30,19 +30,21 @@ final class ExtendCommand extends SqlPortCommand {
   protected ExitCode run() throws InputException {
     try (Connection connection = connect("isochrone locality extend");
         Statement statement = connection.createStatement()) {
-      Set<String> done = new LinkedHashSet<>();
+      Set<String> tried = new LinkedHashSet<>();
       // A statement also extends the descendants of its table, so the list is read again.
-      for (String next = findNext(statement, done);
+      for (String next = findNext(statement, tried);
           !next.isEmpty();
-          next = findNext(statement, done)) {
+          next = findNext(statement, tried)) {
         err().println(next);
+        tried.add(next);
         execute(statement, next);
-        done.add(next);
       }
-      CommandOutput result =
-          new CommandOutput()
-              .line(done.isEmpty() ? "No table lacks a home." : "The tables have their homes.");
-      done.forEach(result.toJson().putArray("statements")::add);
+      if (!findNext(statement, Set.of()).isEmpty()) {
+        throw new InputException(
+            "some tables still lack a home; mend the errors above, and see the view isochrone_missing_homes");
+      }
+      CommandOutput result = new CommandOutput().line("All tables have their homes.");
+      tried.forEach(result.toJson().putArray("statements")::add);
       output.print(result);
       return ExitCode.DONE;
     } catch (SQLException e) {
@@ -57,7 +59,11 @@ final class ExtendCommand extends SqlPortCommand {
         statement.execute(sql);
         return;
       } catch (SQLException e) {
-        if (attempt == ATTEMPTS_MAX || !e.toString().contains(RefusalCode.REGION_BUSY.name())) {
+        if (SqlConnections.stateOf(e).startsWith("42")) { // It concerns only this table.
+          report(e);
+          return;
+        } else if (attempt == ATTEMPTS_MAX
+            || !e.toString().contains(RefusalCode.REGION_BUSY.name())) {
           throw e;
         }
         err().println("waiting for a region that is behind; 'isochrone status' says why");

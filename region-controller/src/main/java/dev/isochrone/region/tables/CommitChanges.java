@@ -137,7 +137,7 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
               closed.stream()
                   .distinct()
                   .filter(TableSpec::staysOpen)
-                  .forEach(table -> shut(next, table));
+                  .forEach(table -> endOpenness(next, table));
               closed.forEach(table -> close(next, table.name()));
               stage.reopened().stream()
                   .distinct()
@@ -163,7 +163,7 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
   }
 
   /** Closing a table that has stayed open drops its stored locks, but keeps its replacement. */
-  private static void shut(GlobalDraft next, TableSpec table) {
+  private static void endOpenness(GlobalDraft next, TableSpec table) {
     if (table.hasStoredLocks()) {
       release(next, table);
     } else {

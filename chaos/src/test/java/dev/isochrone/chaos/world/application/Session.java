@@ -36,7 +36,8 @@ public final class Session implements AutoCloseable {
 
   /** Errors after which a transaction has had no effect. */
   private static final Set<String> REFUSALS =
-      Set.of("40001", "40P01", "53000", "55000", "55P03", "57014", "57P03", "58000", "08001");
+      Set.of(
+          "40001", "40P01", "53000", "55000", "55006", "55P03", "57014", "57P03", "58000", "08001");
 
   /** Errors after which a commit may have happened. */
   private static final Set<String> DOUBTS = Set.of("40003", "57P01", "08006");

@@ -83,6 +83,7 @@ final class LocalityRows {
   private static String repetition(Table table) {
     return PlacementOptions.ofLocality(table, table.locality().orElseThrow()).stream()
         .map(option -> option.split("=", 2))
+        .filter(option -> !option[0].equals("home_rule")) // It follows from the present homes.
         .map(option -> option[0] + " = " + Names.literal(option[1]))
         .collect(
             Collectors.joining(

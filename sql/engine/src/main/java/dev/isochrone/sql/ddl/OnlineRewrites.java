@@ -1,6 +1,7 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Iterators;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.document.Document;
@@ -34,13 +35,16 @@ import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.KnownParents;
 import dev.isochrone.sql.write.ReferenceReader;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +98,7 @@ final class OnlineRewrites {
     }
   }
 
-  /** Copying fewer rows takes no longer than the last round. */
+  /** Copying fewer rows takes no longer than the last round. The simulator replaces this method. */
   private static int rowsMin() {
     return 10_000;
   }
@@ -104,6 +108,8 @@ final class OnlineRewrites {
     if (!context.store().isOn(FormatFeature.STORED_LOCKS)
         || !options.isSingleStatement()
         || !options.isReadCommitted()
+        || context.transaction().statement().isNested()
+        || context.transaction().stored().size().rows() > 0
         || workspace.needsStages()) {
       return false;
     }
@@ -157,16 +163,21 @@ final class OnlineRewrites {
                 "Try again with less load, or block the tables by running it between BEGIN and COMMIT.");
       }
     }
-    context.locks().lockAllGently(reserved.values(), LockMode.ACCESS_EXCLUSIVE);
-    long unused = catchUp(workspace.closeAll(parentsAndSequences()));
+    context
+        .locks()
+        .lockAllGently(
+            reserved.values(), LockMode.ACCESS_EXCLUSIVE, () -> catchUp(workspace.uploadAhead()));
+    catchUp(workspace.closeAll(parentsAndSequences()));
     whenClosed.forEach(work -> work.accept(editor));
   }
 
-  /** The sequences would each need a fence of their own later. */
+  /**
+   * Parents must not move after the last round. Closing the sequences with them saves their fences.
+   */
   private List<TableSpec> parentsAndSequences() {
     List<TableSpec> tables = new ArrayList<>();
     for (RowRewriter rewriter : rewriters) {
-      rewriter.homeKey().ifPresent(key -> tables.add(key.parent().spec()));
+      rewriter.placingKey().ifPresent(key -> tables.add(key.parent().spec()));
       workspace
           .schema()
           .sequencesOf(rewriter.after())
@@ -176,6 +187,7 @@ final class OnlineRewrites {
   }
 
   /** Runs a round, and returns the number of changed rows. */
+  @CanIgnoreReturnValue
   private long catchUp(HlcTimestamp moment) {
     long count = 0;
     SqlTransaction earlier = asOf(copiedAt);
@@ -201,20 +213,26 @@ final class OnlineRewrites {
   }
 
   /** The keys of the rows that have changed, or whose parents may have got other homes. */
-  private PrivateRows findChanged(RowRewriter rewriter, HlcTimestamp moment, SqlTransaction then) {
-    PrivateRows keys = workspace.newRows();
+  private PrivateRows findChanged(RowRewriter rewriter, HlcTimestamp moment, SqlTransaction later) {
+    Context past =
+        StoredContext.in(later, new StoredContext(context, stored, context.searchPath()));
+    TableReader reader = new TableReader(later, past);
     Table table = rewriter.before();
-    Consumer<Key> note =
-        key ->
-            keys.write(
-                List.of(
-                    Write.delete(
-                        table.isGlobal() ? HomeKeys.withHome(key, table.homes().get(0)) : key)));
+    // The copy of a global table comes from one of its homes.
+    UnaryOperator<Key> asCopied =
+        table.isGlobal()
+            ? key -> HomeKeys.withHome(key, reader.homesOf(table).all().get(0))
+            : key -> key;
+    PrivateRows keys = workspace.newRows();
+    Consumer<Key> note = key -> keys.write(List.of(Write.delete(asCopied.apply(key))));
     forEachChange(table, moment, change -> note.accept(change.key()));
-    rewriter
-        .homeKey()
-        .map(this::storedKey)
-        .ifPresent(key -> forEachMovedChild(key, moment, then, note));
+    for (Reference key : rewriter.placingKey().map(this::storedKey).stream().toList()) {
+      for (Iterator<@Nullable Object[]> parents = findMoved(key, moment); parents.hasNext(); ) {
+        new ReferenceReader(key)
+            .childrenAnywhere(Batches.take(parents), reader)
+            .forEachRemaining(child -> note.accept(RowCodec.keyOf(child)));
+      }
+    }
     return keys;
   }
 
@@ -226,39 +244,35 @@ final class OnlineRewrites {
         .orElseThrow();
   }
 
-  /** A parent that moves is deleted in its old home. */
-  private void forEachMovedChild(
-      Reference key, HlcTimestamp moment, SqlTransaction then, Consumer<Key> action) {
-    Table parent = key.parent();
-    RowSpool former = new RowSpool(context.memory());
+  /**
+   * The former versions of the parents that may have moved: their values have left one stored row,
+   * and appeared in another. The children of other deleted parents have changed themselves.
+   */
+  private Iterator<@Nullable Object[]> findMoved(Reference key, HlcTimestamp moment) {
+    ReferenceReader references = new ReferenceReader(key);
+    RowSpool left = new RowSpool(context.memory());
+    Set<Integer> appearedHashes = new HashSet<>();
     forEachChange(
-        parent,
+        key.parent(),
         moment,
         change -> {
           Function<Document, @Nullable Object[]> decode =
-              row -> parent.codec().decode(change.key(), Chunks.withNulls(row));
-          Function<@Nullable Object[], List<?>> values =
-              row -> RowCodec.values(row, key.parentColumns());
-          change
-              .before()
-              .map(decode)
-              .filter(
-                  row ->
-                      !change
-                          .after()
-                          .map(decode)
-                          .map(values)
-                          .equals(Optional.of(values.apply(row))))
-              .ifPresent(former::add);
+              row -> key.parent().codec().decode(change.key(), Chunks.withNulls(row));
+          Optional<@Nullable Object[]> before = change.before().map(decode);
+          Optional<List<Object>> values = change.after().map(decode).map(references::ofParent);
+          if (!values.equals(before.map(references::ofParent))) {
+            before.ifPresent(left::add);
+            values
+                .filter(each -> !each.isEmpty())
+                .map(List::hashCode)
+                .ifPresent(appearedHashes::add);
+          }
         });
-    TableReader reader =
-        new TableReader(
-            then, StoredContext.in(then, new StoredContext(context, stored, context.searchPath())));
-    for (Iterator<@Nullable Object[]> rest = former.iterator(); rest.hasNext(); ) {
-      new ReferenceReader(key)
-          .childrenAnywhere(Batches.take(rest), reader)
-          .forEachRemaining(child -> action.accept(RowCodec.keyOf(child)));
-    }
+    return Iterators.filter(
+        left.iterator(),
+        row ->
+            !references.ofParent(row).isEmpty()
+                && appearedHashes.contains(references.ofParent(row).hashCode()));
   }
 
   private void forEachChange(Table table, HlcTimestamp moment, Consumer<RowChange> action) {

@@ -167,7 +167,7 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
   void copyRows(Edit edit, SqlTransaction transaction, Workspace workspace) {
     RowRewriter rewriter = new RowRewriter(this, edit, transaction);
     transaction.closeTable(rewriter.after());
-    rewriter.homeKey().map(Reference::parent).ifPresent(transaction::closeTable);
+    rewriter.placingKey().map(Reference::parent).ifPresent(transaction::closeTable);
     transaction.statement().renew();
     rewriter.copyAll(transaction, workspace);
   }

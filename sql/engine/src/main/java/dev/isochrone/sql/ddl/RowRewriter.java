@@ -88,14 +88,14 @@ final class RowRewriter {
   }
 
   /** The foreign key to the parents from which the rows take new homes. */
-  Optional<Reference> homeKey() {
-    return Reference.ofHomes(context.schema(), after).filter(any -> isPlaced);
+  Optional<Reference> placingKey() {
+    return Reference.homeKey(context.schema(), after).filter(any -> isPlaced);
   }
 
   /** Begins the replacement with all rows that a transaction reads. */
   void copyAll(SqlTransaction source, Workspace workspace) {
     RowHomes homes = homesIn(source);
-    homeKey().filter(key -> key.parent().oid() != after.oid()).ifPresent(homes::scanParents);
+    placingKey().filter(key -> key.parent().oid() != after.oid()).ifPresent(homes::scanParents);
     Iterator<@Nullable Object[]> old =
         Residencies.share(
             before, after, new TableReader(source, context).scanToEnd(before, Guard.NONE));

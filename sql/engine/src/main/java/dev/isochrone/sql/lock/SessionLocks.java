@@ -36,6 +36,8 @@ public final class SessionLocks {
   private static final Duration GENTLE_WAIT_STEP = Duration.ofMillis(100);
   private static final Duration GENTLE_WAIT_MAX = Duration.ofSeconds(1);
 
+  private static final int GENTLE_WAITS_PER_PAUSE = 10;
+
   private final StoreLocks store;
   private final Supplier<Duration> timeout;
   private final Runnable checkCancelled;
@@ -71,10 +73,10 @@ public final class SessionLocks {
    * can pass.
    */
   public void lockGently(TableSpec table, LockMode mode) {
-    lockGently(new NamedLock(LockName.ofTable(table.id()), mode));
+    lockGently(new NamedLock(LockName.ofTable(table.id()), mode), () -> {});
   }
 
-  private void lockGently(NamedLock lock) {
+  private void lockGently(NamedLock lock, Runnable meanwhile) {
     Duration waited = Duration.ZERO;
     for (int attempt = 1; !isHeld(lock); attempt++) {
       Duration wait = Comparators.min(GENTLE_WAIT_STEP.multipliedBy(attempt), GENTLE_WAIT_MAX);
@@ -88,6 +90,8 @@ public final class SessionLocks {
         if (e.state() != SqlState.LOCK_NOT_AVAILABLE
             || (!timeout.get().isZero() && waited.compareTo(timeout.get()) >= 0)) {
           throw e;
+        } else if (attempt % GENTLE_WAITS_PER_PAUSE == 0) {
+          meanwhile.run();
         }
       }
     }
@@ -101,15 +105,18 @@ public final class SessionLocks {
     return lockAll(locks, busy -> waits && lockForTransaction(busy, /* waits= */ true));
   }
 
-  /** Like {@link #lockAll}, but it waits as {@link #lockGently} does. */
-  public void lockAllGently(Collection<TableSpec> tables, LockMode mode) {
+  /**
+   * Like {@link #lockAll}, but it waits as {@link #lockGently} does, and does other work every few
+   * seconds.
+   */
+  public void lockAllGently(Collection<TableSpec> tables, LockMode mode, Runnable meanwhile) {
     boolean unused =
         lockAll(
             tables.stream()
                 .map(table -> new NamedLock(LockName.ofTable(table.id()), mode))
                 .toList(),
             busy -> {
-              lockGently(busy);
+              lockGently(busy, meanwhile);
               return true;
             });
   }

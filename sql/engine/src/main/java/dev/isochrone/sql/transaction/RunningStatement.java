@@ -175,6 +175,11 @@ public final class RunningStatement {
     }
   }
 
+  /** Whether it runs within another statement, for example in a function. */
+  public boolean isNested() {
+    return outer != null;
+  }
+
   boolean predatesClosing() {
     return predatesClosing;
   }

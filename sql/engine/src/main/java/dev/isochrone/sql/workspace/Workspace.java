@@ -558,7 +558,8 @@ public final class Workspace {
             .collect(Collectors.toSet());
     if (storesLocks) {
       transaction.storeLocksIn(staged());
-      closeRest(/* needsFence= */ false, dropped); // Later, that would drop uploaded patches.
+      // Closing them after the upload would drop the patches of their children.
+      closeRest(dropped);
     }
     List<Upload> all =
         last.schema().stored().withIds(Sets.union(used, overlays.keySet())).stream()
@@ -578,10 +579,13 @@ public final class Workspace {
           .forEach(this::warnOfLostMoves);
     }
     delegated.forEach(staged()::delegate);
-    if (storesLocks) {
-      closeRest(/* needsFence= */ true, Set.of());
-    } else if (!uploads.isEmpty()) {
-      closeRest(/* needsFence= */ isPatching, Sets.union(used, dropped));
+    boolean hasFenced = !storesLocks && !uploads.isEmpty() && closeRest(Sets.union(used, dropped));
+    if (!hasFenced && (isPatching || storesLocks)) {
+      staged()
+          .close(
+              List
+                  .of()); // A patch needs a fence after its upload. Other uploads get that of the
+                          // seal.
     }
     transaction.validate();
     while (!staged()
@@ -620,14 +624,17 @@ public final class Workspace {
   }
 
   /**
-   * The loads of an earlier format level can only close what they replace. A patch needs a fence
-   * after its upload; other uploads get that of the seal.
+   * Returns whether it has closed any. The loads of an earlier format level close only what they
+   * replace.
    */
-  private void closeRest(boolean needsFence, Set<Integer> used) {
-    List<TableSpec> rest = store.tables().withIds(Sets.difference(used, closed.keySet()));
-    if (store.isOn(FormatFeature.STAGED_COMMITS) && (needsFence || !rest.isEmpty())) {
-      staged().close(rest);
+  @CanIgnoreReturnValue
+  private boolean closeRest(Set<Integer> ids) {
+    List<TableSpec> rest = store.tables().withIds(Sets.difference(ids, closed.keySet()));
+    if (rest.isEmpty() || !store.isOn(FormatFeature.STAGED_COMMITS)) {
+      return false;
     }
+    staged().close(rest);
+    return true;
   }
 
   private StagedCommit staged() {

@@ -30,6 +30,7 @@ import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.fragment.Outputs;
 import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.EncodedWrite;
@@ -69,8 +70,11 @@ final class NodeCommit implements StagedCommit {
   /** A row is in the log, in the outbox and in its table, and its predecessor is in the history. */
   private static final int COPIES_ON_DISK = 4;
 
-  /** The lock holder of a replacement whose table stays open. It names no transaction. */
-  private static final Bytes NO_LOCKS = Bytes.wrap(new byte[1]);
+  /**
+   * A table stays open while its part has a lock holder. A replacement stores no locks, and has
+   * this one.
+   */
+  private static final Bytes NO_TRANSACTION = Bytes.wrap(new byte[1]);
 
   private final StoreContext context;
   private final TableGrants grants;
@@ -139,9 +143,22 @@ final class NodeCommit implements StagedCommit {
   /** The id of a load names no connection, so only this commit can tell its own. */
   private List<TableSpec> obstaclesAmong(List<TableSpec> tables) {
     String own = steps == null ? "" : steps.id();
-    return closed.closedAmong(tables).stream()
-        .filter(table -> !table.load().open().orElseThrow().id().equals(own))
-        .toList();
+    List<TableSpec> obstacles =
+        closed.closedAmong(tables).stream()
+            .filter(table -> !table.load().open().orElseThrow().id().equals(own))
+            .toList();
+    for (TableSpec table : obstacles) {
+      if (table.staysOpen()
+          && !table.hasStoredLocks()) { // In the end, that statement would wait for this one.
+        throw SqlState.OBJECT_IN_USE
+            .error(
+                "%s is getting another locality, so it takes no migration or large transaction",
+                table.visibleName())
+            .withHint(
+                "Try again when that statement has ended; 'isochrone status' shows its progress.");
+      }
+    }
+    return obstacles;
   }
 
   @Override
@@ -196,10 +213,8 @@ final class NodeCommit implements StagedCommit {
     }
     addLocking(List.copyOf(locks.keySet()));
     List<TableSpec> unfit =
-        locks.keySet().stream()
-            .filter(
-                table ->
-                    locking.containsKey(table.id()) && locks.get(table).contains(Optional.empty()))
+        Maps.filterValues(locks, keys -> keys.contains(Optional.empty())).keySet().stream()
+            .filter(table -> locking.containsKey(table.id()))
             .toList();
     if (!unfit.isEmpty()) {
       close(unfit);
@@ -506,7 +521,7 @@ final class NodeCommit implements StagedCommit {
           replacements.addAll(needs);
         }
         yield new DirectoryChanges.Hidden(
-            table, LoadState.Role.REPLACEMENT, staysOpen ? NO_LOCKS : Bytes.EMPTY);
+            table, LoadState.Role.REPLACEMENT, staysOpen ? NO_TRANSACTION : Bytes.EMPTY);
       }
     };
   }

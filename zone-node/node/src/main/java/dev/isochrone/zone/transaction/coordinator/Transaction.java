@@ -598,7 +598,7 @@ public final class Transaction {
   }
 
   /**
-   * The same, but DDL on other tables only causes a further attempt, which validates the same
+   * Like {@link #commit}, but it tries again if DDL on other tables has overtaken it, with the same
    * reads.
    */
   public CompletableFuture<Outcome<Committed>> commitBesideDdl(
