@@ -54,6 +54,16 @@ public record HistoryConfig(
       return false;
     }
 
+    /**
+     * The cut that takes back a version of a row, given a greater version from after its failover.
+     */
+    default Optional<Cut> findCut(
+        int tableId, Version version, HlcTimestamp time, Version greater) {
+      return greater.homeEpoch() == version.homeEpoch()
+          ? Optional.empty()
+          : findCut(tableId, version, time).filter(cut -> greater.homeEpoch() >= cut.since());
+    }
+
     /** Whether replicas may share segments. Earlier releases can't read such a manifest. */
     default boolean canShare() {
       return false;

@@ -1,19 +1,15 @@
 package dev.isochrone.zone.store.history;
 
-import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
-import dev.isochrone.model.Version;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.ConflictRecord;
-import dev.isochrone.model.table.Cut;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.zone.store.kv.SlotSet;
 import dev.isochrone.zone.store.record.KeyedRow;
@@ -26,17 +22,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -72,14 +64,8 @@ public final class HistoryLog {
    */
   record View(Series series, HlcTimestamp floor, List<OldVersion> buffered) {}
 
-  /** A lost version, with the floor that hides it if no cut does. */
-  private record Late(ConflictRecord conflict, HlcTimestamp floor) {}
-
   private static final class Table {
     Series series = Series.EMPTY;
-
-    /** By the version of each open cut, its last lost version. The cut may yet keep all. */
-    final Map<Integer, Late> undecided = new TreeMap<>();
 
     final List<OldVersion> buffer = new ArrayList<>();
     int bufferBytes;
@@ -99,46 +85,60 @@ public final class HistoryLog {
 
   private volatile boolean isClosed;
 
-  @GuardedBy("this") private final Map<Integer, Table> tables = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<Integer, Table> tables = new HashMap<>();
 
-  @GuardedBy("this") private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
 
-  @GuardedBy("this") private long unsyncedBytes;
+  @GuardedBy("this")
+  private long unsyncedBytes;
 
   /** Segments whose files are yet to be deleted. */
-  @GuardedBy("this") private final List<Segment> dropped = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<Segment> dropped = new ArrayList<>();
 
-  @GuardedBy("this") private int bufferedBytes;
+  @GuardedBy("this")
+  private int bufferedBytes;
 
-  @GuardedBy("this") private long segmentBytes;
+  @GuardedBy("this")
+  private long segmentBytes;
 
   /** No segment leaves its window before this time, unless a window changes. */
-  @GuardedBy("this") private long nextExpiryMillis;
+  @GuardedBy("this")
+  private long nextExpiryMillis;
 
   /** The oldest first. A merge can add one while the history of an earlier one is being copied. */
-  @GuardedBy("this") private final List<Gap> gaps = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<Gap> gaps = new ArrayList<>();
 
-  @GuardedBy("this") private PartitionMetadata applied;
+  @GuardedBy("this")
+  private PartitionMetadata applied;
 
   /** The last log entry that history has seen. It is ahead of {@link #applied} during a replay. */
-  @GuardedBy("this") private LogPosition seen = LogPosition.START;
+  @GuardedBy("this")
+  private LogPosition seen = LogPosition.START;
 
   /** Whether history began as that of the parent, so that the split leaves no gap. */
-  @GuardedBy("this") private boolean isInherited;
+  @GuardedBy("this")
+  private boolean isInherited;
 
-  @GuardedBy("this") private long failures;
+  @GuardedBy("this")
+  private long failures;
 
   /** Counts the changes of multi-master rows in the present log entry. */
-  @GuardedBy("this") private int mergeSteps;
+  @GuardedBy("this")
+  private int mergeSteps;
 
-  /** For each region that departs: the tables of which this region had all rows before. */
-  @GuardedBy("this") private final SetMultimap<Origin, Integer> wholeTables = HashMultimap.create();
+  @GuardedBy("this")
+  private final RegionLosses losses;
 
   /** Continues from the files, for a store that was opened with this metadata. */
   public HistoryLog(HistoryConfig config, PartitionMetadata stored) {
     Manifest manifest = Manifest.recover(config, stored);
     this.config = config;
     this.segments = new Segments(config, manifest.segments().toList());
+    this.losses = new RegionLosses(config.windows(), this::raiseFloor);
     this.applied = stored;
     load(manifest);
   }
@@ -147,6 +147,7 @@ public final class HistoryLog {
     seen = manifest.position();
     isInherited = manifest.isInherited();
     tables.clear();
+    losses.forgetLateVersions();
     manifest.tables().forEach((id, series) -> table(id).series = series);
     segmentBytes = manifest.segments().mapToLong(Segment::bytes).sum();
     nextExpiryMillis = 0;
@@ -195,7 +196,8 @@ public final class HistoryLog {
     }
   }
 
-  @GuardedBy("this") private void buffer(Table table, OldVersion entry) {
+  @GuardedBy("this")
+  private void buffer(Table table, OldVersion entry) {
     noteDisorder(table, entry);
     table.buffer.add(entry);
     table.bufferBytes += entry.bytes();
@@ -222,54 +224,7 @@ public final class HistoryLog {
    * of a cut. For any other, the table's history begins anew at this time.
    */
   public synchronized void onLateVersion(ConflictRecord late, HlcTimestamp at) {
-    int tableId = late.key().tableId();
-    Optional<Cut> cut = findCut(late).filter(any -> config.windows().hidesLateVersions());
-    if (cut.isEmpty()) {
-      raiseFloor(tableId, at);
-    } else if (cut.get().isOpen()) {
-      table(tableId)
-          .undecided
-          .merge(
-              cut.get().since(),
-              new Late(late, at),
-              BinaryOperator.maxBy(Comparator.comparing(Late::floor)));
-    }
-  }
-
-  /** Forgets the lost versions whose cut has ended, and raises the floor if it now keeps all. */
-  private synchronized void decideLateVersions(int tableId) {
-    for (Iterator<Late> all = table(tableId).undecided.values().iterator(); all.hasNext(); ) {
-      Late late = all.next();
-      Optional<Cut> cut = findCut(late.conflict);
-      if (cut.isEmpty()) {
-        raiseFloor(tableId, late.floor);
-      }
-      if (cut.filter(Cut::isOpen).isEmpty()) {
-        all.remove();
-      }
-    }
-  }
-
-  /** Whether {@link #findCut} may find one. */
-  boolean isOfCut(int tableId, StoredRow row) {
-    return config.windows().findCut(tableId, row.version(), row.time()).isPresent();
-  }
-
-  private Optional<Cut> findCut(ConflictRecord late) {
-    return findCut(
-        late.key().tableId(), late.loser().version(), late.loser().time(), late.winner());
-  }
-
-  /**
-   * The cut that takes back a version of a row, given a greater version from after its failover.
-   */
-  Optional<Cut> findCut(int tableId, Version version, HlcTimestamp time, Version greater) {
-    return greater.homeEpoch() == version.homeEpoch()
-        ? Optional.empty()
-        : config
-            .windows()
-            .findCut(tableId, version, time)
-            .filter(cut -> greater.homeEpoch() >= cut.since());
+    losses.onLateVersion(late, at);
   }
 
   /** Apply thread: ends a log entry, after which the partition has this metadata. */
@@ -288,27 +243,15 @@ public final class HistoryLog {
     } else {
       for (Departure departure : next.parts().departures().byOrigin().values()) {
         if (!before.parts().departures().hasReached(departure)) {
-          onNextStage(departure);
+          Origin self = next.identity().orElseThrow().self().origin();
+          losses.onNextStage(departure, tableIds(), self, next.time().last());
         }
       }
     }
   }
 
-  /** A removal can bring rows whose earlier versions have reached only other regions. */
-  @GuardedBy("this") private void onNextStage(Departure departure) {
-    Set<Integer> whole = wholeTables.get(departure.origin());
-    for (int id : tableIds()) {
-      if (config
-          .windows()
-          .hasAllRowsBefore(departure, id, applied.identity().orElseThrow().self().origin())) {
-        whole.add(id);
-      } else if (!departure.isPending() && !whole.contains(id)) {
-        raiseFloor(id, applied.time().last());
-      }
-    }
-  }
-
-  @GuardedBy("this") private boolean isReplaying() {
+  @GuardedBy("this")
+  private boolean isReplaying() {
     return seen.contains(applied.applied()) && seen.isAfter(applied.applied());
   }
 
@@ -377,6 +320,7 @@ public final class HistoryLog {
     seen = installed.applied();
     dropped.addAll(allSegments());
     tables.clear();
+    losses.forgetLateVersions();
     segmentBytes = 0;
     bufferedBytes = 0;
     isInherited = false;
@@ -533,7 +477,8 @@ public final class HistoryLog {
   }
 
   /** A gap is stored as floors: after a restart nothing closes it. */
-  @GuardedBy("this") private Manifest manifest() {
+  @GuardedBy("this")
+  private Manifest manifest() {
     SortedMap<Integer, Series> all = new TreeMap<>();
     floors(HlcTimestamp.MAX).forEach((id, floor) -> all.put(id, table(id).series.withFloor(floor)));
     return new Manifest(seen, all, isInherited);
@@ -690,7 +635,7 @@ public final class HistoryLog {
   }
 
   private synchronized HlcTimestamp floor(int tableId, HlcTimestamp heldAt) {
-    decideLateVersions(tableId);
+    losses.decideLateVersions(tableId);
     HlcTimestamp floor = table(tableId).series.floor();
     for (Gap gap : gaps) {
       if (gap.concernsRowsHeldAt(heldAt)) {
@@ -710,13 +655,11 @@ public final class HistoryLog {
    * lacks the undecided versions, so these floors hide them.
    */
   synchronized SortedMap<Integer, HlcTimestamp> floors(HlcTimestamp heldAt) {
-    return new TreeMap<>(Maps.toMap(tableIds(), id -> floor(id, heldAt).max(undecidedUpTo(id))));
-  }
-
-  private synchronized HlcTimestamp undecidedUpTo(int tableId) {
-    return table(tableId).undecided.values().stream()
-        .map(Late::floor)
-        .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+    SortedMap<Integer, HlcTimestamp> floors = new TreeMap<>();
+    for (int id : tableIds()) {
+      floors.put(id, floor(id, heldAt).max(losses.undecidedUpTo(id)));
+    }
+    return floors;
   }
 
   synchronized List<Segment> allSegments() {
@@ -742,6 +685,10 @@ public final class HistoryLog {
 
   Segments segments() {
     return segments;
+  }
+
+  HistoryConfig.Windows windows() {
+    return config.windows();
   }
 
   boolean keepsHistory(int tableId) {

@@ -229,7 +229,7 @@ public final class RowHistory {
    */
   boolean isLate(OldVersion arrival, StoredRow row) {
     StoredKey key = arrival.key();
-    if (!log.isOfCut(key.tableId(), row)) {
+    if (log.windows().findCut(key.tableId(), row.version(), row.time()).isEmpty()) {
       return false;
     }
     Optional<StoredRow> newest = newest(key);
@@ -244,7 +244,8 @@ public final class RowHistory {
   }
 
   private Optional<HlcTimestamp> endOfCut(StoredKey key, StoredRow row, StoredRow newest) {
-    return log.findCut(key.tableId(), row.version(), row.time(), newest.version())
+    return log.windows()
+        .findCut(key.tableId(), row.version(), row.time(), newest.version())
         .flatMap(Cut::endedAt);
   }
 

@@ -1,0 +1,110 @@
+package dev.isochrone.zone.store.history;
+
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Table;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.row.ConflictRecord;
+import dev.isochrone.model.table.Cut;
+import dev.isochrone.placement.Departure;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides when the failover or removal of a region ends the history of a table. It keeps nothing on
+ * disk. The lock of its {@link HistoryLog} guards it.
+ */
+final class RegionLosses {
+  /** Refuses reads of a table before a time. */
+  @FunctionalInterface
+  interface Floors {
+    void raise(int tableId, HlcTimestamp to);
+  }
+
+  /** A lost version, with the floor that hides it if no cut does. */
+  private record Late(ConflictRecord conflict, HlcTimestamp floor) {}
+
+  private final HistoryConfig.Windows windows;
+  private final Floors floors;
+
+  /**
+   * By table and by the version of each open cut, the last lost version. A cut may yet keep all.
+   */
+  private final Table<Integer, Integer, Late> undecided = HashBasedTable.create();
+
+  /** For each region that departs: the tables of which this region had all rows before. */
+  private final SetMultimap<Origin, Integer> wholeTables = HashMultimap.create();
+
+  RegionLosses(HistoryConfig.Windows windows, Floors floors) {
+    this.windows = windows;
+    this.floors = floors;
+  }
+
+  /** See {@link HistoryLog#onLateVersion}. */
+  void onLateVersion(ConflictRecord late, HlcTimestamp at) {
+    int tableId = late.key().tableId();
+    Optional<Cut> cut = findCut(late).filter(any -> windows.hidesLateVersions());
+    if (cut.isEmpty()) {
+      floors.raise(tableId, at);
+    } else if (cut.get().isOpen()) {
+      Late last = undecided.get(tableId, cut.get().since());
+      if (last == null || at.isAfter(last.floor)) {
+        undecided.put(tableId, cut.get().since(), new Late(late, at));
+      }
+    }
+  }
+
+  /** Forgets the lost versions whose cut has ended, and raises the floor if it now keeps all. */
+  void decideLateVersions(int tableId) {
+    if (!undecided.containsRow(tableId)) {
+      return;
+    }
+    for (Iterator<Late> all = undecided.row(tableId).values().iterator(); all.hasNext(); ) {
+      Late late = all.next();
+      Optional<Cut> cut = findCut(late.conflict);
+      if (cut.isEmpty()) {
+        floors.raise(tableId, late.floor);
+      }
+      if (cut.filter(Cut::isOpen).isEmpty()) {
+        all.remove();
+      }
+    }
+  }
+
+  /** The floor that would hide all lost versions whose cut is open. */
+  HlcTimestamp undecidedUpTo(int tableId) {
+    return undecided.row(tableId).values().stream()
+        .map(Late::floor)
+        .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
+  }
+
+  /** For a history that was replaced. */
+  void forgetLateVersions() {
+    undecided.clear();
+  }
+
+  private Optional<Cut> findCut(ConflictRecord late) {
+    return windows.findCut(
+        late.key().tableId(), late.loser().version(), late.loser().time(), late.winner());
+  }
+
+  /**
+   * A removal can bring rows whose earlier versions have reached only other regions.
+   *
+   * @param at when the partition has reached this stage
+   */
+  void onNextStage(Departure departure, List<Integer> tableIds, Origin self, HlcTimestamp at) {
+    Set<Integer> whole = wholeTables.get(departure.origin());
+    for (int id : tableIds) {
+      if (windows.hasAllRowsBefore(departure, id, self)) {
+        whole.add(id);
+      } else if (!departure.isPending() && !whole.contains(id)) {
+        floors.raise(id, at);
+      }
+    }
+  }
+}
