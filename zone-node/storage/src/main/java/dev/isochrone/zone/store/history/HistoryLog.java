@@ -241,10 +241,13 @@ public final class HistoryLog {
       LOG.warn("history begins anew, because it has entries that the log has lost");
       tableIds().forEach(id -> raiseFloor(id, latest(id).max(next.time().last())));
     } else {
+      // A child begins with its parent's departures, whose floors come with the parent's history.
+      boolean isChild = before.identity().isEmpty() && (isInherited || !gaps.isEmpty());
+      HlcTimestamp at = isChild ? HlcTimestamp.MIN : next.time().last();
       for (Departure departure : next.parts().departures().byOrigin().values()) {
         if (!before.parts().departures().hasReached(departure)) {
           Origin self = next.identity().orElseThrow().self().origin();
-          losses.onNextStage(departure, tableIds(), self, next.time().last());
+          losses.onNextStage(departure, tableIds(), self, at);
         }
       }
     }
@@ -259,8 +262,8 @@ public final class HistoryLog {
 
   /**
    * Apply thread: begins as the history that a parent has of some slots, durably. It links the
-   * files. If the parent has a gap or the disk fails, it does nothing, and a copy follows the
-   * split.
+   * files. If the parent is closed or has a gap, or if the disk fails, a copy follows the split
+   * instead.
    */
   public void inherit(HistoryLog parent, SlotSet slots, PartitionMetadata forked) {
     if (!config.windows().canShare() || !parent.keepsAnyHistory()) {
@@ -279,11 +282,13 @@ public final class HistoryLog {
 
   /** Ends and syncs all segments, and returns the manifest of a child that shares them. */
   private Optional<Manifest> share(SlotSet hidden, LogPosition forkedAt) {
-    sync();
     synchronized (this) {
-      if (!gaps.isEmpty()) {
+      if (isClosed || !gaps.isEmpty()) { // Before the sync: a copy may write until its gap closes.
         return Optional.empty();
       }
+    }
+    sync();
+    synchronized (this) {
       tables.values().forEach(table -> table.active = null);
       Map<SlotSet, SlotSet> unions = new HashMap<>();
       SortedMap<Integer, Series> all = manifest().tables();
@@ -298,6 +303,10 @@ public final class HistoryLog {
   }
 
   private void link(HistoryLog parent, Manifest shared) {
+    synchronized (this) {
+      dropped.addAll(allSegments()); // A crash may have interrupted an earlier attempt.
+    }
+    deleteDropped();
     try {
       for (Segment segment : shared.segments().toList()) {
         segments.link(parent.segments, segment);

@@ -7,6 +7,7 @@ import dev.isochrone.model.table.Partitioning;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.record.ActiveRule;
+import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.StoredRow;
@@ -57,6 +58,11 @@ public final class Histories {
   }
 
   public static PartitionMetadata metadata(int second, Optional<PartitionIdentity> identity) {
+    return metadata(second, identity, Departures.NONE);
+  }
+
+  static PartitionMetadata metadata(
+      int second, Optional<PartitionIdentity> identity, Departures departures) {
     PartitionMetadata none = PartitionMetadata.EMPTY;
     PartitionMetadata.Parts parts = none.parts();
     return new PartitionMetadata(
@@ -72,7 +78,7 @@ public final class Histories {
             parts.peers(),
             new TreeMap<>(Map.of(RULE.tableId(), RULE)),
             parts.rowCounts(),
-            parts.departures(),
+            departures,
             parts.forgotten(),
             parts.freeze(),
             parts.split()));

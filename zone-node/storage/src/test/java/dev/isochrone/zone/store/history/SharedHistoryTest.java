@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.MoreFiles;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.Origin;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Slot;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.OriginPartition;
+import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.SlotRange;
 import dev.isochrone.server.encryption.DataKey;
 import dev.isochrone.server.encryption.Keyring;
@@ -16,6 +19,7 @@ import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.checkpoint.DiskHistoryFiles;
 import dev.isochrone.zone.store.checkpoint.FileOperations;
 import dev.isochrone.zone.store.kv.SlotSet;
+import dev.isochrone.zone.store.record.Departures;
 import dev.isochrone.zone.store.record.PartitionIdentity;
 import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SplitProgress.SlotTransfer;
@@ -28,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -47,6 +52,11 @@ class SharedHistoryTest {
         @Override
         public Duration apply(int tableId) {
           return Duration.ofSeconds(80);
+        }
+
+        @Override
+        public boolean hasAllRowsBefore(Departure departure, int tableId, Origin holder) {
+          return false; // As for a table that is bound to a residency domain.
         }
 
         @Override
@@ -104,6 +114,40 @@ class SharedHistoryTest {
 
     assertHasThePast(fork(parent, "child", 8), KEYS.get(8));
     assertThat(failures).hasValue(0);
+  }
+
+  @Test
+  void fork_repeatedAfterTheParentsHistoryHasExpired_leavesNoOldFile() throws IOException {
+    fork(parent, "child", 8).close();
+    parent.purge(TABLE);
+
+    var unused = fork(parent, "child", 8);
+
+    assertThat(MoreFiles.listFiles(directory.resolve("child")))
+        .containsExactly(directory.resolve("child/manifest"));
+  }
+
+  @Test
+  void split_parentIsClosedWithUnwrittenEntries_leavesAGap() {
+    change(parent, KEYS.subList(8, 9), FORK);
+    parent.close();
+
+    HistoryLog child = fork(parent, "child", 8);
+    begin(child, 8);
+
+    assertThat(child.gaps()).hasSize(1);
+  }
+
+  @Test
+  void split_longAfterARegionWasRemoved_keepsThePast() {
+    HistoryLog child = fork(parent, "child", 8);
+    begin(child, 8);
+
+    child.endEntry(afterRemovals(FORK + 1, 7));
+    assertHasThePast(child, KEYS.get(8));
+
+    child.endEntry(afterRemovals(FORK + 2, 7, 8));
+    assertThat(child.floor(TABLE)).isEqualTo(time(FORK + 2));
   }
 
   @Test
@@ -202,6 +246,19 @@ class SharedHistoryTest {
     child.endEntry(metadata(FORK));
     var giver = metadata(FORK, Optional.of(identity(0, 0)));
     child.onSlotsTaken(new SlotTransfer(identity(1, firstSlot), giver), time(FORK));
+  }
+
+  /** The metadata of a child that has begun, in a cluster that these origins have left. */
+  private static PartitionMetadata afterRemovals(int second, int... origins) {
+    SortedMap<Origin, Departure> removed = new TreeMap<>();
+    for (int number : origins) {
+      Origin origin = new Origin(number);
+      removed.put(origin, Departure.leaving(new Region("gone"), origin).ended());
+    }
+    return metadata(
+        second,
+        Optional.of(identity(1, 8)),
+        new Departures(removed, Optional.empty(), /* keepsUndecided= */ false));
   }
 
   private static PartitionIdentity identity(int partition, int firstSlot) {
