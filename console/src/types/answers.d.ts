@@ -19,6 +19,10 @@ interface Answers {
   settle: boolean;
   preview: { preview: FailoverPreview; labels: Record<string, string> };
   sql: SqlAnswer;
+  work: {
+    node: string;
+    status: { what: string; done: number; total: number; unit: string; lasted: number; rested: number; pid: number };
+  }[];
   transactions: Transactions;
   feeds: Record<string, Outcome<{ table: string; members: number; lag: number }>>;
   backups: {

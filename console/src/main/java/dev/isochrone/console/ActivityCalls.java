@@ -12,6 +12,7 @@ import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.table.DomainName;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.wire.TransactionStatus;
+import dev.isochrone.wire.cluster.WorkStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Open transactions, consumer groups and backups. */
+/** Long work, open transactions, consumer groups and backups. */
 final class ActivityCalls {
   private static final int TRANSACTIONS_MAX = 100;
 
@@ -31,6 +32,8 @@ final class ActivityCalls {
 
   record Open(NodeId node, TransactionStatus status) {}
 
+  record Work(NodeId node, WorkStatus status) {}
+
   record Group(TableName table, int members, Duration lag) {}
 
   record Backups(List<Backup> backups, List<Finding> problems) {}
@@ -39,6 +42,12 @@ final class ActivityCalls {
       String name, Optional<DomainName> domain, int tables, HlcTimestamp upTo, String problem) {}
 
   private ActivityCalls() {}
+
+  static List<Work> work(Visit visit) throws RefusedException {
+    return visit.status(List.of()).responding().stream()
+        .flatMap(node -> node.around().work().stream().map(status -> new Work(node.node(), status)))
+        .toList();
+  }
 
   static Transactions transactions(Visit visit) throws RefusedException {
     List<Open> open = new ArrayList<>();

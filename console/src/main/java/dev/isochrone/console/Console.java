@@ -86,6 +86,7 @@ public final class Console implements HttpSite, AutoCloseable {
             entry("settle", ConflictCalls::settle),
             entry("preview", WorldCalls::previewFailover),
             entry("sql", new SqlCalls()::run),
+            entry("work", ActivityCalls::work),
             entry("transactions", ActivityCalls::transactions),
             entry("feeds", ActivityCalls::feeds),
             entry("backups", ActivityCalls::backups),

@@ -50,13 +50,15 @@ public record NodeStatus(
       int formatLevel,
       Optional<Refusal> changesRefused,
       FailingKeys failingKeys,
-      List<Stall> stalls) {
+      List<Stall> stalls,
+      List<WorkStatus> work) {
     public Around {
       controllers = List.copyOf(controllers);
       stalls = List.copyOf(stalls);
+      work = List.copyOf(work);
     }
 
-    /** The environment of a node without stalls. */
+    /** The environment of a node without stalls and long work. */
     public Around(
         List<Controller> controllers,
         Optional<Duration> diskRefuses,
@@ -73,6 +75,7 @@ public record NodeStatus(
           formatLevel,
           changesRefused,
           failingKeys,
+          List.of(),
           List.of());
     }
 

@@ -55,6 +55,7 @@ public final class StatusWire {
         .map(refusal -> RefusalWire.toProto(refusal, /* requestId= */ ""))
         .ifPresent(proto::setChangesRefused);
     proto.addAllStalled(StallWire.toProto(around.stalls()));
+    around.work().forEach(work -> proto.addWork(work.toProto()));
     MeasuredWire.put(around.measured(), proto);
     around.measured().suspected().forEach(node -> proto.addSuspected(node.name()));
     return proto.build();
@@ -95,7 +96,8 @@ public final class StatusWire {
         new NodeStatus.FailingKeys(
             answer.getRegionKeysFailing(),
             FieldPath.of("subject_keys_failing").nonNegative(answer.getSubjectKeysFailing())),
-        StallWire.read(answer.getStalledList()));
+        StallWire.read(answer.getStalledList()),
+        answer.getWorkList().stream().map(WorkStatus::read).toList());
   }
 
   private static ControllerStatus controller(NodeStatus.Controller controller) {

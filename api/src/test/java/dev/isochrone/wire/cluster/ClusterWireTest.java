@@ -94,7 +94,11 @@ class ClusterWireTest {
                     () ->
                         Refusal.later(
                             RefusalCode.DIRECTORY_REVERTED, "version 3", Duration.ofSeconds(5))),
-                new NodeStatus.FailingKeys(/* ofRegion= */ true, 3)));
+                new NodeStatus.FailingKeys(/* ofRegion= */ true, 3),
+                List.of(),
+                List.of(
+                    new WorkStatus(
+                        "copy", 1, 2, "rows", Duration.ofMillis(4), Duration.ofMillis(3), 5))));
 
     assertThat(StatusWire.fromProto(StatusWire.toProto(status)).orThrow()).isEqualTo(status);
   }

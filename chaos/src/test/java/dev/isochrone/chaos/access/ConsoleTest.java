@@ -221,6 +221,24 @@ class ConsoleTest {
   }
 
   @Test
+  void activity_showsLongWork_andCancelsItAfterAConfirmation() throws Exception {
+    String password = URLEncoder.encode(PASSWORD, StandardCharsets.UTF_8);
+    try (Sql holder = cluster.connectSql(US, "root", password);
+        Sql eraser = cluster.connectSql(US, "root", password)) {
+      logIn("root");
+      holder.run("BEGIN", "SELECT FROM people WHERE id = 1 FOR UPDATE");
+      var erasure = eraser.start("SELECT erase('people', 1)");
+
+      open("activity", "erasure in", "0 keys");
+      browser.saveScreenshot(Pages.repository().resolve("chaos/target/console/work.png"));
+      browser.change("Cancel statement");
+
+      assertThat(erasure.get()).isEqualTo("57014");
+      browser.awaitText("No node copies, indexes, verifies or erases rows");
+    }
+  }
+
+  @Test
   void activity_advisesOnLocalities_withinTheGrants() throws Exception {
     String password = URLEncoder.encode(PASSWORD, StandardCharsets.UTF_8);
     try (Sql america = cluster.connectSql(US, "root", password);

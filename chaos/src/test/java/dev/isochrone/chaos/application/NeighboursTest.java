@@ -5,12 +5,17 @@ import static dev.isochrone.chaos.application.Cluster.US;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.isochrone.chaos.access.Sql;
+import dev.isochrone.client.IsochroneClient;
+import dev.isochrone.client.Table;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.key.Key;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.zone.store.history.HistoryPage;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +62,43 @@ class NeighboursTest {
 
       assertThat(own.rows("SELECT DISTINCT n FROM own")).containsExactly(commits + "");
     }
+  }
+
+  @Test
+  void erasure_thatWaits_isInTheStatus_andEndsWhenItsCallerCancels() throws Exception {
+    try (Sql holder = cluster.connectSql(EU);
+        Sql eraser = cluster.connectSql(EU);
+        Sql operator = cluster.connectSql(US)) {
+      holder.run(
+          "CREATE TABLE people (id int PRIMARY KEY, mail text UNIQUE)",
+          "INSERT INTO people VALUES (1)");
+      holder.run("BEGIN", "SELECT FROM people FOR UPDATE");
+
+      CompletableFuture<String> state = eraser.start("SELECT erase('people', 1)");
+      String status = Cluster.patiently().until(this::status, text -> text.contains("erasure in"));
+      assertThat(status)
+          .containsPattern("work +erasure in \\S*people on eu-west-a: 0 keys in \\d+ s");
+      operator.run(
+          status.substring(status.indexOf("SELECT pg_cancel")).lines().findFirst().orElseThrow());
+      assertThat(state.get()).isEqualTo("57014");
+      assertThat(status()).doesNotContain("erasure in");
+
+      try (IsochroneClient client = cluster.connect(EU)) {
+        Table people = client.table("people");
+        new Thread(new FutureTask<>(() -> people.erase(Key.of(1)))).start();
+        Cluster.patiently().until(this::status, text -> text.contains("erasure in"));
+      }
+      // Sooner than the erasure would give up waiting for the lock.
+      Cluster.patiently()
+          .atMost(Duration.ofSeconds(40))
+          .until(this::status, text -> !text.contains("erasure in"));
+      holder.run("COMMIT");
+      assertThat(holder.rows("SELECT id FROM people")).containsExactly("1");
+    }
+  }
+
+  private String status() {
+    return cluster.run(EU, "status", any -> {}).output();
   }
 
   @Test

@@ -19,6 +19,7 @@ import dev.isochrone.wire.cluster.NodeStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus.Leadership;
 import dev.isochrone.wire.cluster.ReplicaStatus.Storage;
+import dev.isochrone.wire.cluster.WorkStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Command;
     description = {
       "Shows the state of all nodes: leaders, log progress and replication lag.",
       "Below the table it says what the loss of each region would cost, and lists problems, when they started and what to do about them.",
+      "It also shows the progress of long work, such as copies and index builds.",
       "Exit code 3: something does not work. Warnings don't change the exit code."
     },
     footer = {
@@ -107,6 +109,19 @@ public final class StatusCommand extends ClientCommand {
           .json("tables_without_heir", RegionLoss::withoutHeir)
           .json("says", RegionLoss::says);
 
+  private record NodeWork(NodeId node, WorkStatus work) {}
+
+  private static final TableColumns<NodeWork> WORK =
+      new TableColumns<NodeWork>()
+          .json("node", NodeWork::node)
+          .json("what", each -> each.work.what())
+          .json("done", each -> each.work.done())
+          .json("total", each -> Optional.of(each.work.total()).filter(total -> total > 0))
+          .json("unit", each -> each.work.unit())
+          .json("lasted_millis", each -> each.work.lasted().toMillis())
+          .json("rested_millis", each -> each.work.rested().toMillis())
+          .json("pid", each -> Optional.of(each.work.pid()).filter(pid -> pid > 0));
+
   @Override
   protected ExitCode run() throws Exception {
     IsochroneClient client = connect();
@@ -121,6 +136,7 @@ public final class StatusCommand extends ClientCommand {
     addSuspicions(result, responses);
     addBackups(result, client);
     addUpkeep(result, client, responses);
+    addWork(result, responses);
     output.print(result);
     boolean anyFailure = problems.stream().anyMatch(problem -> problem.kind().isFailure());
     return anyFailure ? ExitCode.LATER : ExitCode.DONE;
@@ -190,6 +206,23 @@ public final class StatusCommand extends ClientCommand {
     }
     upkeep.forEach(note -> result.text("upkeep", note));
     result.json("upkeep", upkeep);
+  }
+
+  private static void addWork(CommandOutput result, StatusResponses responses) {
+    List<NodeWork> all = new ArrayList<>();
+    for (NodeStatus node : responses.responding()) {
+      for (WorkStatus work : node.around().work()) {
+        all.add(new NodeWork(node.node(), work));
+        result.text(
+            "work",
+            "%s on %s: %s in %s s"
+                .formatted(work.what(), node.node(), work.progress(), work.lasted().toSeconds()));
+        if (work.pid() > 0) {
+          result.text("  cancel", "SELECT pg_cancel_backend(%s)".formatted(work.pid()));
+        }
+      }
+    }
+    result.json("work", WORK.toJson(all));
   }
 
   private static void addLosses(CommandOutput result, List<RegionLoss> losses) {

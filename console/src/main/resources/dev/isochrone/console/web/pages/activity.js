@@ -26,9 +26,9 @@ const session = ([pid, user, node, query]) => [
   query && code(query),
 ];
 
-/** @param {number} pid */
-async function terminate(pid) {
-  const answer = await call('sql', { text: `SELECT pg_terminate_backend(${pid}, 5000)`, confirmation: crypto.randomUUID() });
+/** @param {string} signal a call of a function that signals a session */
+async function send(signal) {
+  const answer = await call('sql', { text: `SELECT ${signal}`, confirmation: crypto.randomUUID() });
   if (answer.failure || answer.results[0].rows[0][0] !== 't') {
     throw new Refused({
       code: answer.failure?.state ?? 'NOT_ENDED',
@@ -56,7 +56,7 @@ function waits(answer, onDone) {
       key: pid,
       label: 'End session',
       question: [h('p', null, 'This closes its connection, and rolls back its transaction.'), session(blocker)],
-      run: () => terminate(pid),
+      run: () => send(`pg_terminate_backend(${pid}, 5000)`),
       onDone,
     });
   return [
@@ -74,6 +74,35 @@ function waits(answer, onDone) {
     all.length === WAITS_MAX && note(`These are the first ${WAITS_MAX}.`),
     answer.notices.map((notice) => h('p', null, badge('warn', 'incomplete'), ` ${notice}`)),
   ];
+}
+
+/** @param {Answers['work']} all @param {() => void} onDone */
+function work(all, onDone) {
+  /** @param {(typeof all)[number]} each */
+  const cancel = ({ status: { what, pid } }) =>
+    pid > 0 &&
+    h(Change, {
+      key: pid,
+      label: 'Cancel statement',
+      question: [h('p', null, `This makes the statement of session ${pid} fail: ${what}.`)],
+      run: () => send(`pg_cancel_backend(${pid})`),
+      onDone,
+    });
+  return table(
+    all,
+    [
+      ['Work', ({ status }) => status.what],
+      ['Node', ({ node }) => node],
+      [
+        '#Done',
+        ({ status: { done, total, unit } }) => `${count(done)}${total > done ? ` of about ${count(total)}` : ''} ${unit}`,
+      ],
+      ['#Running for', ({ status }) => duration(status.lasted)],
+      ['#Gave way for', ({ status }) => duration(status.rested)],
+      ['Action', cancel],
+    ],
+    'No node copies, indexes, verifies or erases rows.',
+  );
 }
 
 /** @param {SqlAnswer} answer */
@@ -171,7 +200,12 @@ const backups = (state) => [
 /** @param {PageProps} props */
 export function ActivityPage({ visitor }) {
   const blocked = useQuery('sql', { text: WAITS }, 5000);
+  const running = useQuery('work', {}, 3000);
   return [
+    card(
+      'Long work',
+      loaded(running, (all) => work(all, running.reload)),
+    ),
     card(
       'Who blocks whom',
       loaded(blocked, (answer) => waits(answer, blocked.reload)),

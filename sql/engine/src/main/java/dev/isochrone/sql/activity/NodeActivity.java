@@ -56,6 +56,13 @@ public final class NodeActivity {
   final LongAdder local = new LongAdder();
   final LongAdder remote = new LongAdder();
 
+  volatile Work.Registry work = (what, pid) -> Work.UNLISTED;
+
+  /** Sets where statements list their long work. */
+  public void listWorkIn(Work.Registry registry) {
+    work = registry;
+  }
+
   void count(Shape shape, Totals run) {
     statements.merge(shape, new Counted(run, calls.addAndGet(run.calls())), Counted::plus);
     nanos.add(run.nanos());

@@ -3,7 +3,9 @@ package dev.isochrone.sql.activity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -37,6 +39,7 @@ public final class SessionActivity {
   private volatile int database;
 
   // Only for the session's thread.
+  private final Map<String, Work> workOfStatement = new HashMap<>();
   private boolean canSignal;
   private boolean isListed;
   private @Nullable WaitGraph seen;
@@ -132,8 +135,26 @@ public final class SessionActivity {
     return seen;
   }
 
+  /** Lists long work until the caller closes it. */
+  public Work beginWork(String what) {
+    return node.work.begin(what, isListed ? pid : 0);
+  }
+
+  /** Lists long work until the session's statement ends. Nested statements share it by its name. */
+  public Work workOfStatement(String what) {
+    return isListed ? workOfStatement.computeIfAbsent(what, this::beginWork) : Work.UNLISTED;
+  }
+
+  private void endWorkOfStatement() {
+    if (!workOfStatement.isEmpty()) {
+      workOfStatement.values().forEach(Work::close);
+      workOfStatement.clear();
+    }
+  }
+
   public void report(Now next) {
     seen = null;
+    endWorkOfStatement();
     now = next;
     if (!isListed) {
       isListed = true;
@@ -157,6 +178,7 @@ public final class SessionActivity {
   }
 
   public void close() {
+    endWorkOfStatement();
     node.sessions.remove(this);
   }
 }

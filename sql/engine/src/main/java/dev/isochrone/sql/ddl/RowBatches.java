@@ -14,45 +14,80 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes over all rows of a table, and reports the progress. */
+/**
+ * Passes over all rows of a table, and reports the progress. A pass has a name such as "index
+ * build", under which {@code isochrone status} lists it.
+ */
 final class RowBatches {
 
   private RowBatches() {}
 
-  /** Reads at a new snapshot outside the session's transaction. The action also gets its reader. */
+  /**
+   * Reads at a new snapshot outside the session's transaction, and gives way to requests. The
+   * action also gets its reader.
+   */
   static void forEach(
-      Context context, Table table, BiConsumer<List<@Nullable Object[]>, TableReader> action) {
+      Context context,
+      String what,
+      Table table,
+      BiConsumer<List<@Nullable Object[]>, TableReader> action) {
     try (var transaction =
         SqlTransaction.beginBounded(context.store(), WriteConcern.HOME, context::checkCancelled)) {
-      forEach(context, transaction, table, action);
+      forEach(context, what, transaction, table, action, RowProgress::giveWay);
     }
   }
 
-  /** The same as the next statement of a transaction. */
+  /** The same as the next statement of a transaction. Writers wait for that, so it never rests. */
   static void forEach(
       Context context,
+      String what,
       SqlTransaction transaction,
       Table table,
       BiConsumer<List<@Nullable Object[]>, TableReader> action) {
-    transaction.statement().renew();
-    TableReader reader = new TableReader(transaction, context);
-    forEach(
-        context,
-        table,
-        reader.scanToEnd(table, StoreTransaction.Guard.NONE),
-        rows -> action.accept(rows, reader));
+    forEach(context, what, transaction, table, action, progress -> {});
   }
 
+  private static void forEach(
+      Context context,
+      String what,
+      SqlTransaction transaction,
+      Table table,
+      BiConsumer<List<@Nullable Object[]>, TableReader> action,
+      Consumer<RowProgress> afterBatch) {
+    transaction.statement().renew();
+    TableReader reader = new TableReader(transaction, context);
+    var rows = reader.scanToEnd(table, StoreTransaction.Guard.NONE);
+    forEach(context, what, table, rows, batch -> action.accept(batch, reader), afterBatch);
+  }
+
+  /** Passes over the rows of a closed table for its rewrite. */
   static void forEach(
       Context context,
       Table table,
       Iterator<@Nullable Object[]> rows,
       Consumer<List<@Nullable Object[]>> action) {
-    RowProgress progress = new RowProgress(context, table, "done");
-    while (rows.hasNext()) {
-      List<@Nullable Object[]> batch = Batches.take(rows);
-      action.accept(batch);
-      progress.add(batch.size());
+    forEach(context, "rewrite", table, rows, action, progress -> {});
+  }
+
+  /**
+   * Passes over these rows.
+   *
+   * @param afterBatch calls {@link RowProgress#giveWay} if no request waits for the pass
+   */
+  static void forEach(
+      Context context,
+      String what,
+      Table table,
+      Iterator<@Nullable Object[]> rows,
+      Consumer<List<@Nullable Object[]>> action,
+      Consumer<RowProgress> afterBatch) {
+    try (RowProgress progress = RowProgress.ofPass(context, table, what, "done")) {
+      while (rows.hasNext()) {
+        List<@Nullable Object[]> batch = Batches.take(rows);
+        action.accept(batch);
+        progress.add(batch.size());
+        afterBatch.accept(progress);
+      }
     }
   }
 }

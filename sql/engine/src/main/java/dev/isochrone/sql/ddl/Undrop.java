@@ -135,7 +135,10 @@ public final class Undrop {
           new StoredContext(view.context(), view.schema().around(table.spec().name()), List.of());
       RowChecks checks = RowChecks.of(edit.library(), context, table);
       RowBatches.forEach(
-          context, table, (rows, reader) -> rows.forEach(row -> checks.checkTypes(row, context)));
+          context,
+          "validation",
+          table,
+          (rows, reader) -> rows.forEach(row -> checks.checkTypes(row, context)));
       return Optional.empty();
     } catch (SqlException e) {
       return Optional.of(

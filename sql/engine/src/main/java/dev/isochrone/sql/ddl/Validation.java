@@ -160,6 +160,7 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
               () ->
                   RowBatches.forEach(
                       context,
+                      "index build",
                       current,
                       (rows, reader) -> fillInBatches(editor, index, rows.iterator())));
     }
@@ -172,7 +173,8 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     var rows =
         new TableReader(transaction, context)
             .scanToEnd(table, table.codec().decoderOf(index.inputs()), Guard.NONE);
-    RowBatches.forEach(context, table, rows, new IndexWriter(index, transaction, context)::fill);
+    IndexWriter writer = new IndexWriter(index, transaction, context);
+    RowBatches.forEach(context, "index build", table, rows, writer::fill, progress -> {});
   }
 
   private void fillInBatches(Editor editor, Index index, Iterator<@Nullable Object[]> rows) {
@@ -211,8 +213,8 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     editor
         .transaction()
         .ifPresentOrElse(
-            open -> RowBatches.forEach(editor.context(), open, table, action),
-            () -> RowBatches.forEach(editor.context(), table, action));
+            open -> RowBatches.forEach(editor.context(), "validation", open, table, action),
+            () -> RowBatches.forEach(editor.context(), "validation", table, action));
   }
 
   /**

@@ -238,6 +238,12 @@ public final class SessionLocks {
     return true;
   }
 
+  /** Whether it has locked the writers of a table out. */
+  public boolean excludesWriters() {
+    return inOrder.stream()
+        .anyMatch(lock -> lock.name().isTable() && lock.mode().excludesWriters());
+  }
+
   /** Whether a lock would outlast a rollback. */
   public boolean hasSessionLocks() {
     return !ofSession.isEmpty();

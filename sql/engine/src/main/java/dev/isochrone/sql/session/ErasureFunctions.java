@@ -114,6 +114,6 @@ final class ErasureFunctions {
     if (!actor.isSuperuser() && !actor.isCaller()) {
       throw context.authority().refuse("functions for erasure need grants of the cluster");
     }
-    return context.store().erasures(context::checkCancelled);
+    return context.store().erasures(context.activity().pid(), context::checkCancelled);
   }
 }

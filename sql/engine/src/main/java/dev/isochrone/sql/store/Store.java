@@ -48,7 +48,7 @@ public interface Store {
   /** Whether some rows of a table belong to subjects. */
   boolean hasSubjects(TableSpec table);
 
-  StoreErasures erasures(Runnable checkCancelled);
+  StoreErasures erasures(int pid, Runnable checkCancelled);
 
   /** Whether each entry of an index has the home of its row. A move of rows ends that. */
   boolean sharesHomes(TableSpec index, TableSpec table);

@@ -262,11 +262,13 @@ public final class Verification {
                   return row.stream();
                 })
             .iterator();
-    RowProgress progress = new RowProgress(context, table, "verified");
-    while (rows.hasNext()) {
-      List<@Nullable Object[]> batch = Batches.take(rows);
-      action.accept(batch);
-      progress.add(batch.size());
+    try (RowProgress progress = RowProgress.ofPass(context, table, "verification", "verified")) {
+      while (rows.hasNext()) {
+        List<@Nullable Object[]> batch = Batches.take(rows);
+        action.accept(batch);
+        progress.add(batch.size());
+        progress.giveWay();
+      }
     }
   }
 

@@ -1,36 +1,84 @@
 package dev.isochrone.sql.write;
 
+import dev.isochrone.sql.activity.Work;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Table;
+import org.jspecify.annotations.Nullable;
 
-/** Tells the client how far a long statement has come with the rows of a table. */
-public final class RowProgress {
+/** Tells the client and the node how far a long statement has come with the rows of a table. */
+public final class RowProgress implements AutoCloseable {
   /** Marks these notices, which must not wait for the end of their statement. */
   public static final String ROUTINE = "progress";
 
   private static final int ROWS_PER_NOTICE = 200_000;
 
+  /** A write of fewer rows is not listed, and a pass over fewer needs no estimate. */
+  private static final int MANY_ROWS = 5_000;
+
   private final Context context;
   private final Table table;
   private final String participle;
+  private @Nullable Work work;
   private long count;
 
-  public RowProgress(Context context, Table table, String participle) {
+  /** For a write, which is listed until its statement ends. */
+  RowProgress(Context context, Table table, String participle) {
     this.context = context;
     this.table = table;
     this.participle = participle;
   }
 
+  /**
+   * For a pass over all rows, which is listed until it is closed.
+   *
+   * @param what for example "verification"
+   */
+  public static RowProgress ofPass(Context context, Table table, String what, String participle) {
+    RowProgress progress = new RowProgress(context, table, participle);
+    progress.work = context.activity().beginWork(what + " of " + table.spec().label());
+    return progress;
+  }
+
   public void add(int rows) {
+    boolean becomesMany = count < MANY_ROWS && count + rows >= MANY_ROWS;
     count += rows;
+    if (work != null) {
+      work.add(rows);
+      if (becomesMany) {
+        work.expect(context.sample(table).map(sample -> (long) sample.rowCount()).orElse(0L));
+      }
+    } else if (becomesMany) {
+      work =
+          context
+              .activity()
+              .workOfStatement("rows %s in %s".formatted(participle, table.spec().label()));
+      work.add(count);
+    }
     long beyond = count % ROWS_PER_NOTICE;
     if (beyond < rows) {
       context.notice(
           SqlState.SUCCESSFUL_COMPLETION
               .error("%s rows of \"%s\" are %s", count - beyond, table.name(), participle)
               .with(SqlException.Field.ROUTINE, ROUTINE));
+    }
+  }
+
+  /**
+   * Rests for a moment if the node has other requests, unless they may be waiting for the session.
+   */
+  public void giveWay() {
+    if (work != null && !context.locks().excludesWriters()) {
+      work.giveWay();
+    }
+    context.checkCancelled();
+  }
+
+  @Override
+  public void close() {
+    if (work != null) {
+      work.close();
     }
   }
 }

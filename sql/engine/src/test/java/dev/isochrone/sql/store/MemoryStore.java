@@ -362,7 +362,7 @@ public final class MemoryStore implements Store {
   }
 
   @Override
-  public StoreErasures erasures(Runnable checkCancelled) {
+  public StoreErasures erasures(int pid, Runnable checkCancelled) {
     throw SqlException.notSupported("an erasure in this store");
   }
 

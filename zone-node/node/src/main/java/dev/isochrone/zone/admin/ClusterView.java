@@ -26,6 +26,7 @@ import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.cluster.RowLocationQuery;
 import dev.isochrone.wire.cluster.Stall;
 import dev.isochrone.wire.cluster.Whereabouts;
+import dev.isochrone.wire.cluster.WorkStatus;
 import dev.isochrone.zone.disk.DiskUsageMonitor;
 import dev.isochrone.zone.gateway.Gateway;
 import dev.isochrone.zone.health.stats.ReplicaStats;
@@ -101,7 +102,8 @@ public record ClusterView(
       IntSupplier formatLevel,
       Supplier<Optional<Refusal>> changesRefused,
       Supplier<NodeStatus.FailingKeys> failingKeys,
-      Supplier<List<Stall>> stalls) {}
+      Supplier<List<Stall>> stalls,
+      Supplier<List<WorkStatus>> work) {}
 
   /** The cluster directory, without its content if the caller already has the current version. */
   public ClusterDescription describe(long knownVersion) {
@@ -165,7 +167,8 @@ public record ClusterView(
             monitoring.formatLevel().getAsInt(),
             monitoring.changesRefused().get(),
             monitoring.failingKeys().get(),
-            monitoring.stalls().get()));
+            monitoring.stalls().get(),
+            monitoring.work().get()));
   }
 
   int diskUsedPermille() {

@@ -110,7 +110,6 @@ final class NodeFeatures {
     Gateway gateway = gateway(node, localNode, replicas, historyReads);
     var comparisons = new ComparisonFeature(node, localNode, gateway, replicas, replicas::links);
     ScanManager scans = scans(localNode, gateway, replicas);
-    long scanBytes = node.config().memory().scanBytes();
     var participants = new TransactionsFeature(node, localNode, gateway, replicas);
     Transactions transactions = participants.transactions();
     var requestIds = new RequestIdGenerator(localNode.node().name(), node.clock().now().packed());
@@ -148,7 +147,7 @@ final class NodeFeatures {
             links,
             comparisons,
             new ResidencyFeature(gateway, replicas, comparisons.threads()),
-            new ScanFeature(scans, () -> replicas.divideMemory(scans.limitMemory(scanBytes))),
+            scanFeature(scans, replicas),
             sql.replays(),
             new ConflictsService(conflicts, sql.replays(), scans, requestIds, gateway.redirects()),
             new HistoryFeature(gateway, replicas, historyReads, requestIds, views),
@@ -233,6 +232,11 @@ final class NodeFeatures {
     return new ScanManager(context, ScanLimits.DEFAULT);
   }
 
+  private ScanFeature scanFeature(ScanManager scans, ReplicaManager replicas) {
+    long bytes = node.config().memory().scanBytes();
+    return new ScanFeature(scans, () -> replicas.divideMemory(scans.limitMemory(bytes)));
+  }
+
   private LinksFeature links(LocalNode local, Gateway gateway, ReplicaManager replicas) {
     var pauses =
         new LinkPauseHandler(local, gateway, replicas, replicas::applyPauses, node::formatLevel);
@@ -264,7 +268,8 @@ final class NodeFeatures {
         node.controllers()::formatLevel,
         node.controllers()::changesRefused,
         () -> new NodeStatus.FailingKeys(node.keys().isFailing(), security.subjects().failing()),
-        node.stalls()::list);
+        node.stalls()::list,
+        node.work()::list);
   }
 
   private static NodeMetrics.Counts counts(LinksFeature links, ReplicaManager replicas) {

@@ -22,6 +22,7 @@ import dev.isochrone.server.CallerCertificatePolicy;
 import dev.isochrone.server.CloseOnFailure;
 import dev.isochrone.server.Connections;
 import dev.isochrone.server.ListenConfig;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.server.Stalls;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.access.AccessControl;
@@ -367,6 +368,9 @@ public final class ZoneNode implements AutoCloseable {
     RegionDisks disks =
         new RegionDisks(
             new DiskUsageMonitor(DiskSpace.of(config.dataDir()), config.disk(), clocks.ticker()));
+    NodeStats stats = NodeStats.of(clocks.ticker());
+    LongWork work = new LongWork(clocks.ticker());
+    work.giveWayTo(stats::countRowRequests);
     return new NodeParts(
         config,
         nodeContext.data(),
@@ -388,8 +392,9 @@ public final class ZoneNode implements AutoCloseable {
         ratis,
         disks,
         keys,
-        NodeStats.of(clocks.ticker()),
+        stats,
         new Stalls(config.node(), clocks.ticker()),
+        work,
         new SecureRandom()::nextLong,
         onFailure);
   }

@@ -16,6 +16,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.wire.cluster.ReplicaStatus.LinkState;
 import dev.isochrone.wire.comparison.ComparedRows;
@@ -50,7 +51,8 @@ public record ComparisonHandler(
     IntFunction<List<ReplicaStatus.Link>> links,
     CopyFinder copies,
     BooleanSupplier canResend,
-    ComparisonThreads threads) {
+    ComparisonThreads threads,
+    LongWork work) {
   /** A comparison returns its results after this time. */
   private static final Duration WORK = Duration.ofSeconds(2);
 
@@ -109,7 +111,7 @@ public record ComparisonHandler(
             : interruption(query);
     return interruption.isPresent()
         ? CompletableFuture.completedFuture(Outcome.done(ComparedRows.starved(interruption.get())))
-        : threads.compare(() -> compare(query, home, copy.get(), leader.get()));
+        : threads.compare(() -> compareAsTask(query, home, copy.get(), leader.get()));
   }
 
   /** Sends a multi-master row to all other regions again. Completes when it is in the outbox. */
@@ -152,14 +154,37 @@ public record ComparisonHandler(
     return link.why().isEmpty() ? "" : ": " + link.why();
   }
 
-  private Outcome<ComparedRows> compare(
+  private Outcome<ComparedRows> compareAsTask(
       ComparisonQuery query, RegionEntry home, RegionEntry copy, PartitionReplica replica) {
+    LongWork.Task task =
+        work.resume(
+            "comparison of partition %s with %s".formatted(query.partition(), query.copy()),
+            "rows");
+    Outcome<ComparedRows> outcome = compare(query, home, copy, replica, task);
+    Optional<ComparedRows> page = outcome.toOptional();
+    page.ifPresent(compared -> task.add(compared.rows()));
+    if (page.filter(compared -> !compared.next().isEmpty()).isEmpty()) {
+      task.close();
+    }
+    return outcome;
+  }
+
+  private Outcome<ComparedRows> compare(
+      ComparisonQuery query,
+      RegionEntry home,
+      RegionEntry copy,
+      PartitionReplica replica,
+      LongWork.Task task) {
     Directory directory = gateway.directory();
     RowScope scope = RowScope.of(directory, new OriginPartition(home.origin(), query.partition()));
     TimeLimit due = TimeLimit.in(WORK, gateway.ticker());
     CopyComparison comparison =
         new CopyComparison(
-            new StoredRows(replica.store(), scope), () -> due.isExpired() || threads.isClosed());
+            new StoredRows(replica.store(), scope),
+            () -> {
+              task.giveWay(); // The comparison asks between its steps.
+              return due.isExpired() || threads.isClosed();
+            });
     PartitionEntry partition = home.layout().partition(query.partition());
     List<CopySpan> spans = CopySpan.all(directory, home.region(), partition, copy);
     try {

@@ -11,6 +11,7 @@ import dev.isochrone.model.FormatLevel;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.grpc.Channels;
@@ -57,6 +58,7 @@ public record NodeParts(
     NodeKeys keys,
     NodeStats stats,
     Stalls stalls,
+    LongWork work,
     LongSupplier random,
     Consumer<Throwable> onFailure) {
 

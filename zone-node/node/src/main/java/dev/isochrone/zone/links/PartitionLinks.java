@@ -21,6 +21,7 @@ import dev.isochrone.replication.driver.LinkListener;
 import dev.isochrone.replication.driver.LinkSet;
 import dev.isochrone.replication.driver.LinkStatus;
 import dev.isochrone.replication.driver.LinkTransport;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.server.Stalls;
 import dev.isochrone.wire.cluster.ReplicaStatus;
 import dev.isochrone.zone.disk.OutboxLimits;
@@ -87,8 +88,11 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
    *
    * @param next proposes a step, like {@link PeerCopier#next}
    */
+  /** A task that copies rows. It does not give way if a departure waits for it. */
   private record CopyTask(
-      String name, Supplier<Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>>> next) {}
+      String name,
+      boolean givesWay,
+      Supplier<Optional<CompletableFuture<Outcome<ApplyResult.Acknowledged>>>> next) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(PartitionLinks.class);
 
@@ -117,11 +121,14 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
-  @GuardedBy("this") private @Nullable LinkSet links;
+  @GuardedBy("this")
+  private @Nullable LinkSet links;
 
-  @GuardedBy("this") private List<Peer> linked = List.of();
+  @GuardedBy("this")
+  private List<Peer> linked = List.of();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   /**
    * Creates the links of a partition.
@@ -336,10 +343,10 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
    *
    * @return whether there was a step to take
    */
-  public boolean copyRows(Stalls stalls) {
+  public boolean copyRows(Stalls stalls, LongWork longWork) {
     boolean hadWork = false;
     for (CopyTask task : copyTasks()) {
-      hadWork |= takeTurn(task, stalls);
+      hadWork |= takeTurn(task, stalls, longWork);
     }
     return hadWork;
   }
@@ -372,17 +379,18 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     tasks.add(
         new CopyTask(
             "relay rows of departed regions",
+            /* givesWay= */ false,
             () ->
                 DepartureRelay.mayMeetCut(directory.get(), replica)
                     ? Optional.empty()
                     : relay.next()));
-    tasks.add(new CopyTask("hand over rows", handOver::next));
-    tasks.add(new CopyTask("relocate rows", relocation::next));
+    tasks.add(new CopyTask("hand over rows", /* givesWay= */ false, handOver::next));
+    tasks.add(new CopyTask("relocate rows", /* givesWay= */ true, relocation::next));
     for (Peer peer : peers.get()) {
       PeerCopier copier =
           copiers.computeIfAbsent(
               peer.origin(), origin -> new PeerCopier(replica, peer, residency, context.owners()));
-      tasks.add(new CopyTask("copy rows to another region", copier::next));
+      tasks.add(new CopyTask("copy rows to another region", /* givesWay= */ true, copier::next));
     }
     return tasks;
   }
@@ -397,7 +405,7 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
     return relocation.finishedSlots(homeVersion);
   }
 
-  private boolean takeTurn(CopyTask task, Stalls stalls) {
+  private boolean takeTurn(CopyTask task, Stalls stalls, LongWork longWork) {
     String work =
         "the task of partition " + source.source().origin().partition() + " to " + task.name();
     TimeLimit turn = TimeLimit.in(COPY_TURN, context.ticker());
@@ -407,7 +415,10 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       while (isAdvancing && !turn.isExpired()) {
         logSteps();
         isAdvancing =
-            task.next().get().filter(step -> step.join() instanceof Outcome.Done<?>).isPresent();
+            task.next()
+                .get()
+                .filter(step -> await(step, task, longWork.resume(work, "batches")))
+                .isPresent();
         hadWork |= isAdvancing;
       }
       if (hadWork) {
@@ -417,6 +428,20 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
       stalls.onFailure(work, e);
     }
     return hadWork;
+  }
+
+  private static boolean await(
+      CompletableFuture<Outcome<ApplyResult.Acknowledged>> step,
+      CopyTask task,
+      LongWork.Task shown) {
+    if (!(step.join() instanceof Outcome.Done<?>)) {
+      return false;
+    }
+    shown.add(1);
+    if (task.givesWay()) {
+      shown.giveWay();
+    }
+    return true;
   }
 
   /** Only the leader logs, so that a step appears once in each region. */

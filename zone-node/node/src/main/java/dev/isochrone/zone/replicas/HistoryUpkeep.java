@@ -65,7 +65,8 @@ public final class HistoryUpkeep implements NodeFeature {
                         own ->
                             calls.ask(partition, own.groupId(), replicas.region().nodes().values()))
                     .orElse(List.of()),
-            node.ticker());
+            node.ticker(),
+            node.work());
     this.service =
         new HistoryCopiesService(
             new GroupMembers(node.cluster(), node.self().id(), replicas), fetch);

@@ -14,6 +14,7 @@ import dev.isochrone.placement.Move;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.server.Stalls;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.directory.SlotChanges;
@@ -63,6 +64,7 @@ public final class LogMover implements AutoCloseable {
   private final HistoryCalls histories;
   private final Ticker ticker;
   private final Stalls stalls;
+  private final LongWork work;
   private final ScheduledExecutorService scheduler;
   private final QuietWait quiet = new QuietWait();
   private volatile RegionEntry lastRegion;
@@ -90,6 +92,7 @@ public final class LogMover implements AutoCloseable {
     this.histories = new HistoryCalls(node.cluster(), self, node.channels());
     this.ticker = node.ticker();
     this.stalls = node.stalls();
+    this.work = node.work();
     this.scheduler = Threads.scheduler("moves-" + self);
     this.division = new LogDivision(replicas.logs(), node.data().logNotes(), replicas::find);
     this.splits = new SplitRunner(replicas::find, replicas.disk()::isFull, ticker);
@@ -143,7 +146,7 @@ public final class LogMover implements AutoCloseable {
   }
 
   private void splitOrMerge(RegionEntry region) {
-    splits.run(region);
+    splits.run(region, work);
     splits
         .findHandOver(region)
         .filter(log -> haveChild(region, log))

@@ -604,7 +604,7 @@ public final class ReplicaManager implements LocalReplicas {
   private void copyRows() {
     boolean hadWork = false;
     for (OpenReplica open : active()) {
-      hadWork |= open.links().copyRows(context.stalls());
+      hadWork |= open.links().copyRows(context.stalls(), context.work());
     }
     context
         .stalls()

@@ -9,6 +9,7 @@ import dev.isochrone.placement.Move.Transfer;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.server.directory.SlotChanges;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.split.RowSync;
@@ -162,13 +163,28 @@ public final class SplitRunner {
   }
 
   /** Takes steps for about a second, or until it has to wait. Blocks. */
-  void run(RegionEntry region) {
+  void run(RegionEntry region, LongWork work) {
     long start = ticker.nanos();
     boolean isAdvancing = true;
     while (isAdvancing && ticker.nanos() - start < TURN.toNanos()) {
       Optional<Step> applied = next(region).filter(SplitRunner::await);
       applied.ifPresent(step -> step.onApplied().run());
       isAdvancing = applied.isPresent();
+      if (isAdvancing && applied.get().step() instanceof SplitStep.Sync copied) {
+        onCopied(copied, work);
+      }
+    }
+  }
+
+  /** After the walk the copy has to outrun the writes, and then they wait for it. */
+  private void onCopied(SplitStep.Sync step, LongWork work) {
+    LongWork.Task task =
+        work.resume(
+            "copy of the rows of partition %s to %s".formatted(transfer.giver(), transfer.taker()),
+            "records");
+    task.add(step.changes().size());
+    if (sync.filter(RowSync::isWalkingFirst).isPresent()) {
+      task.giveWay();
     }
   }
 

@@ -165,8 +165,8 @@ final class NodeStore implements Store {
   }
 
   @Override
-  public StoreErasures erasures(Runnable checkCancelled) {
-    return stores.erasuresOf(grants.caller(), checkCancelled);
+  public StoreErasures erasures(int pid, Runnable checkCancelled) {
+    return stores.erasuresOf(grants.caller(), pid, checkCancelled);
   }
 
   @Override

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +34,7 @@ public final class NodeStores {
   private final AtomicLong lastSendTime = new AtomicLong();
   private volatile Known known = new Known(0, new StoredTables(0, List.of()));
 
-  private volatile @Nullable BiFunction<Caller, Runnable, StoreErasures> erasures;
+  private volatile @Nullable Erasures erasures;
 
   private record Known(long directoryVersion, StoredTables tables) {}
 
@@ -87,12 +86,18 @@ public final class NodeStores {
   }
 
   /** Call it once, before the first store is used. */
-  public void eraseWith(BiFunction<Caller, Runnable, StoreErasures> factory) {
+  public void eraseWith(Erasures factory) {
     erasures = factory;
   }
 
-  StoreErasures erasuresOf(Caller caller, Runnable checkCancelled) {
-    return Objects.requireNonNull(erasures).apply(caller, checkCancelled);
+  /** Runs the erasures of a SQL session. */
+  @FunctionalInterface
+  public interface Erasures {
+    StoreErasures of(Caller caller, int pid, Runnable checkCancelled);
+  }
+
+  StoreErasures erasuresOf(Caller caller, int pid, Runnable checkCancelled) {
+    return Objects.requireNonNull(erasures).of(caller, pid, checkCancelled);
   }
 
   /** Runs a change if the caller may make it, once the audit log has it. */

@@ -51,7 +51,8 @@ public final class ComparisonFeature implements NodeFeature {
             (region, partition, scope) ->
                 new GrpcCopies(node.cluster(), region, partition, scope, node.channels()),
             () -> node.outboxLimits().isPresent(),
-            threads);
+            threads,
+            node.work());
     this.rounds = handler.rounds(node.config().observability().compareEvery());
     this.copies = new CopiesService(gateway, replicas, threads);
   }

@@ -23,6 +23,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.directory.Relays;
@@ -113,7 +114,19 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
                     ? CompletableFuture.completedFuture(
                         Outcome.<RowEraser.Erased>refused(failure.get()))
                     : eraser.erase(directory, table, prefix, resume, deadline))
-        .thenApply(outcome -> outcome.map(erased -> toProto(erased, spared)));
+        .thenApply(
+            outcome ->
+                outcome.map(erased -> toProto(isStep ? erased : show(table, erased), spared)));
+  }
+
+  /** It need not rest: the caller asks for each slice, and that waits for all regions. */
+  private RowEraser.Erased show(TableSpec table, RowEraser.Erased slice) {
+    LongWork.Task task = node.work().resume("erasure in " + table.label(), "rows");
+    task.add(slice.rows());
+    if (slice.next().isEmpty()) {
+      task.close();
+    }
+    return slice;
   }
 
   public static Optional<ResumeToken> resumeToken(ByteString encoded, int tableId, ScanRange range)

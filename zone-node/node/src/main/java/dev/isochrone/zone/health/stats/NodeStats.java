@@ -1,6 +1,7 @@
 package dev.isochrone.zone.health.stats;
 
 import dev.isochrone.hlc.Ticker;
+import java.util.Arrays;
 
 /**
  * The request and traffic counters of a node.
@@ -12,5 +13,13 @@ public record NodeStats(RequestStats clients, RequestStats gateways, LinkStats l
   /** Creates empty counters. */
   public static NodeStats of(Ticker ticker) {
     return new NodeStats(new RequestStats(ticker), new RequestStats(ticker), new LinkStats());
+  }
+
+  /** The requests so far without scans, which long work makes itself. */
+  public long countRowRequests() {
+    return Arrays.stream(RequestKind.values())
+        .filter(kind -> kind != RequestKind.SCAN)
+        .mapToLong(kind -> clients.count(kind) + gateways.count(kind))
+        .sum();
   }
 }

@@ -99,6 +99,14 @@ public final class RowSync implements AutoCloseable {
     return giver.equals(from) && taker.equals(to);
   }
 
+  /** Whether it is in its first walk, and the giver still serves the rows. */
+  public boolean isWalkingFirst() {
+    return misses == 0
+        && attempt != null
+        && !attempt.isWalked()
+        && giver.metadata().parts().split().transfer().isEmpty();
+  }
+
   /** Whether it is time to hand the slots over. */
   public boolean isCaughtUp() {
     return misses >= MISSES_MAX || (attempt != null && attempt.isCaughtUp);

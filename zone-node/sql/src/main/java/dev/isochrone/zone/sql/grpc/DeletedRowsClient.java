@@ -47,6 +47,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 
 /** Divides the calls for deleted rows among the partitions that have them. Not thread-safe. */
 record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
@@ -186,7 +187,7 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
     return found;
   }
 
-  void erase(Map<TableSpec, ? extends Collection<Key>> rows) {
+  void erase(Map<TableSpec, ? extends Collection<Key>> rows, IntConsumer onErased) {
     List<Request<EraseDeletedRequest>> requests = new ArrayList<>();
     rows.forEach((table, keys) -> requests.addAll(divide(table, keys)));
     leaders
@@ -197,7 +198,7 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
                 Optional.of(request.getKeyList().subList(answer.getKeys(), request.getKeyCount()))
                     .filter(rest -> !rest.isEmpty())
                     .map(rest -> request.toBuilder().clearKey().addAllKey(rest).build()))
-        .forEachRemaining(answer -> {});
+        .forEachRemaining(answer -> onErased.accept(answer.getKeys()));
   }
 
   private List<Request<EraseDeletedRequest>> divide(TableSpec table, Collection<Key> keys) {

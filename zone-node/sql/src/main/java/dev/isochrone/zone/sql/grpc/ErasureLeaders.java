@@ -12,6 +12,7 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.NodeEntry;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.zone.feature.NodeParts;
@@ -51,6 +52,7 @@ final class ErasureLeaders {
   private final StoreContext context;
   private final NodeParts node;
   private final Waiter waiter;
+  private final LongWork.Task task;
 
   /** The position of the node that has answered last, among the same candidates. */
   private final Map<List<NodeEntry>, Integer> lastTurns = new ConcurrentHashMap<>();
@@ -58,7 +60,8 @@ final class ErasureLeaders {
   /** A request that one of these nodes answers. */
   record Request<Q>(List<NodeEntry> nodes, Q message) {}
 
-  ErasureLeaders(StoreContext context, Waiter waiter) {
+  ErasureLeaders(StoreContext context, Waiter waiter, LongWork.Task task) {
+    this.task = task;
     this.context = context;
     this.node = context.node();
     this.waiter = waiter;
@@ -120,6 +123,8 @@ final class ErasureLeaders {
   }
 
   private <Q, A> List<A> await(List<Call<Q, A>> calls) {
+    task.giveWay();
+    waiter.checkCancelled().run();
     // The time for repetitions begins at the first refusal, which can come after minutes.
     Supplier<TimeLimit> repetitions =
         Suppliers.memoize(() -> TimeLimit.in(ATTEMPTS_MAX, node.ticker()));

@@ -35,6 +35,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.ViewState;
 import dev.isochrone.placement.Departure;
 import dev.isochrone.placement.Directory;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Border;
@@ -67,18 +68,20 @@ final class GrpcErasureCalls implements ErasureCalls {
   private final StoreContext context;
   private final NodeParts node;
   private final Waiter waiter;
+  private final LongWork.Task task;
   private final HomesVersion homes;
 
   private final ErasureLeaders leaders;
   private final DeletedRowsClient deleted;
   private HlcTimestamp lastErased = HlcTimestamp.MIN;
 
-  GrpcErasureCalls(StoreContext context, Waiter waiter) {
+  GrpcErasureCalls(StoreContext context, Waiter waiter, LongWork.Task task) {
+    this.task = task;
     this.context = context;
     this.node = context.node();
     this.waiter = waiter;
     this.homes = new Routes(directory()).homes();
-    this.leaders = new ErasureLeaders(context, waiter);
+    this.leaders = new ErasureLeaders(context, waiter, task);
     this.deleted = new DeletedRowsClient(context, leaders);
   }
 
@@ -200,7 +203,7 @@ final class GrpcErasureCalls implements ErasureCalls {
 
   @Override
   public void eraseDeleted(Map<TableSpec, ? extends Collection<Key>> rows) {
-    deleted.erase(rows);
+    deleted.erase(rows, task::add);
   }
 
   @Override
@@ -226,6 +229,7 @@ final class GrpcErasureCalls implements ErasureCalls {
           throw SqlState.SERIALIZATION_FAILURE.error("rows may have moved; erase again");
         }
         rows += answer.getRows();
+        task.add(answer.getRows());
         lastErased = lastErased.max(new HlcTimestamp(answer.getHlc()));
         request.setResumeToken(answer.getNext());
       } while (!request.getResumeToken().isEmpty());

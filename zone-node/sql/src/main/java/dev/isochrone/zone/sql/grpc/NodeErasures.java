@@ -18,6 +18,7 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.RangePlacement;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.server.Services;
 import dev.isochrone.server.Threads;
 import dev.isochrone.server.access.Caller;
@@ -43,10 +44,13 @@ import dev.isochrone.zone.sql.erasure.Cascade;
 import dev.isochrone.zone.sql.erasure.NamedRows;
 import dev.isochrone.zone.sql.erasure.Reach;
 import dev.isochrone.zone.transaction.protocol.Routes;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -116,7 +120,9 @@ final class NodeErasures implements AutoCloseable {
         RangePlacement.place(
                 directory, table, ScanRange.of(prefix), context.gateway().localRegion())
             .orThrow();
-    var erasures = new OfCaller(AccessInterceptor.CALLER.get().copy(), this::checkOpen);
+    Context call = Context.current();
+    var erasures =
+        new OfCaller(AccessInterceptor.CALLER.get().copy(), /* pid= */ 0, () -> checkAwaited(call));
     return DefinedTables.on(
         pool,
         () -> erasures.run(table, root -> NamedRows.ofPrefix(root, prefix), request.getPreview()));
@@ -136,10 +142,12 @@ final class NodeErasures implements AutoCloseable {
 
   private final class OfCaller implements StoreErasures {
     private final Caller caller;
+    private final int pid;
     private final Waiter waiter;
 
-    OfCaller(Caller caller, Runnable checkCancelled) {
+    OfCaller(Caller caller, int pid, Runnable checkCancelled) {
       this.caller = caller;
+      this.pid = pid;
       this.waiter = new Waiter(context.node().ticker(), checkCancelled);
     }
 
@@ -169,6 +177,7 @@ final class NodeErasures implements AutoCloseable {
       withCascade(
           table,
           caller,
+          pid,
           waiter,
           cascade ->
               stores.audited(
@@ -201,14 +210,15 @@ final class NodeErasures implements AutoCloseable {
 
   /** Prepares an erasure for an administrator. */
   void withCascade(TableSpec table, Waiter waiter, Consumer<Cascade> action) {
-    withCascade(table, ofNode, waiter, action);
+    withCascade(table, ofNode, /* pid= */ 0, waiter, action);
   }
 
   private void withCascade(
-      TableSpec table, Caller caller, Waiter waiter, Consumer<Cascade> action) {
+      TableSpec table, Caller caller, int pid, Waiter waiter, Consumer<Cascade> action) {
     Store store = stores.storeOf(ofNode.copy());
     Store viewStore = stores.storeOf(caller.copy());
-    try {
+    try (LongWork.Task task =
+        context.node().work().begin("erasure in " + table.label(), "keys", pid)) {
       if (!store.isOn(FormatFeature.CASCADING_ERASURES)) {
         throw SqlException.notSupported(
             "an erasure that follows indexes and foreign keys before 'isochrone upgrade finalize'");
@@ -227,7 +237,7 @@ final class NodeErasures implements AutoCloseable {
               engine,
               store,
               viewStore,
-              new GrpcErasureCalls(context, waiter),
+              new GrpcErasureCalls(context, waiter, task),
               new Reach(
                   schema,
                   root,
@@ -236,6 +246,18 @@ final class NodeErasures implements AutoCloseable {
     } finally {
       store.locks().close();
       viewStore.locks().close();
+    }
+  }
+
+  /**
+   * An erasure ends when its caller cancels the call, but goes on beyond the call's deadline. The
+   * caller's deadline expires a moment earlier than this node's, and cancels the call too.
+   */
+  private void checkAwaited(Context call) {
+    checkOpen();
+    Deadline deadline = call.getDeadline();
+    if (call.isCancelled() && (deadline == null || deadline.timeRemaining(TimeUnit.SECONDS) > 0)) {
+      throw SqlState.QUERY_CANCELED.error("the caller has cancelled the erasure");
     }
   }
 

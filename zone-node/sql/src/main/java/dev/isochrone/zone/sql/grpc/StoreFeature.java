@@ -23,6 +23,7 @@ import dev.isochrone.zone.sql.FailoverChecks;
 import dev.isochrone.zone.sql.GatewayLocks;
 import dev.isochrone.zone.sql.NodeBackends;
 import dev.isochrone.zone.sql.NodeStores;
+import dev.isochrone.zone.sql.NodeWork;
 import dev.isochrone.zone.sql.NotificationFeeds;
 import dev.isochrone.zone.sql.PatchRecovery;
 import dev.isochrone.zone.sql.SpilledWrites;
@@ -80,6 +81,7 @@ final class StoreFeature implements NodeFeature {
             root.toFile()::getUsableSpace,
             () -> DiskSpace.bytesBelow(root, node.config().disk().refuse()));
     this.engine = new Engine(node.physicalClock(), node.ticker(), node.random(), spillSpace);
+    NodeWork.connect(engine.activity(), node.work());
     this.backends =
         new GrpcBackendCalls(
             node.channels(),

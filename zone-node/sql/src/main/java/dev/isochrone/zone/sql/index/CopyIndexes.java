@@ -8,6 +8,7 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.key.StoredKeyRange;
 import dev.isochrone.model.refusal.RefusedException;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.server.Threads;
 import dev.isochrone.sql.schema.CopyIndex;
 import dev.isochrone.sql.schema.Index;
@@ -140,6 +141,11 @@ public final class CopyIndexes implements ScanFilters, AutoCloseable {
       boolean isFilling = true;
       while (isFilling && !thread.isShutdown()) {
         isFilling = advanceAll();
+        if (isFilling) {
+          LongWork.Task task = node.work().resume("index build of multi-master tables", "batches");
+          task.add(1);
+          task.giveWay();
+        }
       }
     } catch (Error e) {
       node.onFailure().accept(e);

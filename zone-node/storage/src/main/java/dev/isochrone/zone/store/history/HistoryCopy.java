@@ -26,6 +26,7 @@ public final class HistoryCopy {
   private final Map<Integer, HlcTimestamp> floors = new HashMap<>();
   private HistoryPage.Start next = HistoryPage.Start.FIRST;
   private @Nullable Segment written;
+  private long copied;
 
   public HistoryCopy(HistoryLog log, Gap gap, Source source) {
     this.log = log;
@@ -39,7 +40,8 @@ public final class HistoryCopy {
     page.floors().forEach((table, floor) -> floors.merge(table, floor, HlcTimestamp::max));
     for (List<OldVersion> block : page.blocks()) {
       List<OldVersion> needed = block.stream().filter(old -> gap.concerns(old.key())).toList();
-      written = log.write(written, needed);
+      written = log.writeCopy(written, needed);
+      copied += needed.size();
     }
     if (page.next().isPresent()) {
       next = page.next().get();
@@ -48,6 +50,11 @@ public final class HistoryCopy {
     log.closeGap(gap, floors);
     log.sync();
     return false;
+  }
+
+  /** The number of entries so far. */
+  long copied() {
+    return copied;
   }
 
   /**

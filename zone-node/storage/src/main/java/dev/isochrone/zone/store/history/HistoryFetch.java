@@ -2,6 +2,7 @@ package dev.isochrone.zone.store.history;
 
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.hlc.Ticker;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.zone.store.record.SplitProgress.SlotTransfer;
 import java.io.IOException;
 import java.time.Duration;
@@ -67,6 +68,7 @@ public final class HistoryFetch {
 
   private final IntFunction<List<Candidate>> otherNodes;
   private final Ticker ticker;
+  private final LongWork work;
   private final Map<HistoryLog, Attempt> attempts = new HashMap<>();
 
   /** Until then this node counts as copying. Each page prolongs it. */
@@ -77,8 +79,9 @@ public final class HistoryFetch {
    *
    * @param otherNodes returns the replicas of a partition on other nodes that answer; may block
    */
-  public HistoryFetch(IntFunction<List<Candidate>> otherNodes, Ticker ticker) {
+  public HistoryFetch(IntFunction<List<Candidate>> otherNodes, Ticker ticker, LongWork work) {
     this.otherNodes = otherNodes;
+    this.work = work;
     this.ticker = ticker;
     this.copyingUntilNanos = ticker.nanos();
   }
@@ -138,7 +141,7 @@ public final class HistoryFetch {
     Attempt attempt = attempts.computeIfAbsent(log, any -> new Attempt(gap.get(), ticker.nanos()));
     HistoryCopy copy = attempt.copy == null ? begin(partition, log, attempt, logs) : attempt.copy;
     try {
-      attempt.copy = copy != null && copy.step() ? copy : null;
+      attempt.copy = copy != null && copyPage(partition, copy) ? copy : null;
     } catch (IOException e) {
       LOG.warn("partition {}: a copy of history failed: {}", partition, e.toString());
       attempt.copy = null;
@@ -148,6 +151,19 @@ public final class HistoryFetch {
       copyingUntilNanos = ticker.nanos() + SOURCE_WAIT.toNanos();
     }
     return attempt.copy != null;
+  }
+
+  private boolean copyPage(int partition, HistoryCopy copy) throws IOException {
+    LongWork.Task task = work.resume("copy of the history of partition " + partition, "versions");
+    long before = copy.copied();
+    boolean hasMore = copy.step();
+    task.add(copy.copied() - before);
+    if (hasMore) {
+      task.giveWay();
+    } else {
+      task.close();
+    }
+    return hasMore;
   }
 
   private @Nullable HistoryCopy begin(

@@ -8,6 +8,7 @@ import dev.isochrone.consensus.LogPosition;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 import dev.isochrone.model.Stamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.model.row.ConflictRecord;
 import dev.isochrone.placement.Departure;
@@ -31,6 +32,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +65,9 @@ public final class HistoryLog {
    * @param buffered the unwritten entries that concern the reader
    */
   record View(Series series, HlcTimestamp floor, List<OldVersion> buffered) {}
+
+  /** The next block of a segment, with the entries after this floor. */
+  private record Draft(Segment segment, List<OldVersion> entries, Span span, HlcTimestamp floor) {}
 
   private static final class Table {
     Series series = Series.EMPTY;
@@ -384,24 +389,61 @@ public final class HistoryLog {
    * @param last the segment that the previous call returned; it takes the block if it has room
    */
   synchronized @Nullable Segment write(@Nullable Segment last, List<OldVersion> entries) {
-    if (entries.isEmpty() || isClosed) {
+    Draft draft = draft(last, entries);
+    return draft == null ? last : write(draft, () -> segments.encode(draft.segment, draft.entries));
+  }
+
+  /**
+   * The same for a copy. It encodes and encrypts outside the lock, so apply need not wait for that.
+   */
+  @Nullable Segment writeCopy(@Nullable Segment last, List<OldVersion> entries) {
+    Draft draft = draft(last, entries);
+    if (draft == null) {
       return last;
+    }
+    Bytes block;
+    try {
+      block = segments.encode(draft.segment, draft.entries);
+    } catch (UncheckedIOException e) {
+      return write(last, entries); // If that fails too, it raises the floor.
+    }
+    synchronized (this) {
+      Series series = table(draft.segment.tableId()).series;
+      boolean isOutdated =
+          isClosed
+              || !series.floor().equals(draft.floor)
+              || (draft.segment.bytes() > 0 && !series.segments().contains(draft.segment));
+      return isOutdated ? write(last, entries) : write(draft, () -> block);
+    }
+  }
+
+  /** Chooses the entries to write and their segment. Null if there is nothing to write. */
+  private synchronized @Nullable Draft draft(@Nullable Segment last, List<OldVersion> entries) {
+    if (entries.isEmpty() || isClosed) {
+      return null;
     }
     int tableId = entries.get(0).key().tableId();
-    Table table = table(tableId);
+    Series series = table(tableId).series;
     List<OldVersion> block =
-        entries.stream().filter(entry -> entry.changedAt().isAfter(table.series.floor())).toList();
+        entries.stream().filter(entry -> entry.changedAt().isAfter(series.floor())).toList();
     if (block.isEmpty()) {
-      return last;
+      return null;
     }
-    block.forEach(entry -> noteDisorder(table, entry));
     Span span = Span.of(block);
     Segment segment =
-        last != null && table.series.segments().contains(last) && hasRoom(last, span)
+        last != null && series.segments().contains(last) && hasRoom(last, span)
             ? last
             : segments.create(tableId);
+    return new Draft(segment, block, span, series.floor());
+  }
+
+  @GuardedBy("this")
+  private @Nullable Segment write(Draft draft, Supplier<Bytes> block) {
+    Segment segment = draft.segment;
+    Table table = table(segment.tableId());
+    draft.entries.forEach(entry -> noteDisorder(table, entry));
     try {
-      Segment longer = segments.append(segment, block, span);
+      Segment longer = segments.append(segment, block.get(), draft.entries, draft.span);
       table.series = table.series.with(longer);
       unsynced.put(longer.number(), longer);
       unsyncedBytes += longer.bytes() - segment.bytes();
@@ -410,7 +452,7 @@ public final class HistoryLog {
       return longer;
     } catch (IOException | UncheckedIOException e) {
       dropped.add(segment);
-      onLost(tableId, segment.span().join(span), e);
+      onLost(segment.tableId(), segment.span().join(draft.span), e);
       return null;
     }
   }

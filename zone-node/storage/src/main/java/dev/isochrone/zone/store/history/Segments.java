@@ -61,9 +61,14 @@ final class Segments {
         SlotSet.EMPTY);
   }
 
-  /** Writes a block of entries that have this span, and returns the segment with it. */
-  Segment append(Segment segment, List<OldVersion> entries, Span span) throws IOException {
-    Bytes block = codec.encode(segment, entries);
+  /** Encodes the next block of a segment. */
+  Bytes encode(Segment segment, List<OldVersion> entries) {
+    return codec.encode(segment, entries);
+  }
+
+  /** Writes the block of entries that have this span, and returns the segment with it. */
+  Segment append(Segment segment, Bytes block, List<OldVersion> entries, Span span)
+      throws IOException {
     files.write(segment.fileName(), segment.bytes(), block);
     return segment.withBlock(block.length(), span, OldVersion.hasErasure(entries));
   }

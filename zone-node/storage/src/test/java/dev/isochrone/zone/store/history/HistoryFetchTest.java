@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.row.OriginPartition;
 import dev.isochrone.placement.SlotRange;
+import dev.isochrone.server.LongWork;
+import dev.isochrone.server.encryption.Keyring;
 import dev.isochrone.zone.store.Samples;
 import dev.isochrone.zone.store.record.PartitionIdentity;
+import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.record.SplitProgress.SlotTransfer;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,7 +30,9 @@ class HistoryFetchTest {
   private final RowHistory history = new RowHistory(log, key -> Optional.empty());
   private final List<HistoryFetch.Candidate> others = new ArrayList<>();
   private final AtomicLong nanos = new AtomicLong();
-  private final HistoryFetch fetch = new HistoryFetch(partition -> others, nanos::get);
+  private final List<Long> rests = new ArrayList<>();
+  private final LongWork work = new LongWork(nanos::get, rests::add);
+  private final HistoryFetch fetch = new HistoryFetch(partition -> others, nanos::get, work);
 
   @BeforeEach
   void install() {
@@ -47,6 +52,60 @@ class HistoryFetchTest {
     run();
 
     assertHasThePast(log);
+  }
+
+  @Test
+  void run_besideRequests_showsItsProgressAndRestsBetweenPages() {
+    HistoryLog source = Histories.withChanges(20);
+    List<String> shown = new ArrayList<>();
+    work.giveWayTo(nanos::get);
+    others.add(
+        new HistoryFetch.Candidate(
+            "slow",
+            fetch.status(source),
+            start -> {
+              work.list().forEach(status -> shown.add(status.what() + ": " + status.progress()));
+              nanos.addAndGet(1_000);
+              return HistoryPage.read(source, start);
+            }));
+
+    run();
+
+    assertHasThePast(log);
+    assertThat(rests).isNotEmpty().containsOnly(1_000L);
+    assertThat(shown).endsWith("copy of the history of partition 0: 20 versions");
+    assertThat(work.list()).isEmpty();
+  }
+
+  @Test
+  void copy_purgeWhileItEncodesWithoutTheLock_leavesNoFile() throws IOException {
+    var files = new MemoryHistoryFiles();
+    List<Runnable> onEncoding = new ArrayList<>();
+    var config =
+        new HistoryConfig(
+            files,
+            new Keyring(key -> onEncoding.forEach(Runnable::run)),
+            table -> Duration.ofSeconds(40),
+            new IndexCache(1 << 20),
+            () -> 0,
+            () -> {},
+            300);
+    HistoryLog taker = new HistoryLog(config, PartitionMetadata.EMPTY);
+    taker.onInstalled(Histories.metadata(20));
+    onEncoding.add(
+        () -> {
+          assertThat(Thread.holdsLock(taker)).isFalse();
+          taker.purge(Histories.KEY.tableId());
+        });
+    HistoryLog source = Histories.withChanges(20);
+
+    assertThat(
+            new HistoryCopy(
+                    taker, taker.gap().orElseThrow(), start -> HistoryPage.read(source, start))
+                .step())
+        .isTrue();
+
+    assertThat(files.list()).containsOnlyKeys(Manifest.FILE_NAME);
   }
 
   @Test
@@ -92,7 +151,8 @@ class HistoryFetchTest {
     HistoryLog moved = Histories.withChanges(0);
     moved.onInstalled(Histories.metadata(20));
     HistoryFetch otherNode =
-        new HistoryFetch(partition -> List.of(fetch.candidate("first", grandchild)), nanos::get);
+        new HistoryFetch(
+            partition -> List.of(fetch.candidate("first", grandchild)), nanos::get, work);
 
     boolean hasMore = true;
     while (hasMore) {
@@ -182,7 +242,8 @@ class HistoryFetchTest {
     givenUp.endEntry(Histories.metadata(21));
     givenUp.abandonGap(givenUp.gap().orElseThrow());
     List<HistoryFetch.Candidate> otherChildren = List.of(fetch.candidate("given up", givenUp));
-    var node = new HistoryFetch(partition -> partition == 0 ? others : otherChildren, nanos::get);
+    var node =
+        new HistoryFetch(partition -> partition == 0 ? others : otherChildren, nanos::get, work);
     HistoryLog child = splitFrom(0);
     var logs = new TreeMap<>(Map.of(0, log, 1, child));
     assertThat(node.run(logs)).isFalse();
