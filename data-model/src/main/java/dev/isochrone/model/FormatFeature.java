@@ -221,7 +221,10 @@ public enum FormatFeature {
   SHARED_HISTORY(5),
 
   /** A large transaction stores its row locks in its patches, and leaves their tables open. */
-  STORED_LOCKS(5);
+  STORED_LOCKS(5),
+
+  /** Leaders tell their followers where scans skip many tombstones. */
+  DEAD_RANGE_HINTS(5);
 
   private final int level;
 

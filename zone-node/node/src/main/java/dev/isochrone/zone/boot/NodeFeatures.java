@@ -59,6 +59,7 @@ import dev.isochrone.zone.replicas.HistoryUpkeep;
 import dev.isochrone.zone.replicas.ReplicaManager;
 import dev.isochrone.zone.replicas.ReplicasFeature;
 import dev.isochrone.zone.replicas.StoreMonitor;
+import dev.isochrone.zone.replicas.grpc.DeadRangesFeature;
 import dev.isochrone.zone.residency.grpc.ResidencyFeature;
 import dev.isochrone.zone.routing.LocalNode;
 import dev.isochrone.zone.routing.RowSealer;
@@ -140,6 +141,7 @@ final class NodeFeatures {
             gossip,
             new ReplicasFeature(node, replicas, gossip::takeAnswering),
             new StoreMonitor(node, replicas),
+            new DeadRangesFeature(node, replicas, replicas::byPartition, replicas::region),
             new HistoryUpkeep(node, replicas, gateway::directory),
             expiry(localNode, gateway, replicas),
             new IdleFeature(

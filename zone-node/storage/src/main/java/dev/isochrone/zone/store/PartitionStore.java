@@ -703,7 +703,7 @@ public final class PartitionStore implements AutoCloseable {
     PartitionMetadata installed = StateInstall.install(engine, state);
     recoveryPoints.onInstalled(installed);
     historyLog.onInstalled(installed);
-    resume(installed);
+    resume(installed, Optional.empty());
     return installed;
   }
 
@@ -741,7 +741,7 @@ public final class PartitionStore implements AutoCloseable {
     historyLog.inherit(parent.historyLog, slots, metadata); // It is never behind the store.
     engine.inherit(parent.engine, slots, KvBatch.of(records));
     recoveryPoints.onInherited(metadata);
-    resume(metadata);
+    resume(metadata, Optional.of(parent.deadRanges()));
   }
 
   private void suspend() {
@@ -752,12 +752,14 @@ public final class PartitionStore implements AutoCloseable {
     slotSum.cancel();
   }
 
-  private void resume(PartitionMetadata installed) {
+  private void resume(PartitionMetadata installed, Optional<DeadRanges> inherited) {
     slotSum.onWritten(List.of());
 
     lastFrozen = installed.applied();
     outbox.reset(installed.outbox());
-    source.deadRanges().onInstall(snapshotTracker.beginEntry());
+    SnapshotTracker.Entry entry = snapshotTracker.beginEntry();
+    source.deadRanges().onInstall(entry);
+    inherited.ifPresent(ranges -> source.deadRanges().inherit(ranges, entry));
     completeEntry(() -> installed);
     watcher.ifPresent(FlushedKeys::onMissed);
     subscribers.forEach(RowChanges::close);

@@ -53,6 +53,11 @@ public final class DeadRanges {
   /** About 2,000 writes. */
   private static final long RECENT_BYTES_MAX = 256 << 10;
 
+  /** A new leader reads fewer tombstones in a few milliseconds. */
+  private static final int HEAVY_MIN = 1_000;
+
+  private static final int HEAVIEST_MAX = 64;
+
   private record Write(StoredKey key, long entry) {
     private static final int OVERHEAD_BYTES = 96;
 
@@ -133,6 +138,46 @@ public final class DeadRanges {
     forgetWrites(entry.number());
     ranges.clear();
     bytes = 0;
+  }
+
+  /**
+   * Apply thread: takes the ranges of a parent, because this entry has brought some of its rows.
+   */
+  public void inherit(DeadRanges parent, SnapshotTracker.Entry entry) {
+    List<DeadRange> all;
+    synchronized (parent) {
+      all = List.copyOf(parent.ranges.values());
+    }
+    synchronized (this) {
+      for (DeadRange range : all) {
+        put(
+            new DeadRange(
+                range.keys(), entry.number(), range.tombstones(), range.weight(), range.period()));
+        tables.add(range.keys().tableId());
+      }
+    }
+  }
+
+  /**
+   * The ranges that save most work, which another replica should learn. Those that touch are
+   * joined.
+   */
+  public synchronized List<StoredKeyRange> heaviest() {
+    List<DeadRange> joined = new ArrayList<>();
+    for (DeadRange next : ranges.values()) {
+      int last = joined.size() - 1;
+      if (last >= 0 && joined.get(last).touches(next)) {
+        joined.set(last, joined.get(last).plus(next));
+      } else {
+        joined.add(next);
+      }
+    }
+    return joined.stream()
+        .filter(range -> range.weight().count() >= HEAVY_MIN)
+        .sorted(Comparator.comparingLong(range -> -range.weight().count()))
+        .limit(HEAVIEST_MAX)
+        .map(DeadRange::keys)
+        .toList();
   }
 
   /** Notes that the snapshot at an entry has only these tombstones in a range of one table. */

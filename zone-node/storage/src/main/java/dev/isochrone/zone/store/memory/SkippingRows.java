@@ -21,7 +21,7 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
   private static final int STRETCH_MIN = 16;
 
   /** A longer stretch is noted in parts, while the writes since the snapshot are still known. */
-  private static final int STRETCH_MAX = 1_024;
+  static final int STRETCH_MAX = 1_024;
 
   private final StoreSnapshot snapshot;
   private final DeadRanges dead;

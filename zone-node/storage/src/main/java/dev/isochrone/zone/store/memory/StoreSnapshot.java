@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.ScanDirection;
 import dev.isochrone.model.key.StoredKeyRange;
+import dev.isochrone.model.row.RecordCodec;
 import dev.isochrone.zone.store.kv.ColumnFamily;
 import dev.isochrone.zone.store.kv.KvSnapshot;
 import dev.isochrone.zone.store.kv.MergingIterator;
@@ -19,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -197,6 +199,28 @@ public final class StoreSnapshot implements AutoCloseable {
   public SkippingRows skippingRows(StoredKeyRange range, ScanDirection direction, HlcTimestamp at) {
     requireOpen();
     return new SkippingRows(this, deadRanges, range, direction, at);
+  }
+
+  /**
+   * Reads the first tombstones of a range within one table, so that later readers skip them. It
+   * stops at a live row, because this store may lag behind the one that found the range.
+   *
+   * @return the rest of the range, if there may be more to read
+   */
+  public Optional<StoredKeyRange> learnDeadRange(StoredKeyRange range) {
+    if (!canSeek(range)) {
+      return Optional.empty();
+    }
+    SkippingRows rows = skippingRows(range, ScanDirection.ASCENDING, HlcTimestamp.MAX);
+    for (int count = 1; rows.hasNext(); count++) {
+      KeyedRow row = Objects.requireNonNull(rows.next());
+      if (!RecordCodec.isTombstone(row.row().record())) {
+        break;
+      } else if (count == SkippingRows.STRETCH_MAX) {
+        return Optional.of(range.after(row.key()));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Without runs, each seek by tuple visits all slots. */

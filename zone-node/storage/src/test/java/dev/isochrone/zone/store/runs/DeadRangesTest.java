@@ -47,6 +47,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
@@ -221,6 +222,30 @@ class DeadRangesTest {
     }
     assertThat(examined(BY_SLOT, ASCENDING)).isEqualTo(IDS);
     assertThat(examined(BY_TUPLE, ASCENDING)).isEqualTo(IDS);
+  }
+
+  @Test
+  void learnDeadRange_hintCoversALiveRow_learnsInStepsUpToThatRow() {
+    delete(IDS, 3_000);
+    put(2_500, 2_501);
+
+    int steps = 0;
+    for (var rest = Optional.of(BY_TUPLE); rest.isPresent(); steps++) {
+      try (StoreSnapshot snapshot = store.snapshot()) {
+        rest = snapshot.learnDeadRange(rest.get());
+      }
+    }
+
+    assertThat(steps).isEqualTo(3);
+    assertThat(store.deadRanges().heaviest())
+        .containsExactly(BY_TUPLE.below(key(2_500).withoutSlot()));
+    assertThat(examined(BY_TUPLE, ASCENDING)).isEqualTo(500);
+  }
+
+  @Test
+  void heaviest_fewTombstones_namesNoRange() {
+    assertThat(examined(BY_TUPLE, ASCENDING)).isEqualTo(IDS);
+    assertThat(store.deadRanges().heaviest()).isEmpty();
   }
 
   @Test
