@@ -13,7 +13,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The long work of a node, for {@code isochrone status}: docs/adr/0220. A {@link Task} counts its
+ * The long work of a node, for {@code isochrone status}: docs/adr/0215. A {@link Task} counts its
  * progress, and gives way to requests between its steps. Thread-safe.
  *
  * <p>Work that one thread runs to its end {@linkplain #begin begins} a task, and closes it. Work

@@ -34,6 +34,7 @@ import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.KnownParents;
 import dev.isochrone.sql.write.ReferenceReader;
+import dev.isochrone.sql.write.RowProgress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -154,7 +155,8 @@ final class OnlineRewrites {
 
   private void finish() {
     copiedAt = workspace.beginUploads();
-    rewriters.forEach(rewriter -> rewriter.copyAll(asOf(copiedAt), workspace));
+    rewriters.forEach(
+        rewriter -> rewriter.copyAll(asOf(copiedAt), workspace, RowProgress::giveWay));
     for (int round = 1; catchUp(workspace.uploadAhead()) > LAST_ROUND_ROWS_MAX; round++) {
       if (round == ROUNDS_MAX) {
         throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE

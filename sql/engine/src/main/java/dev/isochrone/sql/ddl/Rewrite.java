@@ -169,6 +169,6 @@ record Rewrite(Table before, Map<Integer, Conversion> values) {
     transaction.closeTable(rewriter.after());
     rewriter.placingKey().map(Reference::parent).ifPresent(transaction::closeTable);
     transaction.statement().renew();
-    rewriter.copyAll(transaction, workspace);
+    rewriter.copyAll(transaction, workspace, progress -> {});
   }
 }

@@ -60,15 +60,6 @@ final class RowBatches {
     forEach(context, what, table, rows, batch -> action.accept(batch, reader), afterBatch);
   }
 
-  /** Passes over the rows of a closed table for its rewrite. */
-  static void forEach(
-      Context context,
-      Table table,
-      Iterator<@Nullable Object[]> rows,
-      Consumer<List<@Nullable Object[]>> action) {
-    forEach(context, "rewrite", table, rows, action, progress -> {});
-  }
-
   /**
    * Passes over these rows.
    *

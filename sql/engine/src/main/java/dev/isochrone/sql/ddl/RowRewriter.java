@@ -24,6 +24,7 @@ import dev.isochrone.sql.workspace.Workspace;
 import dev.isochrone.sql.write.IndexWriter;
 import dev.isochrone.sql.write.RowChecks;
 import dev.isochrone.sql.write.RowHomes;
+import dev.isochrone.sql.write.RowProgress;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.StraySiblings;
 import dev.isochrone.sql.write.Violations;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,14 +95,15 @@ final class RowRewriter {
   }
 
   /** Begins the replacement with all rows that a transaction reads. */
-  void copyAll(SqlTransaction source, Workspace workspace) {
+  void copyAll(SqlTransaction source, Workspace workspace, Consumer<RowProgress> afterBatch) {
     RowHomes homes = homesIn(source);
     placingKey().filter(key -> key.parent().oid() != after.oid()).ifPresent(homes::scanParents);
     Iterator<@Nullable Object[]> old =
         Residencies.share(
             before, after, new TableReader(source, context).scanToEnd(before, Guard.NONE));
     workspace.clear(after);
-    RowBatches.forEach(context, before, old, batch -> insert(convert(batch, homes)));
+    RowBatches.forEach(
+        context, "rewrite", before, old, batch -> insert(convert(batch, homes)), afterBatch);
     Optional<Key> repeated =
         workspace
             .overlayOf(after.spec())
