@@ -213,8 +213,8 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
       GlobalDirectoryState state, String id, Optional<String> obstacle, Duration age) {
     List<TableSpec> tables =
         new ClosedTables(state).tablesOf(ClosedTables.parts(state.tables(), id));
-    boolean isDecided = state.commits().find(id).orElseThrow().isDecided();
-    List<String> closed =
+    boolean isDecided = state.commits().find(id).filter(OpenCommit::isDecided).isPresent();
+List<String> closed =
         tables.stream()
             .filter(isDecided ? TableSpec::isClosed : TableSpec::isClosedToTransactions)
             .map(table -> table.visibleName().toString())
