@@ -24,6 +24,21 @@ final class CutOver {
   private static final Duration TARGET_SILENCE_MAX = Duration.ofSeconds(15);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
 
+  /**
+   * Returns a query of each sequence's position. An increment above 1 means that the application
+   * reserves blocks of ids, as Hibernate does. No trigger stops that in the pause, so the position
+   * skips 1,000 blocks, or a hundredth of the remaining ones if that is less.
+   */
+  private static final String SEQUENCE_QUERIES =
+      """
+      SELECT format('SELECT %L, last_value + %s * least(%s, div(%s - last_value::numeric, 100.0 * %2$s))::int8, is_called FROM %1$s',
+        name, seqincrement, CASE WHEN seqcycle OR seqincrement IN (1, -1) THEN 0 ELSE 1000 END,
+        CASE WHEN seqincrement > 0 THEN seqmax ELSE seqmin END)
+      FROM pg_sequence JOIN
+      """
+          + Catalog.RELATIONS
+          + " c ON c.oid = seqrelid";
+
   private record SequenceValue(String name, long last, boolean isCalled) {}
 
   private final Source source;
@@ -63,7 +78,7 @@ final class CutOver {
   }
 
   /**
-   * Closes the source for good. After a failure, Ctrl-C or {@link #PAUSE_MAX}, the source takes
+   * Closes the source for good. After a failure, a kill or {@link #PAUSE_MAX}, the source takes
    * writes again.
    *
    * @param catalogVersion from before the comparison
@@ -102,7 +117,7 @@ final class CutOver {
     try {
       source.endPause();
     } catch (SQLException e) {
-      progress.print("warning", "the source may refuse writes until a run reaches it again");
+      progress.print("warning", "the source may refuse writes for another 30 s");
     }
   }
 
@@ -138,12 +153,7 @@ final class CutOver {
 
   /** Sets the sequences that have changed. */
   private void copySequences() throws SQLException {
-    List<String> queries =
-        Jdbc.texts(
-            source.connection(),
-            "SELECT format('SELECT %L, last_value, is_called FROM %s', name, name) FROM "
-                + Catalog.RELATIONS
-                + " c WHERE relkind = 'S'");
+    List<String> queries = Jdbc.texts(source.connection(), SEQUENCE_QUERIES);
     for (List<String> some : Lists.partition(queries, 100)) {
       for (SequenceValue value :
           Jdbc.query(

@@ -19,8 +19,20 @@ final class Source implements AutoCloseable {
   /** What the triggers do with a write. The body of their function is the durable state. */
   enum Fence {
     OPEN("RETURN NULL"),
+
+    /**
+     * Ends with the run's connection, which holds a lock and alone can decide the switch. A writer
+     * can have cached this body from before the switch, so it also checks that the body is current.
+     * {@code xmax} shows a replacement even to an older snapshot.
+     */
     PAUSED(
-        "RAISE read_only_sql_transaction USING MESSAGE = 'this database is moving to Isochrone', HINT = 'If isochrone migrate has died, run it again.'"),
+        """
+        IF pg_try_advisory_xact_lock_shared%s THEN
+          PERFORM FROM pg_catalog.pg_proc WHERE proname = 'fence' AND starts_with(prosrc, '/* PAUSED ') AND xmax = 0;
+          IF FOUND THEN RETURN NULL; END IF;
+        END IF;
+        RAISE read_only_sql_transaction USING MESSAGE = 'this database is moving to Isochrone'"""
+            .formatted(PAUSE_LOCK)),
     MOVED("RAISE read_only_sql_transaction USING MESSAGE = 'this database has moved to Isochrone'");
 
     private final String statement;
@@ -40,6 +52,13 @@ final class Source implements AutoCloseable {
 
   /** The two keys of the advisory lock; they spell "isoc" and "migr". */
   private static final String LOCK = "(1769172835, 1835624306)";
+
+  /** The keys of the lock that keeps a pause in force; they spell "isoc" and "paus". */
+  private static final String PAUSE_LOCK = "(1769172835, 1885435251)";
+
+  /** PostgreSQL has this setting since version 14. Earlier ones rely on TCP's keepalives. */
+  private static final String SET_IDLE_TIMEOUT =
+      "SELECT set_config(name, ?, false) FROM pg_settings WHERE name = 'idle_session_timeout'";
 
   private static final String LOCKS =
       "pg_locks WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database())";
@@ -236,6 +255,12 @@ final class Source implements AutoCloseable {
 
   /** Binds each transaction that locks a table afterwards. {@link #writers} lists the others. */
   void setFence(Fence fence) throws SQLException {
+    if (fence == Fence.PAUSED
+        && !Jdbc.hasRows(connection, "SELECT 1 WHERE pg_try_advisory_lock" + PAUSE_LOCK)) {
+      throw Jdbc.retry("a writer that has passed an earlier pause is still open");
+    }
+    // The source ends the pause of a frozen run by closing its connection.
+    Jdbc.execute(connection, SET_IDLE_TIMEOUT, fence == Fence.PAUSED ? "30s" : "0");
     Jdbc.execute(connection, fence.definition());
   }
 

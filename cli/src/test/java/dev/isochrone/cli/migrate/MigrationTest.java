@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -198,10 +199,47 @@ class MigrationTest {
   }
 
   @Test
+  void pause_thatLosesItsConnection_endsUnlessTheSwitchWasDecided() throws Exception {
+    SourceUrl url = new SourceUrl(from, Map.of());
+    try (Source run = new Source(url)) {
+      run.prepare(UUID.randomUUID().toString());
+      run.setFence(Source.Fence.PAUSED);
+      assertThatThrownBy(() -> write("DELETE FROM large")).hasMessageContaining("is moving");
+      endRuns();
+    }
+    write("DELETE FROM large");
+
+    try (Source run = new Source(url)) {
+      run.setFence(Source.Fence.PAUSED);
+      write(
+          "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM pg_proc LIMIT 1; LOCK large IN ROW EXCLUSIVE MODE; SAVEPOINT s");
+      assertThatThrownBy(() -> write("DELETE FROM large")).hasMessageContaining("is moving");
+      write("ROLLBACK TO s");
+      run.setFence(Source.Fence.MOVED);
+      Jdbc.execute(run.connection(), "SELECT pg_advisory_unlock_all()");
+    }
+    assertThatThrownBy(() -> write("DELETE FROM large")).hasMessageContaining("to Isochrone");
+    write("ROLLBACK");
+  }
+
+  @Test
+  void cutOver_whileTheApplicationReservesIds_doesNotRepeatThem() throws Exception {
+    write(
+        """
+        CREATE SEQUENCE pooled INCREMENT 50; CREATE SEQUENCE falling INCREMENT -50;
+        CREATE SEQUENCE short AS smallint INCREMENT 50; CREATE SEQUENCE ring INCREMENT 50 CYCLE""");
+    String next =
+        "SELECT nextval(unnest(ARRAY['pooled', 'falling', 'short', 'ring'])::regclass)::text";
+    cutOver(phase -> {});
+    assertThat(Jdbc.texts(source, next)).containsExactly("1", "-1", "1", "1");
+    assertThat(Jdbc.texts(target, next)).containsExactly("50001", "-50001", "301", "1");
+  }
+
+  @Test
   @Tag("full")
   void cutOver_killed_reopensTheSourceOnlyBeforeTheSwitch() throws Exception {
     assertThatThrownBy(() -> cutOver(killAt("pausing"))).isInstanceOf(CancellationException.class);
-    assertThatThrownBy(() -> write("DELETE FROM parent")).hasMessageContaining("is moving");
+    write("DELETE FROM parent WHERE rank = 1");
     copy();
     write("UPDATE parent SET n = 5");
     assertThatThrownBy(() -> cutOver(killAt("switch"))).isInstanceOf(CancellationException.class);
@@ -474,13 +512,17 @@ class MigrationTest {
   private Observer killAt(String fatal) {
     return phase -> {
       if (phase.equals(fatal)) {
-        Jdbc.execute(
-            source,
-            "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE datname = current_database() AND usename = ?",
-            ROLE);
+        endRuns();
         throw new CancellationException();
       }
     };
+  }
+
+  private void endRuns() throws SQLException {
+    Jdbc.execute(
+        source,
+        "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE datname = current_database() AND usename = ?",
+        ROLE);
   }
 
   private Jdbc.Connector failing(int commit, boolean isCommitted) {
