@@ -114,6 +114,24 @@ class MultiMasterSqlTest {
   }
 
   @Test
+  void commit_ofSeveralPartsWithoutPartialCommits_writesNothing() throws Exception {
+    eu.run(
+        "CREATE TABLE whole" + PAGES,
+        "CREATE TABLE beside (id int PRIMARY KEY)",
+        "SET isochrone.partial_commits = off",
+        "INSERT INTO whole VALUES (1, 'a', 'b', 0)");
+
+    assertThat(eu.state("INSERT INTO whole VALUES (2, 'a'), (3, 'a')")).isEqualTo("0A000");
+    assertThat(eu.state("UPDATE whole SET views = views + 1; INSERT INTO beside VALUES (1)"))
+        .isEqualTo("0A000");
+    assertThat(eu.rows("SELECT views FROM whole UNION ALL TABLE beside")).containsExactly("0");
+
+    eu.run(
+        "BEGIN; SET LOCAL isochrone.partial_commits = on; INSERT INTO whole VALUES (2, 'a'), (3, 'a'); COMMIT");
+    assertThat(eu.rows("SELECT count(*) FROM whole")).containsExactly("3");
+  }
+
+  @Test
   void updates_inTwoRegions_mergeByColumn() throws Exception {
     eu.run(
         "CREATE TABLE pages" + PAGES,

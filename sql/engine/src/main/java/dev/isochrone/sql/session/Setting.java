@@ -34,6 +34,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
   static final String IDLE_IN_TRANSACTION = "idle_in_transaction_session_timeout";
   static final String CONSISTENCY = "isochrone.consistency";
   static final String MAX_STALENESS = "isochrone.max_staleness";
+  static final String PARTIAL_COMMITS = "isochrone.partial_commits";
   static final String PUSH_DOWN = "isochrone.push_down";
   static final String REGIONS = "isochrone.regions";
   static final String UNKNOWN_DATABASE = "isochrone.unknown_database";
@@ -114,6 +115,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
                   value -> value.isEmpty() ? value : new DomainName(value).name()),
               flag("isochrone.dump_incomplete", "off"),
               flag("isochrone.dump_placement", "on"),
+              flag(PARTIAL_COMMITS, "on"),
               flag("isochrone.plain_keys", "off"),
               flag(PUSH_DOWN, "on"),
               choice(REGIONS, "all", "local"),

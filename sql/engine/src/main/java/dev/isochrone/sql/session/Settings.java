@@ -38,7 +38,8 @@ final class Settings {
   private static final String SUPERUSER = "is_superuser";
 
   /** These don't travel with a statement. Nodes of 0.4.0 would refuse the second. */
-  private static final Set<String> STAYING = Set.of(SUPERUSER, SharedPlans.MODE);
+  private static final Set<String> STAYING =
+      Set.of(SUPERUSER, SharedPlans.MODE, Setting.PARTIAL_COMMITS);
 
   private static final int CUSTOM_MAX = 1_000;
   private static final int CHARACTERS_MAX = 16 << 10;
@@ -304,7 +305,11 @@ final class Settings {
             statementTimeout().isZero() ? runMax : Comparators.min(statementTimeout(), runMax),
             lockTimeout().isZero() ? lockWaitMax : Comparators.min(lockTimeout(), lockWaitMax),
             workBytes(),
-            new SqlTransaction.Reach(/* pushesDown= */ true, /* isLocal= */ true, styles()));
+            new SqlTransaction.Reach(
+                /* pushesDown= */ true,
+                /* isLocal= */ true,
+                /* allowsPartialCommit= */ true,
+                styles()));
   }
 
   void restore(Snapshot snapshot) {
@@ -379,6 +384,7 @@ final class Settings {
         new SqlTransaction.Reach(
             valueIn(current, Setting.PUSH_DOWN).equals("on"),
             valueIn(current, Setting.REGIONS).equals("local"),
+            valueIn(current, Setting.PARTIAL_COMMITS).equals("on"),
             stylesIn(current)));
   }
 

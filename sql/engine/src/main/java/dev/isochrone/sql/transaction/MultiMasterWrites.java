@@ -39,7 +39,7 @@ final class MultiMasterWrites {
   }
 
   /** Commits the rest of the transaction first, because only that can fail as a whole. */
-  void commitAfter(Runnable commitRest) {
+  void commitAfter(boolean allowsParts, Runnable commitRest) {
     Map<Table, UnsentRows> written = tables.isEmpty() ? Map.of() : findWritten();
     if (written.isEmpty()) {
       commitRest.run();
@@ -52,7 +52,13 @@ final class MultiMasterWrites {
             && written.size() == 1
             && written.entrySet().stream()
                 .allMatch(each -> each.getValue().isOneBatch(each.getKey()));
-    if (!isOnlyBatch) {
+    if (!isOnlyBatch && !allowsParts) {
+      throw SqlState.FEATURE_NOT_SUPPORTED
+          .error(
+              "isochrone.partial_commits is off, but this commit of multi-master rows has several parts")
+          .withHint(
+              "Write one partition key of one table in each transaction, or SET LOCAL isochrone.partial_commits = on.");
+    } else if (!isOnlyBatch) {
       written.forEach((table, rows) -> rows.checkNewKeys(table));
     }
     // Deletions come last, so that a row whose key changes is never lost.

@@ -54,9 +54,14 @@ public final class SqlTransaction implements AutoCloseable {
    *
    * @param isLocal whether a request to another region is an error
    */
-  public record Reach(boolean pushesDown, boolean isLocal, Styles styles) {
+  public record Reach(
+      boolean pushesDown, boolean isLocal, boolean allowsPartialCommit, Styles styles) {
     static final Reach ALL =
-        new Reach(/* pushesDown= */ true, /* isLocal= */ false, Styles.DEFAULT);
+        new Reach(
+            /* pushesDown= */ true,
+            /* isLocal= */ false,
+            /* allowsPartialCommit= */ true,
+            Styles.DEFAULT);
   }
 
   /** What a rollback restores outside the store. */
@@ -458,6 +463,7 @@ public final class SqlTransaction implements AutoCloseable {
   private void commitRows(Runnable checkTimeout) {
     workspace.channels().flush(stored).ifPresent(queue -> table(queue).use.isValidated = true);
     unsent.commitAfter(
+        reach.get().allowsPartialCommit(),
         () -> {
           isCommitting = true;
           if (workspace.needsStages()) {
