@@ -79,8 +79,7 @@ public final class Session implements AutoCloseable {
     this.database =
         new SessionDatabase(
             engine.schemaOf(store.tables()),
-            parameters.getOrDefault("database", Database.DEFAULT.name()),
-            settings);
+            parameters.getOrDefault("database", Database.DEFAULT.name()));
     this.context =
         new SessionContext(
             store,
@@ -100,6 +99,7 @@ public final class Session implements AutoCloseable {
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
     try {
       settings.logIn(context.authority().logIn(), database.database().state().settings());
+      database.checkName(settings);
     } catch (SqlException e) {
       close();
       throw e;

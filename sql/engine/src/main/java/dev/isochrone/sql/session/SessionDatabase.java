@@ -17,14 +17,11 @@ final class SessionDatabase {
   private @Nullable Schema checked;
 
   /** Throws if the session may not connect. */
-  SessionDatabase(Schema all, String name, Settings settings) {
-    boolean isAlias =
-        Database.BUILT_IN.contains(name)
-            || settings.get(Setting.UNKNOWN_DATABASE).equals("default");
+  SessionDatabase(Schema all, String name) {
     this.name = name;
     this.database =
         all.database(name)
-            .or(() -> all.database(Database.DEFAULT.name()).filter(any -> isAlias))
+            .or(() -> all.database(Database.DEFAULT.name()))
             .filter(Database::exists)
             .orElseThrow(() -> Database.undefined(name));
     if (!database.state().allowsConnections()) {
@@ -37,12 +34,21 @@ final class SessionDatabase {
     return database;
   }
 
+  /** Throws if the name is unknown and the settings, including the stored ones, forbid that. */
+  void checkName(Settings settings) {
+    if (isUnknown() && settings.get(Setting.UNKNOWN_DATABASE).equals("error")) {
+      throw Database.undefined(name);
+    }
+  }
+
+  private boolean isUnknown() {
+    return !name.equals(database.name()) && !Database.BUILT_IN.contains(name);
+  }
+
   /** A notice for a client that may have mistyped the name of a created database. */
   Optional<SqlException> notice(Schema all) {
     boolean isExpected =
-        name.equals(database.name())
-            || Database.BUILT_IN.contains(name)
-            || all.databases().stream().filter(Database::exists).count() == 1;
+        !isUnknown() || all.databases().stream().filter(Database::exists).count() == 1;
     return isExpected
         ? Optional.empty()
         : Optional.of(

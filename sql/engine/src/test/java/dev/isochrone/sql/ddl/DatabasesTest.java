@@ -88,6 +88,14 @@ class DatabasesTest {
   }
 
   @Test
+  void connect_toAnUnknownNameThatAStoredSettingForbids_fails() {
+    admin.run("ALTER DATABASE isochrone SET isochrone.unknown_database = 'error'");
+
+    assertThatThrownBy(() -> connect("shop")).hasMessageContaining("\"shop\" does not exist");
+    assertThat(connect("postgres").run("SELECT current_database()")).containsExactly("isochrone");
+  }
+
+  @Test
   void connect_byTheLifeOfTheName_reachesTheDefaultOrTheDatabaseOrNothing() {
     TestSession early = connect("shop");
     assertThat(early.run("SELECT current_database()")).containsExactly("isochrone");
