@@ -122,6 +122,29 @@ class ErasureTest {
   }
 
   @Test
+  void previewAndTtl_ofTablesWithTriggers_warnThatNoneFires() throws Exception {
+    fill();
+    String trigger = "CREATE OR REPLACE TRIGGER t AFTER %s EXECUTE FUNCTION counted()";
+    sql.run(
+        "CREATE FUNCTION counted() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RETURN NULL; END$$");
+    assertThat(sql.warnings(trigger.formatted("DELETE ON lines"))).isEmpty();
+    sql.run(trigger.formatted("UPDATE ON orders"));
+
+    assertThat(
+            sql.rows(
+                "SELECT relation::regclass FROM erase_preview('customers', 1) WHERE action = 'skip triggers'"))
+        .containsExactly("lines");
+    assertThat(sql.warnings("BEGIN; ALTER TABLE orders SET (ttl = '1 day')")).isEmpty();
+    assertThat(
+            sql.warnings(
+                trigger.formatted("DELETE ON orders")
+                    + "; ALTER TABLE lines SET (ttl = '1 day'); ROLLBACK"))
+        .containsExactly(
+            "rows of \"orders\" that expire fire no trigger",
+            "rows of \"lines\" that expire fire no trigger");
+  }
+
+  @Test
   void erase_changedAndDeletedRows_leavesNoPast() throws Exception {
     HlcTimestamp start = Cluster.now();
     fill();

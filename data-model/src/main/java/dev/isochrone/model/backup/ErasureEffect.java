@@ -14,4 +14,7 @@ public record ErasureEffect(String relation, String action, long rows) {
   public static final String DETACH = "detach";
 
   public static final String REFRESH = "refresh";
+
+  /** Only in a preview: the table has triggers that these erased or detached rows won't fire. */
+  public static final String SKIP_TRIGGERS = "skip triggers";
 }

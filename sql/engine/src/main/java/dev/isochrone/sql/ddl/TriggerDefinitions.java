@@ -98,6 +98,9 @@ final class TriggerDefinitions {
     TriggerCondition.of(
         edit.library(), edit.context(), table, trigger); // The printed text must bind, too.
     edit.change(table, each -> each.with(trigger));
+    if (create.shape().events().contains(Event.DELETE)) {
+      TtlOption.warnOfTriggers(edit, table);
+    }
   }
 
   private static void checkShape(Definition.CreateTrigger create) {

@@ -4,9 +4,11 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import dev.isochrone.model.table.Ttl;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.type.Environment;
 import dev.isochrone.sql.type.Interval;
 import dev.isochrone.sql.type.Types;
@@ -52,5 +54,19 @@ final class TtlOption {
       throw SqlException.notSupported("a ttl for a temporary table or a materialized view");
     }
     edit.put(table.spec().with(table.spec().attributes().with(ttl)), table.object().definition());
+    warnOfTriggers(edit, table);
+  }
+
+  /** Warns if expiry would leave behind what the table's triggers maintain, such as a count. */
+  static void warnOfTriggers(Edit edit, Table before) {
+    Table table = edit.current(before);
+    if (!table.spec().attributes().ttl().isNone() && table.hasTriggerOn(Event.DELETE)) {
+      edit.notices()
+          .add(
+              SqlState.WARNING
+                  .error("rows of \"%s\" that expire fire no trigger", table.name())
+                  .withHint(
+                      "If the triggers must see them, run a DELETE regularly instead of a ttl."));
+    }
   }
 }

@@ -5,6 +5,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.store.Border;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.type.Type;
 import java.util.Comparator;
 import java.util.List;
@@ -122,6 +123,14 @@ public final class Table implements Relation {
             allIndexes.stream().filter(Index::hasEntries).map(index -> index.entries().spec()),
             materialization.stream().map(view -> view.state().spec()))
         .toList();
+  }
+
+  /** Whether an ordinary session may fire a trigger by this kind of change. */
+  public boolean hasTriggerOn(Event event) {
+    return triggers().stream()
+        .anyMatch(
+            each ->
+                each.mode().fires(/* isReplica= */ false) && each.shape().events().contains(event));
   }
 
   /** Whether the stored table is this one, with the same columns, indexes and constraints. */

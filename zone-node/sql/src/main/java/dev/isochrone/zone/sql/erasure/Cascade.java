@@ -23,6 +23,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.LockMode;
+import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.view.Refresh;
 import dev.isochrone.sql.write.Batches;
@@ -124,13 +125,18 @@ public record Cascade(
             transaction.commit();
           }
         });
-    return counts.isEmpty()
+    List<ErasureEffect> effects = new ArrayList<>();
+    for (Map.Entry<Table, String> each : counts.elementSet()) {
+      String name = nameOf(each.getKey());
+      effects.add(new ErasureEffect(name, each.getValue(), counts.count(each)));
+      Event event = each.getValue().equals(ErasureEffect.ERASE) ? Event.DELETE : Event.UPDATE;
+      if (isPreview && each.getKey().hasTriggerOn(event)) {
+        effects.add(new ErasureEffect(name, ErasureEffect.SKIP_TRIGGERS, counts.count(each)));
+      }
+    }
+    return effects.isEmpty()
         ? List.of(new ErasureEffect(nameOf(rows.table()), ErasureEffect.ERASE, 0))
-        : counts.elementSet().stream()
-            .map(
-                each ->
-                    new ErasureEffect(nameOf(each.getKey()), each.getValue(), counts.count(each)))
-            .toList();
+        : effects;
   }
 
   private ErasureEffect erasePlain(NamedRows rows, boolean isPreview) {
