@@ -214,6 +214,9 @@ public enum FormatFeature {
   /** A row of a patch's hidden table can hold many changes. */
   PACKED_PATCHES(5),
 
+  /** A restore marks the tables that still lack their definitions, and SQL refuses them. */
+  UNFINISHED_RESTORES(5),
+
   /** An erasure asks only for the ranges that concern its rows, and repairs mark their indexes. */
   NARROW_ERASURES(5),
 

@@ -50,7 +50,8 @@ public final class TableAttributesWire {
         TableAncestry.newBuilder()
             .setRoot(ancestry.root())
             .setCopy(ancestry.copy())
-            .setHasErasedRows(ancestry.hasErasedRows());
+            .setHasErasedRows(ancestry.hasErasedRows())
+            .setAwaitsDefinition(ancestry.awaitsDefinition());
     ancestry
         .computedFields()
         .forEach((name, id) -> proto.addComputedFieldBuilder().setName(name).setTableId(id));
@@ -133,7 +134,12 @@ public final class TableAttributesWire {
     proto
         .getComputedFieldList()
         .forEach(field -> computed.put(field.getName(), field.getTableId()));
-    return new Ancestry(proto.getRoot(), proto.getCopy(), computed, proto.getHasErasedRows());
+    return new Ancestry(
+        proto.getRoot(),
+        proto.getCopy(),
+        computed,
+        proto.getHasErasedRows(),
+        proto.getAwaitsDefinition());
   }
 
   private static Links links(dev.isochrone.api.v1.TableLinks links, FieldPath path)

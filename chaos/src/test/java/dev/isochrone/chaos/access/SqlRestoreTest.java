@@ -147,6 +147,15 @@ class SqlRestoreTest {
 
     restoreUntilFirstFile(TableName.parse("users"), moment);
     int tables = client.refreshDirectory().tables().size();
+    for (String early :
+        List.of(
+            "TABLE users",
+            "COPY users TO STDOUT",
+            "INSERT INTO users (id) VALUES (7)",
+            "TRUNCATE users",
+            "COMMENT ON TABLE users IS 'x'")) {
+      assertThat(sql.state(early)).as(early).isEqualTo("55000");
+    }
     restore("--table users");
 
     assertThat(client.refreshDirectory().tables()).hasSize(tables);

@@ -17,14 +17,26 @@ import java.util.TreeMap;
  * @param computedFields the stored fields whose values a rewrite has replaced or removed, each with
  *     the id that the table had before the last such rewrite
  * @param hasErasedRows whether this table is dropped and kept, and a successor has erased rows
+ * @param awaitsDefinition whether a restore has created this table of SQL without its definition,
+ *     which it adds after the last row
  */
 public record Ancestry(
-    String root, long copy, SortedMap<String, Integer> computedFields, boolean hasErasedRows) {
+    String root,
+    long copy,
+    SortedMap<String, Integer> computedFields,
+    boolean hasErasedRows,
+    boolean awaitsDefinition) {
 
   public static final Ancestry NONE = new Ancestry("", 0, new TreeMap<>(), false);
 
   public Ancestry {
     computedFields = Collections.unmodifiableSortedMap(new TreeMap<>(computedFields));
+  }
+
+  /** The ancestry of a table that awaits no definition. */
+  public Ancestry(
+      String root, long copy, SortedMap<String, Integer> computedFields, boolean hasErasedRows) {
+    this(root, copy, computedFields, hasErasedRows, false);
   }
 
   /** Names a table in all clusters. Renames and loads don't change the result. */
@@ -79,6 +91,11 @@ public record Ancestry(
   }
 
   public Ancestry withErasedRows(boolean other) {
-    return new Ancestry(root, copy, computedFields, other);
+    return new Ancestry(root, copy, computedFields, other, awaitsDefinition);
+  }
+
+  /** A copy for a table that does or doesn't await its definition. */
+  public Ancestry awaitingDefinition(boolean other) {
+    return new Ancestry(root, copy, computedFields, hasErasedRows, other);
   }
 }

@@ -109,6 +109,11 @@ public record TableAttributes(
     return !definition.isEmpty();
   }
 
+  /** Whether a restore has yet to give this table of SQL its last rows and its definition. */
+  public boolean isBeingRestored() {
+    return ancestry.awaitsDefinition() && !hasDefinition();
+  }
+
   /** Whether policies of SQL hide some of the rows. */
   public boolean hasRowSecurity() {
     return hasDefinition() && (definition.at(0) & ROW_SECURITY_BIT) != 0;
@@ -139,7 +144,13 @@ public record TableAttributes(
 
   /** Without what servers can't store at this format level. Those of 0.3.0 ignore it too. */
   public TableAttributes readableAt(int formatLevel) {
-    return FormatFeature.ANCESTRY.isOn(formatLevel) ? this : with(Ancestry.NONE);
+    if (FormatFeature.UNFINISHED_RESTORES.isOn(formatLevel)) {
+      return this;
+    }
+    return with(
+        FormatFeature.ANCESTRY.isOn(formatLevel)
+            ? ancestry.awaitingDefinition(false)
+            : Ancestry.NONE);
   }
 
   /** The attributes that a request names. The others keep their values, or get their defaults. */

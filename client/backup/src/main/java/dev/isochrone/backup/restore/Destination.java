@@ -66,7 +66,8 @@ record Destination(Directory directory, TableSpec table) {
                 .with(Ttl.NONE)
                 .withDefinition(Bytes.EMPTY)
                 .withSurvival(false)
-                .with(ancestry(part, cluster)));
+                .with(
+                    ancestry(part, cluster).awaitingDefinition(part.attributes().hasDefinition())));
     try {
       return new Destination(
           new Directory(

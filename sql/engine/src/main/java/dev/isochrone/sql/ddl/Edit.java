@@ -222,6 +222,10 @@ final class Edit {
 
   /** Stores a definition. It gets an id of its own if it was derived from its table, or copied. */
   void put(TableSpec spec, ObjectDefinition definition) {
+    if (spec.attributes()
+        .isBeingRestored()) { // The restore would take this definition for its own.
+      schema().table(spec.name()).ifPresent(Table::checkRestored);
+    }
     boolean isCopy = !definition.storedName().equals(spec.name());
     long id = definition.id() == 0 || isCopy ? editor.context().random() | 1 : definition.id();
     String name = isCopy ? spec.name().table() : definition.name();

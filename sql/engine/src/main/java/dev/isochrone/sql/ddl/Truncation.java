@@ -53,6 +53,7 @@ final class Truncation {
       List<Table> tables = find(editor.view(), truncate);
       for (Table table : tables) {
         authorize(context.authority().current(), table);
+        table.checkRestored();
         if (context.workspace().isPrivate(table.spec())) {
           continue;
         }

@@ -4,6 +4,7 @@ import com.google.common.collect.Streams;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.type.Type;
@@ -123,6 +124,15 @@ public final class Table implements Relation {
             allIndexes.stream().filter(Index::hasEntries).map(index -> index.entries().spec()),
             materialization.stream().map(view -> view.state().spec()))
         .toList();
+  }
+
+  /** Throws while a restore has yet to bring rows, constraints and row security. */
+  public void checkRestored() {
+    if (spec().attributes().isBeingRestored()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+          .error("table \"%s\" is being restored", name())
+          .withHint("If 'isochrone restore' was interrupted, run it again, or drop the table.");
+    }
   }
 
   /** Whether an ordinary session may fire a trigger by this kind of change. */

@@ -379,6 +379,7 @@ class SessionContext implements Context {
 
   @Override
   public void needLock(Table table, LockMode mode) {
+    table.checkRestored();
     neededLocks.merge(LockName.ofTable(table.spec().id()), mode, Comparators::max);
   }
 
