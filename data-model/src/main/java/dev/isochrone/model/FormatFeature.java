@@ -214,6 +214,11 @@ public enum FormatFeature {
   /** A row of a patch's hidden table can hold many changes. */
   PACKED_PATCHES(5),
 
+  /**
+   * A commit outlasts the changes of definitions that don't concern it, so DDL takes weaker locks.
+   */
+  COMPATIBLE_CHANGES(5),
+
   /** A restore marks the tables that still lack their definitions, and SQL refuses them. */
   UNFINISHED_RESTORES(5),
 

@@ -13,6 +13,7 @@ import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.zone.store.history.HistoryPage;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -99,6 +100,81 @@ class NeighboursTest {
 
   private String status() {
     return cluster.run(EU, "status", any -> {}).output();
+  }
+
+  @Test
+  void comments_besideOpenWriters_blockAndFailNone() throws Exception {
+    try (Sql ddl = cluster.connectSql(US);
+        Sql writer = cluster.connectSql(EU)) {
+      writer.run(
+          "CREATE TABLE noted (id serial PRIMARY KEY, n int); CREATE INDEX by_n ON noted (n); CREATE POLICY p ON noted USING (true)",
+          "SET lock_timeout = '5s'",
+          "BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO noted (n) SELECT count(*) FROM noted");
+
+      ddl.run("SET lock_timeout = '5s'", "BEGIN");
+      for (String subject :
+          List.of(
+              "TABLE noted",
+              "COLUMN noted.n",
+              "INDEX by_n",
+              "POLICY p ON noted",
+              "SEQUENCE noted_id_seq")) {
+        ddl.run("COMMENT ON " + subject + " IS 'x'");
+      }
+      writer.run("UPDATE noted SET n = n + 1");
+      ddl.run("COMMIT");
+      writer.run("UPDATE noted SET n = n + 1", "COMMIT");
+
+      assertThat(writer.rows("SELECT n, obj_description('noted'::regclass) FROM noted"))
+          .containsExactly("2 x");
+    }
+  }
+
+  @Test
+  void ddlOnAParent_besideOpenWritersOfItsChild_waitsOnlyToChangeItsRows() throws Exception {
+    try (Sql ddl = cluster.connectSql(EU);
+        Sql writer = cluster.connectSql(EU)) {
+      ddl.run(
+          "CREATE TABLE shops (id int PRIMARY KEY, n int); CREATE TABLE sales (shop int REFERENCES shops); INSERT INTO shops VALUES (1, 0), (2, 0)",
+          "SET lock_timeout = '5s'");
+      writer.run("SET lock_timeout = '5s'", "BEGIN; INSERT INTO sales VALUES (1)");
+
+      ddl.run(
+          "CREATE INDEX CONCURRENTLY ON shops (n)",
+          "BEGIN; CREATE UNIQUE INDEX ON shops (n, id); CREATE TABLE staff (shop int REFERENCES shops)");
+      writer.run("INSERT INTO sales VALUES (2)");
+      ddl.run("SAVEPOINT s; SET LOCAL lock_timeout = '50ms'");
+      for (String change :
+          List.of("DELETE FROM shops WHERE id = 2", "SELECT FROM shops FOR UPDATE")) {
+        assertThat(ddl.state(change)).isEqualTo("55P03");
+        ddl.run("ROLLBACK TO s; SET LOCAL lock_timeout = '50ms'");
+      }
+      ddl.run("RESET lock_timeout", "COMMIT");
+      writer.run("UPDATE shops SET n = 7 WHERE id = 1", "COMMIT");
+
+      assertThat(ddl.rows("SELECT shop FROM sales, shops WHERE shop = id AND n = 7"))
+          .containsExactly("1");
+    }
+  }
+
+  @Test
+  void rowLock_thatWaitsForAnIndexBuild_doesNotFail() throws Exception {
+    try (Sql ddl = cluster.connectSql(EU);
+        Sql locker = cluster.connectSql(EU)) {
+      ddl.run("CREATE TABLE seats (id int PRIMARY KEY, n int)", "INSERT INTO seats VALUES (1, 0)");
+      ddl.run("BEGIN; CREATE INDEX ON seats (n)");
+      locker.run("BEGIN ISOLATION LEVEL REPEATABLE READ");
+      String isBlocked =
+          "SELECT cardinality(pg_blocking_pids(%s))"
+              .formatted(locker.rows("SELECT pg_backend_pid()").get(0));
+
+      CompletableFuture<String> lock = locker.start("SELECT FROM seats FOR UPDATE");
+      Cluster.patiently().until(() -> ddl.rows(isBlocked), List.of("1")::equals);
+      ddl.run("COMMIT");
+
+      assertThat(lock.get()).isEqualTo("00000");
+      locker.run("UPDATE seats SET n = 1", "COMMIT");
+    }
   }
 
   @Test

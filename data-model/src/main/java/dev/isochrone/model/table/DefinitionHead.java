@@ -1,7 +1,10 @@
 package dev.isochrone.model.table;
 
 import dev.isochrone.model.bytes.ByteReader;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -30,6 +33,33 @@ record DefinitionHead(int kind, String storedName, String name) {
       return Optional.of(read(new ByteReader(table.attributes().definition())));
     } catch (FormatException e) {
       return Optional.empty();
+    }
+  }
+
+  /** Whether two definitions have the same bytes before and after their comments. */
+  static boolean differOnlyInComments(Bytes one, Bytes other) {
+    try {
+      return aroundComments(one).equals(aroundComments(other));
+    } catch (FormatException e) {
+      return false;
+    }
+  }
+
+  private static List<ByteBuffer> aroundComments(Bytes definition) throws FormatException {
+    ByteReader in = new ByteReader(definition);
+    DefinitionHead unused = read(in);
+    ByteBuffer head = ByteBuffer.wrap(definition.shared(), 0, definition.length() - in.remaining());
+    skipComments(in);
+    return List.of(
+        head,
+        ByteBuffer.wrap(definition.shared(), definition.length() - in.remaining(), in.remaining()));
+  }
+
+  /** The comments follow the head. */
+  static void skipComments(ByteReader in) throws FormatException {
+    for (int comments = in.count(1); comments > 0; comments--) {
+      in.skip(Integer.BYTES);
+      in.skip(in.count(1));
     }
   }
 

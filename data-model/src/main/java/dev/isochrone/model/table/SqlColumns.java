@@ -41,10 +41,7 @@ record SqlColumns(List<Entry> columns, int knownFields) {
     try {
       ByteReader in = new ByteReader(definition);
       DefinitionHead unused = DefinitionHead.read(in);
-      for (int comments = in.count(1); comments > 0; comments--) {
-        in.skip(Integer.BYTES);
-        skipText(in);
-      }
+      DefinitionHead.skipComments(in);
       List<Entry> columns = in.list(1, SqlColumns::entry);
       in.skip(Integer.BYTES); // The last number of a column.
       return Optional.of(new SqlColumns(columns, in.nonNegativeInt("known fields")));

@@ -1,6 +1,7 @@
 package dev.isochrone.model.table;
 
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.document.ValueType;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
@@ -425,6 +426,15 @@ public record TableSpec(
   public TableSpec with(TableAttributes other) {
     return new TableSpec(
         id, name, key, partitionKeyColumns, columns, placement, versions, other, load, dropped);
+  }
+
+  /** Whether another version of this table differs at most in the comments of SQL. */
+  public boolean isDefinedLike(TableSpec other) {
+    Bytes definition = attributes.definition();
+    return name.equals(other.name)
+        && columns.equals(other.columns)
+        && attributes.equals(other.attributes.withDefinition(definition))
+        && DefinitionHead.differOnlyInComments(definition, other.attributes.definition());
   }
 
   /** A copy with the next schema version, and with this name, these columns and attributes. */

@@ -36,12 +36,7 @@ public final class AccessStatements {
       BiFunction<Map<String, String>, Control, Map<String, String>> configure) {
     requireLevel(context.store());
     AccessStatement.Body body = statement.body();
-    new Editor(
-            library,
-            context,
-            (body instanceof OfPolicy || body instanceof Disown)
-                ? Editor.Mode.WITHOUT_READERS
-                : Editor.Mode.GENTLY)
+    new Editor(library, context, modeOf(body))
         .run(
             edit -> {
               if (body instanceof OfRoles ofRoles) {
@@ -69,5 +64,15 @@ public final class AccessStatements {
   static void requireLevel(Store store) {
     FormatChecks.require(
         store, FormatFeature.SQL_OBJECTS, "a change of roles, privileges or policies");
+  }
+
+  private static Editor.Mode modeOf(AccessStatement.Body body) {
+    if (body instanceof OfPolicy policy
+        && policy.change() instanceof AccessStatement.CommentOnPolicy) {
+      return Editor.Mode.BESIDE_WRITERS;
+    }
+    return (body instanceof OfPolicy || body instanceof Disown)
+        ? Editor.Mode.WITHOUT_READERS
+        : Editor.Mode.GENTLY;
   }
 }

@@ -55,6 +55,9 @@ public final class Definitions {
       return Alterations.modeOf(alter);
     } else if (statement instanceof Definition.Drop drop) {
       return drop.isConcurrent() ? Editor.Mode.GENTLY : Editor.Mode.WITHOUT_READERS;
+    } else if (statement instanceof Definition.Comment
+        || statement instanceof Definition.CommentOnTrigger) {
+      return Editor.Mode.BESIDE_WRITERS;
     }
     return statement instanceof Definition.Reindex
         ? Editor.Mode.WITHOUT_READERS

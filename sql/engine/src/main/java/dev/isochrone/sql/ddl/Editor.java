@@ -1,11 +1,18 @@
 package dev.isochrone.sql.ddl;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
+import dev.isochrone.sql.schema.Compatibility;
 import dev.isochrone.sql.schema.Draft;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
@@ -13,10 +20,14 @@ import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Workspace;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs edits for a session: it stores their drafts, and does the work that they ask for.
@@ -31,6 +42,9 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     AT_ONCE,
     /** Like WITHOUT_WRITERS, but new writers pass while the edit waits for earlier ones. */
     GENTLY,
+    /** For comments. Like WITHOUT_WRITERS if the edit changes anything else. */
+    BESIDE_WRITERS,
+
     WITHOUT_WRITERS,
     WITHOUT_READERS
   }
@@ -78,7 +92,7 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
   private void rewriteAtOnce(Consumer<Edit> step) {
     Workspace workspace = context.workspace().sibling();
     try (var own = SqlTransaction.begin(context.store(), workspace, context::checkCancelled)) {
-      Edit edit = workspace.edit(this::lock, draft -> edit(draft, step));
+      Edit edit = editLocked(workspace, draft -> edit(draft, step));
       edit.rewrite().ifPresent(rewrite -> rewrite.run(edit, own, workspace));
       own.commit();
     }
@@ -137,9 +151,7 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
           }
           return edit;
         };
-    return mode == Mode.AT_ONCE
-        ? storeAtOnce(attempt)
-        : context.workspace().edit(this::lock, attempt);
+    return mode == Mode.AT_ONCE ? storeAtOnce(attempt) : editLocked(context.workspace(), attempt);
   }
 
   /** A change would fail the open transactions of its tables' writers, so it waits for them. */
@@ -156,7 +168,7 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
                 draft.affected().stream().filter(context.workspace()::isLockable).toList();
             if (!tables.isEmpty()) {
               context.store().checkChange(draft.toChange(context.store()));
-              tables.forEach(this::lock);
+              tables.forEach(lockerOf(edit, draft));
             }
             return edit;
           });
@@ -165,16 +177,55 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     }
   }
 
-  private void lock(TableSpec table) {
+  private Edit editLocked(Workspace workspace, Function<Draft, Edit> attempt) {
+    AtomicReference<Consumer<TableSpec>> locker = new AtomicReference<>();
+    return workspace.edit(
+        table -> requireNonNull(locker.get()).accept(table),
+        draft -> {
+          Edit edit = attempt.apply(draft);
+          locker.set(lockerOf(edit, draft));
+          return edit;
+        });
+  }
+
+  private Consumer<TableSpec> lockerOf(Edit edit, Draft draft) {
     if (online.isPresent()) {
-      online.get().reserve(table);
-      return;
+      return online.get()::reserve;
     }
-    switch (mode) {
-      case AT_ONCE, GENTLY -> context.locks().lockGently(table, LockMode.EXCLUSIVE);
-      case WITHOUT_WRITERS -> context.locks().lockTable(table, LockMode.EXCLUSIVE);
-      case WITHOUT_READERS -> context.locks().lockTable(table, LockMode.ACCESS_EXCLUSIVE);
+    Supplier<Map<Integer, TableSpec>> changed =
+        Suppliers.memoize(
+            () -> Maps.uniqueIndex(draft.toChange(context.store()).changed(), TableSpec::id));
+    return table -> {
+      if (mode == Mode.WITHOUT_READERS) {
+        context.locks().lockTable(table, LockMode.ACCESS_EXCLUSIVE);
+        return;
+      }
+      LockMode needed = weakestLock(edit, table, changed.get().get(table.id()));
+      if (mode == Mode.AT_ONCE || mode == Mode.GENTLY) {
+        context.locks().lockGently(table, needed);
+      } else {
+        context.locks().lockTable(table, needed);
+      }
+    };
+  }
+
+  /**
+   * The lock that excludes the transactions whose commits a change would fail. A later write of the
+   * table raises it: {@link SessionLocks#excludeRowLocks}.
+   *
+   * @param after null if the table is dropped
+   */
+  private LockMode weakestLock(Edit edit, TableSpec before, @Nullable TableSpec after) {
+    if (after == null
+        || edit.rewrite().isPresent()
+        || !context.store().isOn(FormatFeature.COMPATIBLE_CHANGES)) {
+      return LockMode.EXCLUSIVE;
+    } else if (mode == Mode.BESIDE_WRITERS && before.isDefinedLike(after)) {
+      return LockMode.SHARE_UPDATE_EXCLUSIVE;
     }
+    return Compatibility.keepsReads(before, after) && !context.transaction().table(before).isHeld()
+        ? LockMode.SHARE_ROW_EXCLUSIVE
+        : LockMode.EXCLUSIVE;
   }
 
   private Edit edit(Draft draft, Consumer<Edit> step) {

@@ -69,8 +69,21 @@ public final class SessionLocks {
   }
 
   /**
-   * Waits like {@link #lockTable}, but leaves the queue after short waits, so that later requests
-   * can pass.
+   * Raises the weaker lock of DDL to EXCLUSIVE, before the transaction writes or locks rows of a
+   * table that it has changed. It then takes no row locks, so no other transaction may have any.
+   */
+  public void excludeRowLocks(LockName table) {
+    Predicate<LockMode> holds = mode -> isHeld(new NamedLock(table, mode));
+    if ((holds.test(LockMode.SHARE_UPDATE_EXCLUSIVE) || holds.test(LockMode.SHARE_ROW_EXCLUSIVE))
+        && !holds.test(LockMode.ACCESS_EXCLUSIVE)) {
+      boolean unused =
+          lockForTransaction(new NamedLock(table, LockMode.EXCLUSIVE), /* waits= */ true);
+    }
+  }
+
+  /**
+   * Like {@link #lockTable}, but it leaves the queue after short waits, so that later requests can
+   * pass.
    */
   public void lockGently(TableSpec table, LockMode mode) {
     lockGently(new NamedLock(LockName.ofTable(table.id()), mode), () -> {});

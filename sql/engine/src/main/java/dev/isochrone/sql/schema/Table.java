@@ -147,7 +147,8 @@ public final class Table implements Relation {
   public boolean hasDefinitionOf(TableSpec other) {
     return spec().id() == other.id()
         && spec().columns().equals(other.columns())
-        && spec().attributes().definition().equals(other.attributes().definition());
+        && (spec().attributes().definition().equals(other.attributes().definition())
+            || spec().isDefinedLike(other));
   }
 
   public RowCodec codec() {

@@ -90,6 +90,9 @@ final class PreparedStatements {
       for (NamedLock lock : taken) {
         if (lock.mode() != LockMode.ACCESS_SHARE) {
           context.store().checkWriter((int) lock.name().key());
+          if (context.workspace().definitions().isEdited((int) lock.name().key())) {
+            context.locks().excludeRowLocks(lock.name());
+          }
         }
         boolean unused = context.locks().lockForTransaction(lock, /* waits= */ true);
       }

@@ -100,7 +100,11 @@ public final class PrivateSchema {
 
   /** Whether the transaction has created or changed a table. */
   public boolean isEdited(TableSpec table) {
-    return !after.isEmpty() && after.containsKey(table.id());
+    return isEdited(table.id());
+  }
+
+  public boolean isEdited(int tableId) {
+    return !after.isEmpty() && after.containsKey(tableId);
   }
 
   /** Whether these edits would conflict with a change of an object outside their transaction. */

@@ -23,6 +23,7 @@ import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.syntax.Constraint.Action;
 import dev.isochrone.sql.transaction.ChunkWriter;
@@ -526,6 +527,9 @@ public final class RowWriter {
           "table \"%s\" has changed meanwhile", planned.name());
     }
     checkWritable(schema, table);
+    if (context.workspace().definitions().isEdited(table.spec())) {
+      context.locks().excludeRowLocks(LockName.ofTable(table.spec().id()));
+    }
     context.workspace().channels().onUse(table);
     if (!isRefresh) {
       checkNoView(table);

@@ -11,6 +11,7 @@ import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.Compatibility;
 import dev.isochrone.sql.store.LockedRow;
 import dev.isochrone.sql.store.Snapshot;
 import dev.isochrone.sql.store.StoreStatement;
@@ -163,7 +164,7 @@ final class NodeStatement implements StoreStatement {
   /** The view for a read. A guarded read also makes the commit depend on the table's definition. */
   Transaction.View view(TableSpec table, Guard guard) {
     if (guard != Guard.NONE) {
-      owner.held().dependOn(table);
+      owner.held().dependOn(table, Compatibility::keepsReads);
       return withAllWrites(table, guard);
     }
     return unguarded(withAllWrites(table, guard), hidden);

@@ -253,7 +253,10 @@ public record StoreContext(
   void requireDefinition(TableSpec table) {
     if (directory()
         .table(table.id())
-        .filter(found -> found.versions().schema() == table.versions().schema())
+        .filter(
+            found ->
+                found.versions().schema() == table.versions().schema()
+                    || found.isDefinedLike(table))
         .isEmpty()) {
       throw outdated(table, "changed");
     }

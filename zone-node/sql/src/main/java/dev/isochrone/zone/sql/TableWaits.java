@@ -12,6 +12,7 @@ import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.schema.Compatibility;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
@@ -107,8 +108,23 @@ final class TableWaits {
    * Waits before a lock or write, while the statement can still run again with a new definition.
    */
   void awaitOpen(TableSpec table, Waiter waiter) {
-    if (!isOpen(table)) {
-      await(() -> isOpen(table) ? List.of() : closedAmong(List.of(table)), limited(waiter));
+    if (awaitIfClosed(table, waiter)) {
+      context.requireDefinition(table);
+    }
+  }
+
+  /** Returns whether it has waited. */
+  private boolean awaitIfClosed(TableSpec table, Waiter waiter) {
+    if (isOpen(table)) {
+      return false;
+    }
+    await(() -> isOpen(table) ? List.of() : closedAmong(List.of(table)), limited(waiter));
+    return true;
+  }
+
+  /** The same before a lock that no write of the statement follows. A new index is no obstacle. */
+  void awaitOpenToLock(TableSpec table, Waiter waiter) {
+    if (awaitIfClosed(table, waiter) && !is(table, now -> Compatibility.keepsReads(table, now))) {
       context.requireDefinition(table);
     }
   }

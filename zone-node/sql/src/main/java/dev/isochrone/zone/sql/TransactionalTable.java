@@ -238,8 +238,10 @@ final class TransactionalTable extends NodeTable {
     }
     RowLockMode taken = mode == RowLockMode.NONE && !canUnlock() ? RowLockMode.WRITE : mode;
     owner.grants.get(table, keys, taken == RowLockMode.NONE ? Guard.PRESENCE : Guard.LOCK, level());
-    if (taken != RowLockMode.KEY_SHARE) {
-      owner.closed.awaitOpen(table, owner.waiter);
+    switch (taken) {
+      case KEY_SHARE -> {}
+      case SHARE, NO_KEY_UPDATE, UPDATE -> owner.closed.awaitOpenToLock(table, owner.waiter);
+      case NONE, WRITE, KEY_WRITE -> owner.closed.awaitOpen(table, owner.waiter);
     }
     return ifPossible(
         keys,

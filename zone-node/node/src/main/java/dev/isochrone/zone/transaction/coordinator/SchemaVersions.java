@@ -8,20 +8,51 @@ import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The versions of the tables on which a transaction's writes depend. SQL enforces a definition on
- * the coordinator, so no commit may use one that has changed. Not thread-safe.
+ * the coordinator, so no commit may use one that has changed in a way that concerns it. Not
+ * thread-safe.
  */
 final class SchemaVersions {
   static final Refusal CHANGED =
       Refusals.conflict("the definition of a table has changed during the transaction");
 
-  private final Map<Integer, Integer> byTable = new LinkedHashMap<>();
+  /** The earliest versions of a table that the transaction has written and read. */
+  private static final class Use {
+    @Nullable TableSpec written;
+    @Nullable TableSpec read;
+    BiPredicate<TableSpec, TableSpec> keepsReads = TableSpec::isDefinedLike;
 
-  /** The earliest version of a table counts. */
+    boolean allows(TableSpec now) {
+      return (written == null || hasVersionOf(written, now) || written.isDefinedLike(now))
+          && (read == null || hasVersionOf(read, now) || keepsReads.test(read, now));
+    }
+  }
+
+  private final Map<Integer, Use> byTable = new LinkedHashMap<>();
+
+  /** Adds a table of which only the comments may change. */
   void add(TableSpec table) {
-    byTable.merge(table.id(), table.versions().schema(), Math::min);
+    Use use = byTable.computeIfAbsent(table.id(), id -> new Use());
+    use.written = earlier(use.written, table);
+  }
+
+  /** Adds a table that may change as far as the test of its former and present version allows. */
+  void addRead(TableSpec table, BiPredicate<TableSpec, TableSpec> keepsReads) {
+    Use use = byTable.computeIfAbsent(table.id(), id -> new Use());
+    use.read = earlier(use.read, table);
+    use.keepsReads = keepsReads;
+  }
+
+  private static TableSpec earlier(@Nullable TableSpec known, TableSpec table) {
+    return known == null || table.versions().schema() < known.versions().schema() ? table : known;
+  }
+
+  private static boolean hasVersionOf(TableSpec one, TableSpec other) {
+    return one.versions().schema() == other.versions().schema();
   }
 
   Set<Integer> tableIds() {
@@ -39,9 +70,9 @@ final class SchemaVersions {
 
   /** A table without a definition only gains columns, which earlier writes need not know. */
   void check(Routes routes) throws RefusedException {
-    for (Map.Entry<Integer, Integer> used : byTable.entrySet()) {
+    for (Map.Entry<Integer, Use> used : byTable.entrySet()) {
       TableSpec table = routes.table(used.getKey());
-      if (table.attributes().hasDefinition() && table.versions().schema() != used.getValue()) {
+      if (table.attributes().hasDefinition() && !used.getValue().allows(table)) {
         throw CHANGED.asException();
       }
     }

@@ -48,6 +48,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -479,6 +480,11 @@ public final class Transaction {
   /** Lets the commit fail if the definition of the table is no longer this one. */
   public void dependOn(TableSpec table) {
     writes.schemas().add(table);
+  }
+
+  /** The same for a read, unless the test accepts this version and the table's later one. */
+  public void dependOn(TableSpec table, BiPredicate<TableSpec, TableSpec> keepsReads) {
+    writes.schemas().addRead(table, keepsReads);
   }
 
   /** Lets the commit fail if a row that a view has found no longer exists. */

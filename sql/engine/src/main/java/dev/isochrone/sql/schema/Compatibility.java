@@ -1,0 +1,53 @@
+package dev.isochrone.sql.schema;
+
+import dev.isochrone.model.table.TableSpec;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tells whether a change of a table concerns the transactions that have only read or locked its
+ * rows, such as the writers of its children. DDL waits for these transactions exactly if the change
+ * would fail their commits, so the lock and the commit ask the same question. Pure.
+ */
+public final class Compatibility {
+  private Compatibility() {}
+
+  /** Whether all rows stay where and what they are, and all indexes and foreign keys stay. */
+  public static boolean keepsReads(TableSpec before, TableSpec after) {
+    if (before.isDefinedLike(after)) {
+      return true;
+    }
+    TableDefinition old = definitionOf(before).orElse(null);
+    TableDefinition next = definitionOf(after).orElse(null);
+    return old != null
+        && next != null
+        && before.name().equals(after.name())
+        && before.placement().equals(after.placement())
+        && old.columns().equals(next.columns())
+        && old.locality().equals(next.locality())
+        && old.parts().stream().allMatch(part -> isKept(part, old, next.parts()))
+        && next.parts().stream()
+            .allMatch(part -> old.parts().contains(part) || canArrive(part, old));
+  }
+
+  private static boolean isKept(Part part, TableDefinition table, List<Part> next) {
+    return part instanceof Part.Trigger
+        || next.contains(part)
+        || (canArrive(part, table) && next.contains(part.with(part.name(), /* isValid= */ true)));
+  }
+
+  /** In a table with a locality, the foreign keys decide in which homes a read looks. */
+  private static boolean canArrive(Part part, TableDefinition table) {
+    return part instanceof Part.Indexed
+        || part instanceof Part.Check
+        || part instanceof Part.Trigger
+        || (part instanceof Part.ForeignKey && table.locality().isEmpty());
+  }
+
+  private static Optional<TableDefinition> definitionOf(TableSpec table) {
+    return DefinitionCodec.peek(table)
+        .map(ObjectDefinition::body)
+        .filter(TableDefinition.class::isInstance)
+        .map(TableDefinition.class::cast);
+  }
+}
