@@ -3,6 +3,7 @@ package dev.isochrone.cli.migrate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.isochrone.cli.Command;
@@ -211,15 +212,15 @@ class MigrationTest {
 
     try (Source run = new Source(url)) {
       run.setFence(Source.Fence.PAUSED);
-      write(
-          "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM pg_proc LIMIT 1; LOCK large IN ROW EXCLUSIVE MODE; SAVEPOINT s");
-      assertThatThrownBy(() -> write("DELETE FROM large")).hasMessageContaining("is moving");
-      write("ROLLBACK TO s");
-      run.setFence(Source.Fence.MOVED);
       Jdbc.execute(run.connection(), "SELECT pg_advisory_unlock_all()");
+      // A prepared statement that takes no new lock does not learn of the switch.
+      write(
+          "BEGIN ISOLATION LEVEL REPEATABLE READ; PREPARE put AS INSERT INTO keyless DEFAULT VALUES; EXECUTE put");
+      run.setFence(Source.Fence.MOVED);
     }
-    assertThatThrownBy(() -> write("DELETE FROM large")).hasMessageContaining("to Isochrone");
+    Throwable refusal = catchThrowable(() -> write("EXECUTE put"));
     write("ROLLBACK");
+    assertThat(refusal).hasMessageContaining("is moving");
   }
 
   @Test
