@@ -214,7 +214,7 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     List<TableSpec> tables =
         new ClosedTables(state).tablesOf(ClosedTables.parts(state.tables(), id));
     boolean isDecided = state.commits().find(id).filter(OpenCommit::isDecided).isPresent();
-List<String> closed =
+    List<String> closed =
         tables.stream()
             .filter(isDecided ? TableSpec::isClosed : TableSpec::isClosedToTransactions)
             .map(table -> table.visibleName().toString())

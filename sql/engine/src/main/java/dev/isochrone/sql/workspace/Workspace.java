@@ -530,6 +530,8 @@ public final class Workspace {
             .toList();
     HlcTimestamp at = staged().fence(all);
     all.forEach(table -> closed.put(table.id(), table));
+    // Reads of that moment would wait for the timers of idle partitions. A fence passes it sooner.
+    staged().close(List.of());
     return at;
   }
 
@@ -583,9 +585,8 @@ public final class Workspace {
     if (!hasFenced && (isPatching || storesLocks)) {
       staged()
           .close(
-              List
-                  .of()); // A patch needs a fence after its upload. Other uploads get that of the
-                          // seal.
+              List.of()); // A patch needs a fence after its upload. Other uploads get that of the
+      // seal.
     }
     transaction.validate();
     while (!staged()

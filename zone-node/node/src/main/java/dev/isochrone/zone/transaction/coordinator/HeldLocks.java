@@ -63,15 +63,12 @@ final class HeldLocks {
   private final NewLeaders leaders;
   private final NavigableSet<OriginPartition> asked = new ConcurrentSkipListSet<>();
 
-  @GuardedBy("this")
-  private final NavigableMap<StoredKey, Held> held = new TreeMap<>();
+  @GuardedBy("this") private final NavigableMap<StoredKey, Held> held = new TreeMap<>();
 
-  @GuardedBy("this")
-  private final List<StoredKey> grants = new ArrayList<>();
+  @GuardedBy("this") private final List<StoredKey> grants = new ArrayList<>();
 
   /** The number of grants before those in {@link #grants}, which were stored. */
-  @GuardedBy("this")
-  private int storedGrants;
+  @GuardedBy("this") private int storedGrants;
 
   private volatile boolean isReleased;
   private volatile Optional<Supplier<Optional<Refusal>>> lease = Optional.empty();
@@ -211,8 +208,7 @@ final class HeldLocks {
     return storedGrants + grants.size();
   }
 
-  @GuardedBy("this")
-  private List<StoredKey> grantsSince(int mark) {
+  @GuardedBy("this") private List<StoredKey> grantsSince(int mark) {
     return grants.subList(Math.max(0, mark - storedGrants), grants.size());
   }
 

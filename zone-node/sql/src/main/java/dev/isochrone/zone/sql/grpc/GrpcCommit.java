@@ -29,6 +29,7 @@ import dev.isochrone.zone.sql.SqlErrors;
 import dev.isochrone.zone.sql.Waiter;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -62,6 +63,7 @@ final class GrpcCommit implements DirectoryChanges.Commit {
   private volatile StepCommitAnswer last = StepCommitAnswer.getDefaultInstance();
   private volatile Optional<Refusal> failure = Optional.empty();
   private int steps;
+  private boolean hasOpenPatches;
 
   /** The commit is in {@code renewed} from its first call until its end. */
   GrpcCommit(DefinitionCalls calls, Set<GrpcCommit> renewed, String id, Waiter waiter) {
@@ -90,13 +92,15 @@ final class GrpcCommit implements DirectoryChanges.Commit {
   private void probe(List<TableSpec> tables) {
     List<Region> regions = calls.otherHolders(ids(tables));
     if (!probed.containsAll(regions)) {
-      stage(request().addAllProbed(ids(tables)), StepCommitRequest.Stage.newBuilder());
-      awaitFence(
-          request().addAllProbed(ids(tables)),
-          TimeLimit.in(DefinitionCalls.PROBE_MAX, waiter.ticker()),
-          waiter);
+      fenceOpen(ids(tables), TimeLimit.in(DefinitionCalls.PROBE_MAX, waiter.ticker()));
       probed.addAll(regions);
     }
+  }
+
+  /** Awaits a fence in the regions of these tables, without closing them. */
+  private void fenceOpen(Collection<Integer> tableIds, TimeLimit limit) {
+    stage(request().addAllProbed(tableIds), StepCommitRequest.Stage.newBuilder());
+    awaitFence(request().addAllProbed(tableIds), limit, waiter);
   }
 
   @Override
@@ -128,6 +132,9 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     }
     stage(request(), stage);
     tables.forEach(each -> roles.add(each.role()));
+    hasOpenPatches |=
+        tables.stream()
+            .anyMatch(each -> each.role() == LoadState.Role.PATCH && !each.lockHolder().isEmpty());
     old.forEach(table -> closed.put(table.id(), table.visibleName()));
     List<TableSpec> hidden =
         calls.node().directory().get().sqlTables().inLoads().stream()
@@ -263,10 +270,28 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     if (last.getPhase() == Phase.PHASE_PATCHING) {
       awaitHere();
       applyPatches.run();
+      if (hasOpenPatches) {
+        awaitShipped();
+      }
       var unused = SqlErrors.valueOf(send(seal()));
     } else if (last.getPhase() == Phase.PHASE_PATCHED) {
       var dated = ChangeTablesRequest.newBuilder().setRequest(id).setHlc(last.getFencedAtHlc());
       var unused = SqlErrors.valueOf(send(request().setPublish(dated)));
+    }
+  }
+
+  /**
+   * The seal's fence waits until all regions have the patches, and other transactions wait with it.
+   * So the fence of an empty commit does most of that before, while the tables are open.
+   */
+  private void awaitShipped() {
+    GrpcCommit empty = new GrpcCommit(calls, renewed, calls.newId(), waiter.uncancellable());
+    try {
+      empty.fenceOpen(closed.keySet(), calls.regionsWait());
+    } catch (SqlException e) {
+      // The seal's fence meets the same obstacle, and reports it.
+    } finally {
+      empty.rollBack();
     }
   }
 

@@ -90,53 +90,39 @@ public final class HistoryLog {
 
   private volatile boolean isClosed;
 
-  @GuardedBy("this")
-  private final Map<Integer, Table> tables = new HashMap<>();
+  @GuardedBy("this") private final Map<Integer, Table> tables = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<Long, Segment> unsynced = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private long unsyncedBytes;
+  @GuardedBy("this") private long unsyncedBytes;
 
   /** Segments whose files are yet to be deleted. */
-  @GuardedBy("this")
-  private final List<Segment> dropped = new ArrayList<>();
+  @GuardedBy("this") private final List<Segment> dropped = new ArrayList<>();
 
-  @GuardedBy("this")
-  private int bufferedBytes;
+  @GuardedBy("this") private int bufferedBytes;
 
-  @GuardedBy("this")
-  private long segmentBytes;
+  @GuardedBy("this") private long segmentBytes;
 
   /** No segment leaves its window before this time, unless a window changes. */
-  @GuardedBy("this")
-  private long nextExpiryMillis;
+  @GuardedBy("this") private long nextExpiryMillis;
 
   /** The oldest first. A merge can add one while the history of an earlier one is being copied. */
-  @GuardedBy("this")
-  private final List<Gap> gaps = new ArrayList<>();
+  @GuardedBy("this") private final List<Gap> gaps = new ArrayList<>();
 
-  @GuardedBy("this")
-  private PartitionMetadata applied;
+  @GuardedBy("this") private PartitionMetadata applied;
 
   /** The last log entry that history has seen. It is ahead of {@link #applied} during a replay. */
-  @GuardedBy("this")
-  private LogPosition seen = LogPosition.START;
+  @GuardedBy("this") private LogPosition seen = LogPosition.START;
 
   /** Whether history began as that of the parent, so that the split leaves no gap. */
-  @GuardedBy("this")
-  private boolean isInherited;
+  @GuardedBy("this") private boolean isInherited;
 
-  @GuardedBy("this")
-  private long failures;
+  @GuardedBy("this") private long failures;
 
   /** Counts the changes of multi-master rows in the present log entry. */
-  @GuardedBy("this")
-  private int mergeSteps;
+  @GuardedBy("this") private int mergeSteps;
 
-  @GuardedBy("this")
-  private final RegionLosses losses;
+  @GuardedBy("this") private final RegionLosses losses;
 
   /** Continues from the files, for a store that was opened with this metadata. */
   public HistoryLog(HistoryConfig config, PartitionMetadata stored) {
@@ -201,8 +187,7 @@ public final class HistoryLog {
     }
   }
 
-  @GuardedBy("this")
-  private void buffer(Table table, OldVersion entry) {
+  @GuardedBy("this") private void buffer(Table table, OldVersion entry) {
     noteDisorder(table, entry);
     table.buffer.add(entry);
     table.bufferBytes += entry.bytes();
@@ -258,8 +243,7 @@ public final class HistoryLog {
     }
   }
 
-  @GuardedBy("this")
-  private boolean isReplaying() {
+  @GuardedBy("this") private boolean isReplaying() {
     return seen.contains(applied.applied()) && seen.isAfter(applied.applied());
   }
 
@@ -437,8 +421,7 @@ public final class HistoryLog {
     return new Draft(segment, block, span, series.floor());
   }
 
-  @GuardedBy("this")
-  private @Nullable Segment write(Draft draft, Supplier<Bytes> block) {
+  @GuardedBy("this") private @Nullable Segment write(Draft draft, Supplier<Bytes> block) {
     Segment segment = draft.segment;
     Table table = table(segment.tableId());
     draft.entries.forEach(entry -> noteDisorder(table, entry));
@@ -528,8 +511,7 @@ public final class HistoryLog {
   }
 
   /** A gap is stored as floors: after a restart nothing closes it. */
-  @GuardedBy("this")
-  private Manifest manifest() {
+  @GuardedBy("this") private Manifest manifest() {
     SortedMap<Integer, Series> all = new TreeMap<>();
     floors(HlcTimestamp.MAX).forEach((id, floor) -> all.put(id, table(id).series.withFloor(floor)));
     return new Manifest(seen, all, isInherited);
