@@ -58,6 +58,28 @@ public record NodeStatus(
       work = List.copyOf(work);
     }
 
+    /** The environment of a node without long work. */
+    public Around(
+        List<Controller> controllers,
+        Optional<Duration> diskRefuses,
+        Measured measured,
+        Optional<Instant> certificateExpires,
+        int formatLevel,
+        Optional<Refusal> changesRefused,
+        FailingKeys failingKeys,
+        List<Stall> stalls) {
+      this(
+          controllers,
+          diskRefuses,
+          measured,
+          certificateExpires,
+          formatLevel,
+          changesRefused,
+          failingKeys,
+          stalls,
+          List.of());
+    }
+
     /** The environment of a node without stalls and long work. */
     public Around(
         List<Controller> controllers,

@@ -215,7 +215,8 @@ class RelocationTest {
     done(run("home move orders eu-west --to us-east --leave-domain --wait 0"));
     eventually(() -> assertThat(storedRows(US, "orders")).isOne());
 
-    assertThat(done(run("relocation status"))).contains("1/4", "waits for us-east");
+    eventually(
+        () -> assertThat(done(run("relocation status"))).contains("1/4", "waits for us-east"));
     assertThat(done(run("scan orders"))).contains("1 row");
     assertThat(run("residency check orders").out()).contains("OUTSIDE");
     assertThat(run("status").out()).contains("a relocation is in its stage copy");

@@ -94,6 +94,30 @@ public record LoadState(
       Optional<HlcTimestamp> sealedAt,
       Bytes lockHolder) {
 
+    /** The part of a table that does not stay open. */
+    public Open(
+        String id,
+        TableName table,
+        int hiddenId,
+        int homeVersion,
+        int departures,
+        boolean isPrepared,
+        Role role,
+        Optional<HlcTimestamp> decidedAt,
+        Optional<HlcTimestamp> sealedAt) {
+      this(
+          id,
+          table,
+          hiddenId,
+          homeVersion,
+          departures,
+          isPrepared,
+          role,
+          decidedAt,
+          sealedAt,
+          Bytes.EMPTY);
+    }
+
     /** The part of a table in a load. */
     public Open(
         String id,
@@ -111,8 +135,7 @@ public record LoadState(
           isPrepared,
           Role.LOAD,
           Optional.empty(),
-          Optional.empty(),
-          Bytes.EMPTY);
+          Optional.empty());
     }
 
     /** The part of a table that joins a staged commit. */
@@ -126,8 +149,7 @@ public record LoadState(
           /* isPrepared= */ false,
           role,
           Optional.empty(),
-          Optional.empty(),
-          Bytes.EMPTY);
+          Optional.empty());
     }
 
     /** Clients of all releases can read this name. No two loads share it. */

@@ -86,9 +86,9 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /**
    * Work that puts rows into the outbox.
    *
+   * @param givesWay false if a departure waits for it
    * @param next proposes a step, like {@link PeerCopier#next}
    */
-  /** A task that copies rows. It does not give way if a departure waits for it. */
   private record CopyTask(
       String name,
       boolean givesWay,
@@ -121,11 +121,14 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
-  @GuardedBy("this") private @Nullable LinkSet links;
+  @GuardedBy("this")
+  private @Nullable LinkSet links;
 
-  @GuardedBy("this") private List<Peer> linked = List.of();
+  @GuardedBy("this")
+  private List<Peer> linked = List.of();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   /**
    * Creates the links of a partition.

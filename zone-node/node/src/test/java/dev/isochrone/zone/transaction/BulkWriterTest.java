@@ -234,8 +234,7 @@ class BulkWriterTest extends BankFixture {
             /* isPrepared= */ false,
             role,
             decided,
-            Optional.empty(),
-            Bytes.EMPTY);
+            Optional.empty());
     banks.change(table.with(LoadState.NONE.with(Optional.of(open))));
   }
 

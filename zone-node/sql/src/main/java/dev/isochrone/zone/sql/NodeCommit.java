@@ -1,14 +1,10 @@
 package dev.isochrone.zone.sql;
 
-import com.google.common.base.Preconditions;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
-import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import com.google.common.collect.SetMultimap;
-import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
@@ -41,7 +37,6 @@ import dev.isochrone.zone.sql.SchemaGrants.Need;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,19 +82,7 @@ final class NodeCommit implements StagedCommit {
   private final List<Need> replacements = new ArrayList<>();
   private final Map<PatchTable, Iterable<EncodedWrite>> patches = new LinkedHashMap<>();
 
-  /** The patches that store row locks, by the ids of their tables. */
-  private final Map<Integer, PatchTable> locking = new HashMap<>();
-
-  private final Set<Integer> closedIds = new HashSet<>();
-
-  /** See {@link #closeWith}. */
-  private final SetMultimap<Integer, Integer> childrenOf = LinkedHashMultimap.create();
-
-  /** Stays positive after a failed fence. Writers may then have passed its stored locks. */
-  private int openFences;
-
-  /** Empty until it stores locks. */
-  private Bytes lockHolder = Bytes.EMPTY;
+  private final OpenPatches open;
 
   /** The hidden tables that get all rows of a table, by the ids that the transaction uses. */
   private final Map<Integer, TableSpec> filled = new HashMap<>();
@@ -130,6 +113,7 @@ final class NodeCommit implements StagedCommit {
     this.room = room;
     this.waiter = waiter;
     this.seen = seen;
+    this.open = new OpenPatches(context, waiter, this::createOpenPatches, this::closeExactly);
     this.domainsAtBegin = context.directory().domains();
   }
 
@@ -148,8 +132,8 @@ final class NodeCommit implements StagedCommit {
             .filter(table -> !table.load().open().orElseThrow().id().equals(own))
             .toList();
     for (TableSpec table : obstacles) {
-      if (table.staysOpen()
-          && !table.hasStoredLocks()) { // In the end, that statement would wait for this one.
+      // A change of a locality would wait for this transaction's table locks in the end.
+      if (table.staysOpen() && !table.hasStoredLocks()) {
         throw SqlState.OBJECT_IN_USE
             .error(
                 "%s is getting another locality, so it takes no migration or large transaction",
@@ -167,111 +151,36 @@ final class NodeCommit implements StagedCommit {
   }
 
   @Override
-  public HlcTimestamp fence(List<TableSpec> wanted) {
-    Set<Integer> ids = Sets.newHashSet(Lists.transform(wanted, TableSpec::id));
-    List<TableSpec> tables = new ArrayList<>(wanted);
-    for (int i = 0; i < tables.size(); i++) {
-      childrenOf.get(tables.get(i).id()).stream()
-          .filter(child -> !closedIds.contains(child) && ids.add(child))
-          .forEach(child -> context.directory().table(child).ifPresent(tables::add));
-    }
-    Preconditions.checkState(
-        patches.keySet().stream()
-            .noneMatch(
-                patch ->
-                    locking.containsKey(patch.target().id()) && ids.contains(patch.target().id())),
-        "closing a table would drop its uploaded patch");
+  public HlcTimestamp fence(List<TableSpec> tables) {
+    return open.close(tables);
+  }
+
+  private HlcTimestamp closeExactly(List<TableSpec> tables) {
     tables.forEach(table -> grants.close(stored(table)));
     tables.forEach(this::requireHomesPresent);
     closed.forgetFence();
-    openFences++;
     HlcTimestamp fencedAt =
         closed.repeat(() -> obstaclesAmong(tables), waiter, () -> steps().close(tables));
-    openFences--;
     closed.onFenced(steps().id(), fencedAt);
-    tables.forEach(table -> closedIds.add(table.id()));
-    locking.keySet().removeAll(closedIds); // Closing a table drops its stored locks.
     return fencedAt;
   }
 
   @Override
   public void closeWith(TableSpec parents, TableSpec children) {
-    childrenOf.put(parents.id(), children.id());
-    if (closedIds.contains(parents.id()) && !closedIds.contains(children.id())) {
-      close(List.of(children));
-    }
+    open.closeWith(parents, children);
   }
 
   @Override
   public void storeLocks(Bytes holder, Map<TableSpec, List<Optional<Key>>> locks) {
-    if (lockHolder.isEmpty()) {
-      lockHolder = holder;
-      openFences = 0;
-    } else if (openFences > 0) {
-      throw SqlErrors.of(
-          Refusals.conflict("a failed statement has left the transaction's locks in doubt"));
-    }
-    addLocking(List.copyOf(locks.keySet()));
-    List<TableSpec> unfit =
-        Maps.filterValues(locks, keys -> keys.contains(Optional.empty())).keySet().stream()
-            .filter(table -> locking.containsKey(table.id()))
-            .toList();
-    if (!unfit.isEmpty()) {
-      close(unfit);
-    }
-    if (locks.isEmpty()) {
-      return;
-    }
-    try (CommitWriter writer = new CommitWriter(context, steps().id(), waiter)) {
-      locks.forEach(
-          (table, keys) -> {
-            PatchTable patch = locking.get(table.id());
-            if (patch != null) {
-              writer.write(
-                  patch.hidden(),
-                  Iterators.transform(
-                      keys.iterator(), key -> PatchTable.lockAt(key.orElseThrow())));
-            }
-          });
-      writer.finish();
-    }
+    open.storeLocks(holder, locks, () -> new CommitWriter(context, steps().id(), waiter));
   }
 
-  /**
-   * Gives the open ones of these tables a patch for their locks, and returns when all writers know
-   * it. A table with single moved keys is closed instead, because their locks would not move.
-   */
-  private void addLocking(List<TableSpec> tables) {
-    List<TableSpec> added =
-        tables.stream()
-            .filter(table -> !closedIds.contains(table.id()) && !locking.containsKey(table.id()))
-            .map(this::stored)
-            .toList();
-    if (added.isEmpty()) {
-      return;
-    }
-    added.forEach(this::requireHomesPresent);
-    List<DirectoryChanges.Hidden> wanted =
-        Lists.transform(
-            added, table -> new DirectoryChanges.Hidden(table, LoadState.Role.PATCH, lockHolder));
-    openFences++;
-    List<PatchTable> created =
-        Streams.zip(
-                closed
-                    .repeat(() -> obstaclesAmong(added), waiter, () -> steps().create(wanted))
-                    .stream(),
-                added.stream(),
-                PatchTable::new)
-            .toList();
-    created.forEach(patch -> locking.put(patch.target().id(), patch));
-    close(
-        created.stream()
-            .filter(
-                patch ->
-                    new MovedKeys(context, waiter, patch.target(), patch.hidden()).lacksMoves())
-            .map(PatchTable::target)
-            .toList());
-    openFences--;
+  /** Such a patch keeps DDL waiting, and pauses its table, so it needs the grant of a closing. */
+  private List<TableSpec> createOpenPatches(List<DirectoryChanges.Hidden> patches) {
+    List<TableSpec> tables = Lists.transform(patches, DirectoryChanges.Hidden::table);
+    tables.forEach(grants::close);
+    tables.forEach(this::requireHomesPresent);
+    return closed.repeat(() -> obstaclesAmong(tables), waiter, () -> steps().create(patches));
   }
 
   @Override
@@ -338,7 +247,7 @@ final class NodeCommit implements StagedCommit {
   @Override
   public void reopen(List<TableSpec> tables) {
     steps().reopen(tables);
-    tables.forEach(table -> closedIds.remove(table.id()));
+    open.onReopened(tables);
   }
 
   @Override
@@ -357,13 +266,8 @@ final class NodeCommit implements StagedCommit {
             .filter(upload -> upload.role() == Role.PATCH)
             .map(upload -> stored(upload.table()))
             .toList();
-    PatchRecovery.checkPossible(
-        context,
-        Stream.concat(patched.stream(), locking.values().stream().map(PatchTable::target))
-            .toList());
-    if (!lockHolder.isEmpty()) {
-      addLocking(patched);
-    }
+    PatchRecovery.checkPossible(context, Stream.concat(patched.stream(), open.targets()).toList());
+    open.beforeUpload(patched);
     List<TableSpec> hidden = hide(uploads, staysOpen);
     List<TableSpec> unmoved = carryMoves(uploads, hidden);
     Map<TableSpec, Long> patchBytes = new HashMap<>();
@@ -406,9 +310,7 @@ final class NodeCommit implements StagedCommit {
 
   private Optional<TableSpec> findHidden(Upload upload) {
     int id = upload.table().id();
-    return Optional.ofNullable(locking.get(id))
-        .map(PatchTable::hidden)
-        .or(() -> Optional.ofNullable(filled.get(id)));
+    return open.findHidden(id).or(() -> Optional.ofNullable(filled.get(id)));
   }
 
   private void writePatch(CommitWriter writer, TableSpec hidden, Iterator<EncodedWrite> writes) {

@@ -145,17 +145,8 @@ record CommitPlan(
         shares.keySet().stream()
             .filter(each -> !waivesStandbys && !each.origin().equals(primary.origin()))
             .findFirst();
-    // A cut could revert the return of a deleted row, so over regions the version must hold.
     if (deputy.isEmpty()) {
-      Set<StoredKey> rows =
-          Sets.filter(
-              reads.needed().keySet(),
-              key -> routes.directory().table(key.tableId()).filter(CommitPlan::isIndex).isEmpty());
-      Mutation.Effect check =
-          isOn.test(FormatFeature.LOCK_MODES)
-              ? Mutation.Effect.KEY_CHECK
-              : Mutation.Effect.PRESENCE_CHECK;
-      shares.values().forEach(share -> share.checkOnlyPresence(rows, check));
+      checkOnlyPresenceOfParents(routes, reads, shares.values(), isOn);
     }
     for (Mutation check : checksOfStoredLocks(routes, reads, shares.values())) {
       shareOf.apply(routes.partition(routes.locate(check.key()))).mutations().add(check);
@@ -170,6 +161,23 @@ record CommitPlan(
         deputy.isPresent() ? standbys(routes, shares) : Collections.emptySortedMap(),
         reads.parents().searchedAt(),
         Survival.isRequired(routes, shares.values()));
+  }
+
+  /**
+   * Only within one region. Over regions, a cut could revert the return of a deleted row, so the
+   * version must hold.
+   */
+  private static void checkOnlyPresenceOfParents(
+      Routes routes, Reads reads, Collection<Share> shares, Predicate<FormatFeature> isOn) {
+    Set<StoredKey> rows =
+        Sets.filter(
+            reads.needed().keySet(),
+            key -> routes.directory().table(key.tableId()).filter(CommitPlan::isIndex).isEmpty());
+    Mutation.Effect check =
+        isOn.test(FormatFeature.LOCK_MODES)
+            ? Mutation.Effect.KEY_CHECK
+            : Mutation.Effect.PRESENCE_CHECK;
+    shares.forEach(share -> share.checkOnlyPresence(rows, check));
   }
 
   /**

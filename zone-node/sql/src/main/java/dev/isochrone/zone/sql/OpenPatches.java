@@ -1,0 +1,183 @@
+package dev.isochrone.zone.sql;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.model.key.Key;
+import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.zone.transaction.protocol.Refusals;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The patches of a staged commit that store row locks, and so leave their tables open. Closing a
+ * table drops such a patch, so every closing passes this class. Not thread-safe.
+ */
+final class OpenPatches {
+  private final StoreContext context;
+  private final Waiter waiter;
+  private final Function<List<DirectoryChanges.Hidden>, List<TableSpec>> create;
+  private final Function<List<TableSpec>, HlcTimestamp> closeAndFence;
+
+  /** By the ids of their tables. */
+  private final Map<Integer, PatchTable> patches = new HashMap<>();
+
+  private final Set<Integer> closedIds = new HashSet<>();
+  private final Set<Integer> uploadedIds = new HashSet<>();
+
+  /** See {@link StagedCommit#closeWith}. */
+  private final SetMultimap<Integer, Integer> childrenOf = LinkedHashMultimap.create();
+
+  /** Stays positive after a failed fence. Writers may then have passed the stored locks. */
+  private int unfinishedFences;
+
+  /** Empty until the commit stores locks. */
+  private Bytes holder = Bytes.EMPTY;
+
+  OpenPatches(
+      StoreContext context,
+      Waiter waiter,
+      Function<List<DirectoryChanges.Hidden>, List<TableSpec>> create,
+      Function<List<TableSpec>, HlcTimestamp> closeAndFence) {
+    this.context = context;
+    this.waiter = waiter;
+    this.create = create;
+    this.closeAndFence = closeAndFence;
+  }
+
+  Stream<TableSpec> targets() {
+    return patches.values().stream().map(PatchTable::target);
+  }
+
+  Optional<TableSpec> findHidden(int tableId) {
+    return Optional.ofNullable(patches.get(tableId)).map(PatchTable::hidden);
+  }
+
+  /**
+   * Closes tables with the children that depend on their locks, and returns the time of the fence.
+   */
+  @CanIgnoreReturnValue
+  HlcTimestamp close(List<TableSpec> wanted) {
+    Set<Integer> ids = Sets.newHashSet(Lists.transform(wanted, TableSpec::id));
+    List<TableSpec> tables = new ArrayList<>(wanted);
+    for (int i = 0; i < tables.size(); i++) {
+      childrenOf.get(tables.get(i).id()).stream()
+          .filter(child -> !closedIds.contains(child) && ids.add(child))
+          .forEach(child -> context.directory().table(child).ifPresent(tables::add));
+    }
+    Preconditions.checkState(
+        Collections.disjoint(ids, uploadedIds), "closing a table would drop its uploaded patch");
+    unfinishedFences++;
+    HlcTimestamp fencedAt = closeAndFence.apply(tables);
+    unfinishedFences--;
+    closedIds.addAll(ids);
+    patches.keySet().removeAll(ids);
+    return fencedAt;
+  }
+
+  void onReopened(List<TableSpec> tables) {
+    tables.forEach(table -> closedIds.remove(table.id()));
+  }
+
+  /** See {@link StagedCommit#closeWith}. */
+  void closeWith(TableSpec parents, TableSpec children) {
+    childrenOf.put(parents.id(), children.id());
+    if (closedIds.contains(parents.id()) && !closedIds.contains(children.id())) {
+      close(List.of(children));
+    }
+  }
+
+  /** See {@link StagedCommit#storeLocks}. */
+  void storeLocks(
+      Bytes transaction,
+      Map<TableSpec, List<Optional<Key>>> locks,
+      Supplier<CommitWriter> writers) {
+    if (holder.isEmpty()) {
+      holder = transaction;
+      unfinishedFences = 0;
+    } else if (unfinishedFences > 0) {
+      throw SqlErrors.of(
+          Refusals.conflict("a failed statement has left the transaction's locks in doubt"));
+    }
+    add(locks.keySet());
+    List<TableSpec> unfit =
+        Maps.filterValues(locks, keys -> keys.contains(Optional.empty())).keySet().stream()
+            .filter(table -> patches.containsKey(table.id()))
+            .toList();
+    if (!unfit.isEmpty()) {
+      close(unfit);
+    }
+    if (!locks.isEmpty()) {
+      try (CommitWriter writer = writers.get()) {
+        locks.forEach((table, keys) -> write(writer, table, keys));
+        writer.finish();
+      }
+    }
+  }
+
+  private void write(CommitWriter writer, TableSpec table, List<Optional<Key>> keys) {
+    findHidden(table.id())
+        .ifPresent(
+            hidden ->
+                writer.write(
+                    hidden,
+                    Iterators.transform(
+                        keys.iterator(), key -> PatchTable.lockAt(key.orElseThrow()))));
+  }
+
+  /** Once locks are stored, the other patched tables stay open, too. */
+  void beforeUpload(List<TableSpec> patched) {
+    if (!holder.isEmpty()) {
+      add(patched);
+      patched.stream().map(TableSpec::id).filter(patches::containsKey).forEach(uploadedIds::add);
+    }
+  }
+
+  /**
+   * Gives the open ones of these tables a patch, and returns when all writers know it. A table with
+   * single moved keys is closed instead, because their locks would not move.
+   */
+  private void add(Collection<TableSpec> tables) {
+    List<TableSpec> added =
+        tables.stream()
+            .filter(table -> !closedIds.contains(table.id()) && !patches.containsKey(table.id()))
+            .map(context::current)
+            .toList();
+    if (added.isEmpty()) {
+      return;
+    }
+    unfinishedFences++;
+    List<TableSpec> hidden =
+        create.apply(
+            Lists.transform(
+                added, table -> new DirectoryChanges.Hidden(table, LoadState.Role.PATCH, holder)));
+    List<PatchTable> created =
+        Streams.zip(hidden.stream(), added.stream(), PatchTable::new).toList();
+    created.forEach(patch -> patches.put(patch.target().id(), patch));
+    close(created.stream().filter(this::lacksMoves).map(PatchTable::target).toList());
+    unfinishedFences--;
+  }
+
+  private boolean lacksMoves(PatchTable patch) {
+    return new MovedKeys(context, waiter, patch.target(), patch.hidden()).lacksMoves();
+  }
+}
