@@ -121,14 +121,11 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   /** Used by the thread that calls {@link #tick}. */
   private long limitsCheckedNanos;
 
-  @GuardedBy("this")
-  private @Nullable LinkSet links;
+  @GuardedBy("this") private @Nullable LinkSet links;
 
-  @GuardedBy("this")
-  private List<Peer> linked = List.of();
+  @GuardedBy("this") private List<Peer> linked = List.of();
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
   /**
    * Creates the links of a partition.
