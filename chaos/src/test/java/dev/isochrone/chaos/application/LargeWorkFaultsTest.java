@@ -81,8 +81,8 @@ class LargeWorkFaultsTest {
   }
 
   @Test
-  void move_gatewayDiesAfterTheDecision_isWhole() throws Exception {
-    work_gatewayDiesLate_followsTheDecision(Work.MOVE);
+  void update_gatewayDiesAfterTheDecision_isWhole() throws Exception {
+    work_gatewayDiesLate_followsTheDecision(Work.UPDATE);
   }
 
   @Test
