@@ -21,7 +21,7 @@ final class CommitCodecs {
   private static final int ROLL_BACK = 5;
   private static final int INHERIT = 6;
 
-  /** A stage whose hidden tables each have a lock holder, which may be empty. */
+  /** Like STAGE, with a lock holder after each hidden table. Used only if one is not empty. */
   private static final int STAGE_WITH_HOLDERS = 7;
 
   private CommitCodecs() {}

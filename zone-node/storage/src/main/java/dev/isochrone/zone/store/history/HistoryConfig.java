@@ -42,8 +42,9 @@ public record HistoryConfig(
     }
 
     /**
-     * The cut whose failover takes back such a version, if its row was inherited: the failed region
-     * wrote it between the cut and its end. A cut that is open may turn out not to concern it.
+     * Finds a cut if its failed region wrote this version after the cut and before its end. The
+     * failover takes the version back if an heir has the row. While the cut is open, the match is
+     * provisional.
      */
     default Optional<Cut> findCut(int tableId, Version version, HlcTimestamp time) {
       return Optional.empty();
