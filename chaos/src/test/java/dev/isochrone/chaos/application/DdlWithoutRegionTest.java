@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -115,8 +116,19 @@ class DdlWithoutRegionTest {
     run("replication pause --from eu-west --to " + third);
     patiently().until(() -> eu.state(MIGRATIONS.get(0)), "00000"::equals);
     migrate(eu);
-    assertThatThrownBy(() -> eu.run("ALTER TABLE orders SET (locality = 'by-row')"))
-        .hasMessageContaining("needs " + third + ", which is away or behind");
+    try (Sql alter = cluster.connectSql(EU)) {
+      String statement = "ALTER TABLE orders SET (locality = 'by-row')";
+      CompletableFuture<String> waiting = alter.start(statement);
+      eu.run("SET lock_timeout = '5s'"); // The statement waits for twice as long.
+      patiently()
+          .until(
+              () -> {
+                eu.run("UPDATE orders SET customer = 1 WHERE id = 1");
+                return waiting.isDone();
+              });
+      assertThatThrownBy(() -> alter.run(statement))
+          .hasMessageContaining("needs " + third + ", which is away or behind");
+    }
 
     try (Sql behind = cluster.connectSql(third)) {
       for (String level : List.of("eventual", "bounded-staleness", "snapshot")) {

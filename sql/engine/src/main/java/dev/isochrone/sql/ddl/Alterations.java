@@ -92,6 +92,8 @@ final class Alterations {
       EditRights.requireAlterable(view, view.table(alter.name()).object());
       Table table = view.table(alter.name());
       if (setsOnlyLocality(editor, table, alter)) {
+        // The table needs all its future homes. It is not locked yet, so this wait stops no writer.
+        editor.context().store().awaitRegions(editor.context()::checkCancelled);
         OnlineRewrites.run(editor, table, inner -> alterTable(inner, view.schema(), table, alter));
       } else {
         alterTable(editor, view.schema(), table, alter);

@@ -152,6 +152,9 @@ public interface Store {
   /** Throws unless another region may inherit the rows in each possible home of a table. */
   void checkHeirs(TableSpec table);
 
+  /** Gives regions that are new or have just returned a few seconds to catch up. */
+  void awaitRegions(Runnable checkCancelled);
+
   /** The number of a region's partitions. */
   int partitionCount(Region region);
 

@@ -302,6 +302,9 @@ public final class MemoryStore implements Store {
   public void checkHeirs(TableSpec table) {}
 
   @Override
+  public void awaitRegions(Runnable checkCancelled) {}
+
+  @Override
   public SortedSet<Region> possibleHomes(TableSpec table) {
     return homes(table, Optional.empty());
   }

@@ -19,6 +19,7 @@ import dev.isochrone.model.NodeId;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.placement.PartitionEntry;
 import dev.isochrone.placement.RegionEntry;
+import dev.isochrone.server.LongWork;
 import dev.isochrone.zone.disk.LogNotes;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -98,7 +99,8 @@ final class PartitionLogs {
             () -> subject(first(logOf(partition)), partition.id()),
             this::server,
             node.channels(),
-            arrival);
+            arrival,
+            bytes -> onFetched(partition, bytes));
     StateTransfer states =
         member -> {
           try {
@@ -283,6 +285,16 @@ final class PartitionLogs {
     common.log().adopt(from.log(), partitions);
 
     start(next, common);
+  }
+
+  /** A replica that moves here has no vote yet. Any other may be needed for the majority. */
+  private void onFetched(PartitionEntry partition, int bytes) {
+    LongWork.Task task = node.work().resume("copy of partition " + partition.id(), "bytes");
+    task.add(bytes);
+    PartitionEntry log = currentRegion.get().layout().entries().get(logOf(partition));
+    if (!log.replicas().contains(node.self().id())) {
+      task.giveWay();
+    }
   }
 
   private PartitionEntry first(int log) {

@@ -17,7 +17,6 @@ import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.SessionToken;
 import dev.isochrone.model.table.DomainName;
-import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -221,27 +220,17 @@ final class NodeCommit implements StagedCommit {
     List<Region> homes =
         TableHomes.of(context.directory(), edited).stream().map(Home::region).toList();
     context.requirePresent(edited, homes, waiter);
-    boolean unused =
-        SqlErrors.valueOf(
-            waiter.repeat(
-                deadline -> CompletableFuture.completedFuture(checkKeepingUp(edited, homes))));
-  }
-
-  /** The fences of the table's present homes may skip a future one, so they don't show its lag. */
-  private Outcome<Boolean> checkKeepingUp(TableSpec table, List<Region> homes) {
-    HomeVersions versions = context.directory().overrides().versions();
-    List<Region> counted = homes.stream().filter(versions::counts).toList();
-    return counted.stream()
-        .filter(home -> counted.stream().anyMatch(other -> versions.standbysOf(other).skips(home)))
-        .findFirst()
-        .map(
-            behind ->
-                Outcome.<Boolean>refused(
+    // The fences of the present homes may skip a future one, so they don't show its lag. Waiting
+    // for it here would keep the table's writers waiting, too.
+    SqlErrors.throwIfRefused(
+        context
+            .findBehind(homes)
+            .map(
+                behind ->
                     Refusal.of(
                         RefusalCode.REGION_BUSY,
                         "the change of %s needs %s, which is away or behind; see 'isochrone status'"
-                            .formatted(table.label(), behind))))
-        .orElse(Outcome.done(true));
+                            .formatted(edited.label(), behind))));
   }
 
   @Override

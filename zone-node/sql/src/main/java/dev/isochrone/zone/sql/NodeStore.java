@@ -318,6 +318,11 @@ final class NodeStore implements Store {
   }
 
   @Override
+  public void awaitRegions(Runnable checkCancelled) {
+    context.awaitRegions(waiter(checkCancelled));
+  }
+
+  @Override
   public boolean sharesHomes(TableSpec index, TableSpec table) {
     return grants.sharesHomes(index, table);
   }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
 import dev.isochrone.consensus.MemberId;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.LastResult;
 import dev.isochrone.model.NodeId;
 import dev.isochrone.model.Origin;
@@ -21,6 +22,7 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.scan.ScanRequest;
 import dev.isochrone.model.scan.ScannedRow;
 import dev.isochrone.model.table.DomainName;
+import dev.isochrone.model.table.HomeVersions;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
 import dev.isochrone.placement.Home;
@@ -34,6 +36,7 @@ import dev.isochrone.placement.TableHomes;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.store.ConflictLog;
+import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.zone.feature.NodeParts;
 import dev.isochrone.zone.gateway.Gateway;
@@ -46,6 +49,7 @@ import dev.isochrone.zone.transaction.coordinator.Coordinator;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -58,6 +62,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -158,6 +163,27 @@ public record StoreContext(
                     .map(away -> Outcome.<Boolean>refused(AwayRefusals.of(away)))
                     .orElse(Outcome.done(true)));
     boolean unused = SqlErrors.valueOf(AwayRefusals.naming(table, waiter.repeat(look)));
+  }
+
+  /** One of these regions that the fences of another one skip. */
+  Optional<Region> findBehind(Collection<Region> regions) {
+    HomeVersions versions = directory().overrides().versions();
+    List<Region> counted = regions.stream().filter(versions::counts).toList();
+    return counted.stream()
+        .filter(each -> counted.stream().anyMatch(other -> versions.standbysOf(other).skips(each)))
+        .findFirst();
+  }
+
+  /** See {@link Store#awaitRegions}. */
+  void awaitRegions(Waiter waiter) {
+    Predicate<Region> isPresent = Predicate.not(node.clockProber().regions()::isAway);
+    TimeLimit limit = waiter.deadline();
+    while (!limit.isExpired()
+        && findBehind(directory().regions().keySet().stream().filter(isPresent).toList())
+            .isPresent()) {
+      waiter.checkCancelled().run();
+      waiter.pause(Duration.ofMillis(100));
+    }
   }
 
   /** The regions that are the home of any transactional rows. */

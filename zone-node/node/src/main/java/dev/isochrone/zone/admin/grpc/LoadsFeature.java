@@ -27,6 +27,8 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -48,6 +50,8 @@ public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> repl
 
   /** With a tick, this stays below the second for which a controller waits. */
   private static final Duration FREEZE_WAIT = Duration.ofMillis(300);
+
+  private static final Duration CLOSE_PAUSE = Duration.ofMillis(30);
 
   @Override
   public void declare(Permissions permissions) {
@@ -93,12 +97,32 @@ public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> repl
                         origin ->
                             OriginFrontier.hasResolvedFreeze(
                                 state, origin, request.getHomeVersion()));
-    return CompletableFuture.allOf(
-            replicas.get().stream()
-                .filter(PartitionReplica::isLeader)
+    List<PartitionReplica> leaders =
+        replicas.get().stream().filter(PartitionReplica::isLeader).toList();
+    CompletableFuture<Void> waited =
+        CompletableFuture.allOf(
+            leaders.stream()
                 .map(replica -> replica.awaitState(isFrozen, FREEZE_WAIT))
-                .toArray(CompletableFuture<?>[]::new))
-        .thenApply(any -> Outcome.done(listSlots(isFrozen)));
+                .toArray(CompletableFuture<?>[]::new));
+    if (origins.size() > 1) {
+      closeTimestampsUntil(waited, leaders);
+    }
+    return waited.thenApply(any -> Outcome.done(listSlots(isFrozen)));
+  }
+
+  /**
+   * Other regions wait until each partition here has closed a time after the freezes of all. The
+   * ordinary timer would add half a second to each fence, while writers wait for it.
+   */
+  private static void closeTimestampsUntil(Future<?> end, List<PartitionReplica> leaders) {
+    CompletableFuture.delayedExecutor(CLOSE_PAUSE.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(
+            () -> {
+              PartitionReplica.closeTimestamps(leaders);
+              if (!end.isDone()) {
+                closeTimestampsUntil(end, leaders);
+              }
+            });
   }
 
   private FindFrozenAnswer listSlots(Predicate<PartitionMetadata> isFrozen) {

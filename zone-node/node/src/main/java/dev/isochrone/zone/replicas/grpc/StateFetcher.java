@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -28,12 +29,14 @@ import java.util.function.Supplier;
  * @param subject the partition with its present group
  * @param servers finds the current internal endpoint of a member
  * @param arrival stores the state on this replica's disk
+ * @param onFetched takes the size of each piece; the fetch pauses until it returns
  */
 public record StateFetcher(
     Supplier<GrpcPeerTermClient.Subject> subject,
     Function<MemberId, Optional<Endpoint>> servers,
     Channels channels,
-    StateArrival arrival)
+    StateArrival arrival,
+    IntConsumer onFetched)
     implements StateTransfer {
 
   /** What fits into a request; about 100 GiB of a state. Further pieces are sent again. */
@@ -68,6 +71,7 @@ public record StateFetcher(
         receiver.onPiece(
             Bytes.wrap(chunk.getPiece().toByteArray()),
             Bytes.wrap(chunk.getContent().toByteArray()));
+        onFetched.accept(chunk.getContent().size());
       }
     } catch (StatusRuntimeException | IllegalStateException e) {
       throw new IOException("could not fetch the state from " + member, e);
