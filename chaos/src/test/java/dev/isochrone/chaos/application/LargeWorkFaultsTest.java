@@ -4,12 +4,21 @@ import static dev.isochrone.chaos.application.Cluster.EU;
 import static dev.isochrone.chaos.application.Cluster.US;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.chaos.application.CommitTrap.Point;
+import dev.isochrone.client.Feed;
+import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
+import dev.isochrone.model.feed.FeedPage;
+import dev.isochrone.model.feed.FeedScope;
+import dev.isochrone.model.feed.FeedStart;
+import dev.isochrone.model.table.TableName;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -46,6 +55,7 @@ class LargeWorkFaultsTest {
     LOAD("INSERT INTO c SELECT -id, p, -n, pad FROM c", "90000 0 0 1500 3"),
     INDEX("CREATE INDEX ON c (n, pad)", "45000 1012522500 0 1500 4"),
     REWRITE("ALTER TABLE c ALTER n TYPE bigint USING 2", "45000 90000 0 1500 3"),
+    LOCALITY("ALTER TABLE c SET (locality = 'by-row')", UNDONE),
     UPDATE("UPDATE c SET n = 1", "45000 45000 0 1500 3"),
     CASCADE("DELETE FROM p", "0 null 0 0 3"),
     MOVE("UPDATE p SET sql_home = 'us-east'", "45000 1012522500 45000 1500 3");
@@ -91,6 +101,7 @@ class LargeWorkFaultsTest {
         Sql other = connect(EU);
         Sql waiting = connect(EU);
         CommitTrap trap = cluster.trap(large, Point.SEALING)) {
+      HlcTimestamp begun = cluster.present();
       large.run("BEGIN", "UPDATE c SET n = 0 WHERE id > 2", "DELETE FROM p WHERE id = 1500");
       other.run("SET lock_timeout = '1min'", "UPDATE c SET n = -1 WHERE id = 1");
       other.run("INSERT INTO c VALUES (0, 7, 0)", "INSERT INTO p VALUES (-1)");
@@ -114,6 +125,19 @@ class LargeWorkFaultsTest {
       other.run("BEGIN AS OF SYSTEM TIME '" + within + "'");
       assertThat(other.rows(first)).containsExactly("-1", "-2", "3", "4");
       assertState(EU, "44971 97 0 1500 3");
+      // Three small commits, the large one, and the increment.
+      assertThat(countChangesByCommit(begun)).startsWith(1, 1, 1, 44_998, 1);
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void update_thatDropsTheParent_commitsBoth() throws Exception {
+    try (Sql us = connect(US)) {
+      us.run("BEGIN", "UPDATE c SET n = 1", "DROP TABLE p CASCADE", "COMMIT");
+
+      assertThat(us.rows("SELECT sum(n), to_regclass('p') FROM c")).containsExactly("45000 null");
+      assertThat(us.rows("SELECT verify_indexes('c')")).isEmpty();
     }
   }
 
@@ -179,6 +203,27 @@ class LargeWorkFaultsTest {
     } finally {
       cluster.failBack(EU, US);
     }
+  }
+
+  /** The numbers of consecutive changes with the same time in the feed of the children. */
+  private List<Integer> countChangesByCommit(HlcTimestamp since) throws Exception {
+    HlcTimestamp end = cluster.present();
+    List<HlcTimestamp> times = new ArrayList<>();
+    try (IsochroneClient client = cluster.connect(EU)) {
+      Feed feed =
+          client
+              .backups()
+              .feed(TableName.parse("s" + schemas + ".c"), FeedScope.ALL, FeedStart.after(since));
+      FeedPage page;
+      do {
+        page = feed.poll();
+        page.changes().forEach(change -> times.add(change.time()));
+      } while (!page.upTo().isAfter(end));
+    }
+    assertThat(times).isSorted();
+    return ImmutableMultiset.copyOf(times).entrySet().stream()
+        .map(Multiset.Entry::getCount)
+        .toList();
   }
 
   private CommitTrap hold(Sql sql, Work work, Point point) throws SQLException {

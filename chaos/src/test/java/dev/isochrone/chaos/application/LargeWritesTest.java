@@ -44,23 +44,22 @@ class LargeWritesTest {
       delimiter = '|',
       textBlock =
           """
-          UPDATE t SET n = n + 1                                       | t | UPDATE t SET n = 5 WHERE id = 1 | SELECT n FROM t WHERE id = 1 | 6
-          UPDATE t SET n = n + 1, s = repeat('x', 900000) WHERE id < 40 | t | UPDATE t SET n = 7 WHERE id = 1 | SELECT n FROM t WHERE id = 1 | 8
-          DELETE FROM t WHERE id > 1                                   | c | INSERT INTO c VALUES (1), (2)   | TABLE c                      | 1
+          UPDATE t SET n = n + 1                                       | UPDATE t SET n = 5 WHERE id = 1 | SELECT n FROM t WHERE id = 1 | 6
+          UPDATE t SET n = n + 1, s = repeat('x', 900000) WHERE id < 40 | UPDATE t SET n = 7 WHERE id = 1 | SELECT n FROM t WHERE id = 1 | 8
+          DELETE FROM t WHERE id > 1                                   | INSERT INTO c VALUES (1), (2)   | TABLE c                      | 1
           """)
-  void statement_waitsForAWriterThatWantsItsRows_doesNotDeadlock(
-      String statement, String table, String write, String query, String expected)
-      throws Exception {
+  void statement_waitsForTheWriterOfOneRow_andSeesItsCommit(
+      String statement, String write, String query, String expected) throws Exception {
     try (Sql large = cluster.connectSql(Cluster.EU);
         Sql small = cluster.connectSql(Cluster.EU)) {
-      small.run("BEGIN", "LOCK " + table + " IN ROW EXCLUSIVE MODE");
+      small.run("BEGIN", write);
       large.run("BEGIN");
       String blockers =
           "SELECT unnest(pg_blocking_pids(" + large.rows("SELECT pg_backend_pid()").get(0) + "))";
       FutureTask<String> waiting = new FutureTask<>(() -> large.state(statement));
       new Thread(waiting).start();
       Cluster.patiently().until(() -> waiting.isDone() || !small.rows(blockers).isEmpty());
-      small.run(write, "COMMIT");
+      small.run("COMMIT");
       assertThat(waiting.get()).isEqualTo("00000");
       assertThat(large.rows(query)).containsExactly(expected);
       large.run("ROLLBACK");

@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.client.IsochroneClient;
 import dev.isochrone.client.Table;
+import dev.isochrone.client.Transaction;
+import dev.isochrone.client.TypedTable;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.zone.store.history.HistoryPage;
 import java.nio.file.Path;
@@ -30,6 +33,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated // The counts are those of the whole process.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NeighboursTest {
+  record Counted(long id) {}
+
   private Cluster cluster;
 
   @BeforeAll
@@ -62,6 +67,27 @@ class NeighboursTest {
       }
 
       assertThat(own.rows("SELECT DISTINCT n FROM own")).containsExactly(commits + "");
+    }
+  }
+
+  @Test
+  void commitsOverGrpc_besideDdlOnAnotherTable_allSucceed() throws Exception {
+    try (IsochroneClient client = cluster.connect(EU);
+        Sql other = cluster.connectSql(US)) {
+      other.run(
+          "CREATE TABLE counted (id bigint PRIMARY KEY)", "CREATE TABLE built AS SELECT 1 id");
+      TypedTable<Counted> counted = client.table("counted", Counted.class);
+      for (int build = 0; build < 6; build++) {
+        CompletableFuture<String> ddl = other.start("CREATE INDEX ON built (id)");
+        do {
+          try (Transaction transaction = client.begin()) {
+            transaction.put(counted, new Counted(transaction.list(counted, ScanRange.ALL).size()));
+            var unused = transaction.commit();
+          }
+        } while (!ddl.isDone());
+        assertThat(ddl.get()).isEqualTo("00000");
+      }
+      assertThat(other.rows("SELECT count(*) - max(id) FROM counted")).containsExactly("1");
     }
   }
 

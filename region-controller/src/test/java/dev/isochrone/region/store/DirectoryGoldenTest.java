@@ -223,6 +223,18 @@ class DirectoryGoldenTest {
     requireGlobal(
         "commit-stage",
         new CommitCommand.Stage("c", 1, 2, List.of(5), List.of(6), List.of(hidden)));
+    Bytes holder = Bytes.wrap(new byte[] {7, 7});
+    var open =
+        new LoadState(
+            5,
+            at,
+            Optional.of(part.withLockHolder(holder)),
+            List.of(new LoadState.Span(HlcTimestamp.MIN, at, at.next(), /* wasOpen= */ true)),
+            /* hasLostMoves= */ false);
+    var locked = new CommitCommand.Hidden(orders().with(open), LoadState.Role.PATCH, holder);
+    requireGlobal(
+        "commit-stage-stored-locks",
+        new CommitCommand.Stage("c", 1, 2, List.of(), List.of(), List.of(locked)));
     Bytes oldToken = Bytes.wrap(HexFormat.of().parseHex("0a".repeat(16)));
     Bytes newToken = Bytes.wrap(HexFormat.of().parseHex("0b".repeat(16)));
     requireGlobal(

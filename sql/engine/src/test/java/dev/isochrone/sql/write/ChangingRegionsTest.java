@@ -70,6 +70,20 @@ class ChangingRegionsTest {
   }
 
   @Test
+  void missingHomes_afterAnAddition_listsParentsFirst_untilTheyHaveTheHome() {
+    String missing = "SELECT statement FROM isochrone_missing_homes ORDER BY step";
+    store.addRegion("ap-south");
+    assertThat(europe.run(missing))
+        .first()
+        .isEqualTo(AGAIN.replace("customers", "public.customers"));
+
+    europe.run(europe.run(missing).get(0));
+
+    assertThat(europe.run(missing)).isEmpty();
+    assertThat(in("ap-south").run(ORDER)).containsExactly("ap-south");
+  }
+
+  @Test
   void setLocality_afterAnAddition_makesAllDescendantsLocalInOneCommit() {
     store.addRegion("ap-south");
     long version = store.tables().version();
