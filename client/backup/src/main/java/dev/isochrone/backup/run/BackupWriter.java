@@ -266,7 +266,9 @@ public final class BackupWriter {
     if (chain.isScanOf(reader.table()) && !chain.upTo().equals(HlcTimestamp.MAX)) {
       chain = chain.scanned(catalog.at());
     }
+    // All rows of a large transaction have one time, and can take several rounds.
     if (chain.hasBase()
+        && rows.isEmpty()
         && chain.upTo().equals(reader.savedUpTo())
         && catalog.at().millis() - chain.upTo().millis() > STALL.toMillis()) {
       round.onProblem(
