@@ -61,6 +61,7 @@ import dev.isochrone.cli.server.InitCommand;
 import dev.isochrone.cli.server.NodeCommand;
 import dev.isochrone.cli.shell.ShellCommand;
 import dev.isochrone.cli.sql.LocalityCommand;
+import dev.isochrone.cli.sql.RightsCommand;
 import dev.isochrone.cli.sql.SqlCommand;
 import dev.isochrone.cli.status.StatusCommand;
 import dev.isochrone.cli.status.TransactionsCommand;
@@ -74,6 +75,7 @@ import dev.isochrone.cli.upgrade.UpgradeCommand;
 import dev.isochrone.importer.format.ConversionException;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
+import dev.isochrone.server.Threads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.reflect.Constructor;
@@ -150,6 +152,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       LoginCommand.class,
       LogoutCommand.class,
       WhoAmICommand.class,
+      RightsCommand.class,
       AuditCommand.class,
       SubjectCommand.class,
       MigrateCommand.class,
@@ -190,6 +193,7 @@ public final class Main extends CommandGroup implements Program {
   /** Runs the command and ends the process with the command's exit code. */
   public static void main(String[] args) {
     Locale.setDefault(Locale.ROOT); // For libraries: our own code names its locale.
+    Thread.setDefaultUncaughtExceptionHandler(Main::onDeath);
     // Otherwise Netty would start the flight recorder's classes, only to describe its buffers.
     System.setProperty("io.grpc.netty.shaded.io.netty.jfr.enabled", "false");
     // Configuring the log and creating the command take equally long, so they run in parallel.
@@ -204,6 +208,17 @@ public final class Main extends CommandGroup implements Program {
                   return line.setOut(StandardOutput.ofProcess().printer());
                 },
                 args));
+  }
+
+  /** It halts, because an orderly stop may need the memory or the thread that is gone. */
+  private static void onDeath(Thread thread, Throwable fault) {
+    try {
+      LoggerFactory.getLogger(Main.class).error("thread {} has died", thread.getName(), fault);
+    } finally {
+      if (Threads.isFatal(thread, fault)) {
+        Runtime.getRuntime().halt(ExitCode.DEFECT.number());
+      }
+    }
   }
 
   /** Runs the command in this process and returns its exit code. */

@@ -231,6 +231,12 @@ public enum FormatFeature {
   /** A large transaction stores its row locks in its patches, and leaves their tables open. */
   STORED_LOCKS(5),
 
+  /**
+   * Definitions have privileges on columns, limits, the predefined roles of the cluster, and the
+   * times at which roles were created. A change of privileges fails no commit.
+   */
+  WIDER_RIGHTS(5),
+
   /** Leaders tell their followers where scans skip many tombstones. */
   DEAD_RANGE_HINTS(5);
 

@@ -108,6 +108,7 @@ public record NodeCommandLine(
     archive.map(NodeCommandLine::archiveOptions).ifPresent(command::addAll);
     command.add("-Xmx1g");
     command.add("-XX:-UsePerfData");
+    command.add("-XX:+ExitOnOutOfMemoryError");
     List<String> own = ManagementFactory.getRuntimeMXBean().getInputArguments();
     if (own.lastIndexOf(HUGE_PAGES) > own.lastIndexOf(NO_HUGE_PAGES)) {
       command.add(HUGE_PAGES);

@@ -32,6 +32,24 @@ public final class Threads {
     return thread;
   }
 
+  /** The same for a thread without which the server can't work. If it dies, the process ends. */
+  public static Thread vital(String name, Runnable task) {
+    Thread thread = new Vital(task, name);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  private static final class Vital extends Thread {
+    Vital(Runnable task, String name) {
+      super(task, name);
+    }
+  }
+
+  /** Whether a server should exit after a thread has died of this, so that its peers take over. */
+  public static boolean isFatal(Thread thread, Throwable fault) {
+    return thread instanceof Vital || fault instanceof OutOfMemoryError;
+  }
+
   /**
    * One thread for calls that block. It ends when it is idle, and rejects tasks beyond its queue.
    */
@@ -56,7 +74,7 @@ public final class Threads {
   /** One thread for delayed and periodic tasks. */
   public static ScheduledThreadPoolExecutor scheduler(String name) {
     ScheduledThreadPoolExecutor scheduler =
-        new ScheduledThreadPoolExecutor(/* corePoolSize= */ 1, task -> daemon(name, task));
+        new ScheduledThreadPoolExecutor(/* corePoolSize= */ 1, task -> vital(name, task));
     scheduler.setRemoveOnCancelPolicy(true); // Or each cancelled timeout would wake the thread.
     return scheduler;
   }
@@ -75,6 +93,10 @@ public final class Threads {
             task.run();
           } catch (RuntimeException e) { // It would end the schedule without a word.
             LOG.warn("a periodic task failed, and is tried again", e);
+          } catch (Error e) {
+            Thread.currentThread()
+                .getUncaughtExceptionHandler()
+                .uncaughtException(Thread.currentThread(), e);
           }
         };
     var unused =

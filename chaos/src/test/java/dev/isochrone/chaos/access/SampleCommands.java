@@ -126,6 +126,7 @@ final class SampleCommands {
           "logout",
           "migrate",
           "restore",
+          "rights",
           "shell",
           "sql",
           "table undrop");

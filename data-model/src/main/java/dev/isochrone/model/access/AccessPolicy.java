@@ -44,6 +44,16 @@ public record AccessPolicy(
     return grants.stream().filter(grant -> caller.is(grant.holder())).toList();
   }
 
+  /** The same with further grants, which only a node knows. */
+  public AccessPolicy plus(List<Grant> others) {
+    if (others.isEmpty()) {
+      return this;
+    }
+    SortedSet<Grant> all = new TreeSet<>(grants);
+    all.addAll(others);
+    return new AccessPolicy(version, isEnabled, users, roles, all);
+  }
+
   /** What a caller may do while access control is enabled. */
   public Rights rightsOf(Identity caller) {
     return new Rights(grantsOf(caller).stream().flatMap(this::expand).toList(), caller.region());

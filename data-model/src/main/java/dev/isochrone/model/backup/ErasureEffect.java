@@ -15,6 +15,9 @@ public record ErasureEffect(String relation, String action, long rows) {
 
   public static final String REFRESH = "refresh";
 
+  /** The refresh of a materialized view has failed, so it has no rows until the next one. */
+  public static final String EMPTY = "empty";
+
   /** Only in a preview: the table has triggers that these erased or detached rows won't fire. */
   public static final String SKIP_TRIGGERS = "skip triggers";
 }

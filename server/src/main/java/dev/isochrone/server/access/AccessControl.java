@@ -7,6 +7,7 @@ import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.ClusterId;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.access.AccessPolicy;
+import dev.isochrone.model.access.Grant;
 import dev.isochrone.model.access.Identity;
 import dev.isochrone.model.access.Rights;
 import dev.isochrone.model.refusal.Outcome;
@@ -18,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -39,6 +41,12 @@ public final class AccessControl implements AutoCloseable {
       Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
   private final Cache<Identity, CachedRights> rights =
       Caffeine.newBuilder().maximumSize(CACHED_RIGHTS_MAX).executor(Runnable::run).build();
+
+  private volatile Supplier<List<Grant>> grantsOfSql = List::of;
+  private volatile Combined combined =
+      new Combined(AccessPolicy.NONE, List.of(), AccessPolicy.NONE);
+
+  private record Combined(AccessPolicy own, List<Grant> ofSql, AccessPolicy both) {}
 
   /** An idle caller must not keep an old policy in memory. */
   private record CachedRights(WeakReference<AccessPolicy> policy, Rights rights) {}
@@ -111,6 +119,27 @@ public final class AccessControl implements AutoCloseable {
 
   public AccessPolicy policy() {
     return context.policy().get();
+  }
+
+  /**
+   * Sets the source of the grants that follow from SQL's roles. It returns the same list until they
+   * change.
+   */
+  public void addGrants(Supplier<List<Grant>> source) {
+    grantsOfSql = source;
+  }
+
+  /** The policy with those grants. It is the same object until either changes. */
+  @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost more than it saves.
+  public AccessPolicy effectivePolicy() {
+    AccessPolicy own = policy();
+    List<Grant> ofSql = own.isEnabled() ? grantsOfSql.get() : List.of();
+    Combined last = combined;
+    if (last.own() != own || last.ofSql() != ofSql) {
+      last = new Combined(own, ofSql, own.plus(ofSql));
+      combined = last;
+    }
+    return last.both();
   }
 
   public AuditTrail audit() {

@@ -148,6 +148,11 @@ public final class Caller {
                 Optional::of));
   }
 
+  /** Whether it has shown a password, and not a token or only a certificate. */
+  public boolean hasPassword() {
+    return token.isEmpty() && password.isPresent();
+  }
+
   /** The clock by which the node checks its callers. */
   public PhysicalClock clock() {
     return control.clock();
@@ -280,7 +285,7 @@ public final class Caller {
 
   @SuppressWarnings("ReferenceEquality") // Comparing the contents would cost more than it saves.
   private Standing standing() {
-    AccessPolicy policy = control.policy();
+    AccessPolicy policy = control.effectivePolicy();
     Standing last = standing;
     if (last == null
         || last.policy() != policy

@@ -3,6 +3,7 @@ package dev.isochrone.server.audit;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.model.table.TableName;
+import dev.isochrone.server.Threads;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -78,7 +79,7 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
     this.secureRandom = secureRandom;
     this.clock = clock;
     this.queue = new AuditQueue(clock, ticker);
-    this.writer = new Thread(this::run, "audit-" + owner.node());
+    this.writer = Threads.vital("audit-" + owner.node(), this::run);
   }
 
   /**

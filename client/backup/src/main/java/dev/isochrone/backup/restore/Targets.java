@@ -38,6 +38,7 @@ import java.util.stream.Stream;
 final class Targets {
   private final Schema saved;
   private final Wanted wanted;
+  private final boolean isSameCluster;
 
   /** The tables that restores to this moment have created, by the ids of the saved ones. */
   private final Map<Integer, TableSpec> begun = new HashMap<>();
@@ -62,6 +63,7 @@ final class Targets {
   Targets(Schema saved, Wanted wanted, Directory cluster, List<RestoreMark> marks) {
     this.saved = saved;
     this.wanted = wanted;
+    this.isSameCluster = wanted.source.equals(cluster.cluster().id());
     Map<String, TableSpec> bySource =
         Maps.uniqueIndex(saved.stored().all(), table -> Marks.sourceOf(wanted.source, table));
     Set<TableName> named = wanted.tables.stream().map(TableSpec::name).collect(Collectors.toSet());
@@ -216,7 +218,9 @@ final class Targets {
   }
 
   private Arrivals arrivalsFrom(Schema schema) {
-    return new Arrivals(schema, live, wanted.moment.packed());
+    // In another cluster, an administrator has created the roles for this restore.
+    return new Arrivals(
+        schema, live, wanted.moment.packed(), isSameCluster ? wanted.moment : HlcTimestamp.MAX);
   }
 
   private static List<SqlObject> objectsOf(Schema schema, List<TableSpec> tables) {

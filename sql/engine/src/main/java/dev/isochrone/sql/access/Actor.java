@@ -20,10 +20,12 @@ import dev.isochrone.sql.store.StoreAccess.Coverage;
 import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.RoleAttribute;
 import dev.isochrone.sql.syntax.Securable;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What one role may do, by privileges of SQL or by grants of the cluster. Not thread-safe. */
 public final class Actor {
@@ -71,6 +73,17 @@ public final class Actor {
     return isSuperuser || roles.definition(name).has(attribute);
   }
 
+  /**
+   * Whether it has an action on the cluster. Being a superuser is not enough while access control
+   * is on, because those of earlier releases had none. A new one is a member of {@link
+   * ClusterRoles#ADMIN}.
+   */
+  public boolean may(Action action) {
+    return (isSuperuser && access.caller().isEmpty())
+        || Stream.concat(roles.rightsOf(name).stream(), Stream.of(ClusterRoles.rightsOf(inherited)))
+            .anyMatch(own -> own.permits(action, Target.CLUSTER));
+  }
+
   /** Whether privileges and policies for a role apply to this one. */
   public boolean countsAs(String role) {
     return role.equals(Acl.PUBLIC) || inherited.contains(role);
@@ -90,8 +103,7 @@ public final class Actor {
   /** Whether it has a privilege of SQL. */
   public boolean holds(Guarded object, Privilege privilege) {
     return isSuperuser
-        || object.acl().items().stream()
-            .anyMatch(item -> item.privileges().contains(privilege) && countsAs(item.grantee()))
+        || isIn(object.acl(), privilege)
         || switch (privilege) {
           case SELECT -> countsAs(Roles.READ_ALL);
           case INSERT, UPDATE, DELETE -> countsAs(Roles.WRITE_ALL);
@@ -102,15 +114,51 @@ public final class Actor {
         };
   }
 
-  /** The role in whose name it may grant a privilege. */
-  public Optional<String> grantorOf(Guarded object, Privilege privilege) {
+  public boolean isIn(Acl acl, Privilege privilege) {
+    return acl.items().stream()
+        .anyMatch(item -> item.privileges().contains(privilege) && countsAs(item.grantee()));
+  }
+
+  /** Whether it has a privilege on a column, or on its whole table. */
+  public boolean permits(Guarded table, int column, Privilege privilege) {
+    return isIn(table.protection().column(column), privilege) || permits(table, privilege);
+  }
+
+  public boolean holdsOnAnyColumn(Guarded table, Privilege privilege) {
+    return table.protection().columns().values().stream().anyMatch(acl -> isIn(acl, privilege));
+  }
+
+  /** Whether it owns an object, or has any privilege on it or on a column. */
+  public boolean hasAnyRight(Guarded object) {
     return owns(object)
+        || object.kind().privileges().stream()
+            .anyMatch(each -> permits(object, each) || holdsOnAnyColumn(object, each));
+  }
+
+  /** The role in whose name it may grant a privilege. The options in {@code further} count, too. */
+  public Optional<String> grantorOf(Guarded object, Acl further, Privilege privilege) {
+    return owns(object) || passesOnGrant(object, privilege)
         ? Optional.of(object.owner())
-        : object.acl().items().stream()
+        : object.acl().plus(further.items()).items().stream()
             .filter(item -> item.grantable().contains(privilege))
             .map(Acl.Item::grantee)
             .filter(inherited::contains)
             .findFirst();
+  }
+
+  /** A nominal owner may pass on what its own grants permit in all homes of its table. */
+  private boolean passesOnGrant(Guarded object, Privilege privilege) {
+    return inherited.contains(object.owner())
+        && (object.kind() == Securable.TABLE || object.kind() == Securable.SEQUENCE)
+        && !object.protection().has(Flag.ROW_SECURITY)
+        && roles.schema().dependencies().queryOf(object.holder().orElseThrow()).isEmpty()
+        && Stream.of(Action.SCHEMA, actionOf(object, privilege))
+            .allMatch(action -> isGrantedInAllHomes(object.holder().orElseThrow(), action));
+  }
+
+  private boolean isGrantedInAllHomes(SqlObject object, Action action) {
+    return rights.stream()
+        .anyMatch(own -> access.coverage(own, action, object.spec()) == Coverage.ALL);
   }
 
   /** Whether it has a privilege, or a grant to the same effect. */
@@ -146,9 +194,7 @@ public final class Actor {
         object.protection().has(Flag.ROW_SECURITY)
             && roles.schema().dependencies().queryOf(object).isPresent();
     return !copiesHiddenRows
-        && (isGrantedToCaller(object, action)
-            || rights.stream()
-                .anyMatch(own -> access.coverage(own, action, object.spec()) == Coverage.ALL));
+        && (isGrantedToCaller(object, action) || isGrantedInAllHomes(object, action));
   }
 
   private boolean isGrantedToCaller(SqlObject object, Action action) {
@@ -184,6 +230,24 @@ public final class Actor {
       access.explainRefusal(action, relation.spec());
     }
     throw refuse(object, action, "permission denied for");
+  }
+
+  /**
+   * The same for a privilege that it may also have on each of these columns, and on at least one.
+   */
+  public void requireOnColumns(SqlObject table, Privilege privilege, Collection<Integer> columns) {
+    if (table.protection().columns().isEmpty()) {
+      require(table, privilege);
+      return;
+    }
+    Guarded object = Guarded.of(table);
+    if (holdsOnAnyColumn(object, privilege)
+        && columns.stream()
+            .allMatch(column -> isIn(table.protection().column(column), privilege))) {
+      vouchFor(table, privilege != Privilege.SELECT);
+    } else {
+      require(table, privilege);
+    }
   }
 
   /** As in PostgreSQL, foreign keys check and cascade without privileges on the other tables. */

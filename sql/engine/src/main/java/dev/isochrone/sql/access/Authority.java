@@ -95,12 +95,25 @@ public final class Authority {
   /** Refuses a role that may not connect. Returns its settings. */
   public Map<String, String> logIn() {
     RoleDefinition role = roles().definition(login());
-    if (!role.has(RoleAttribute.LOGIN)) {
-      throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
-          "role \"%s\" is not permitted to log in", login());
-    }
+    auditLogin(
+        () -> {
+          if (!role.has(RoleAttribute.LOGIN)) {
+            throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
+                "role \"%s\" is not permitted to log in", login());
+          }
+        });
     actor(login()).require(Guarded.of(schema.get(), schema.get().database()), Privilege.CONNECT);
     return role.settings();
+  }
+
+  /** Runs a check of the login, and audits its refusal. */
+  public void auditLogin(Runnable check) {
+    try {
+      check.run();
+    } catch (SqlException e) {
+      store.access().recordRefusedLogin(String.valueOf(e.getMessage()));
+      throw e;
+    }
   }
 
   public String sessionUser() {
@@ -185,6 +198,20 @@ public final class Authority {
   public Actor current() {
     checkSwitch(sessionUser(), settings.apply(ROLE));
     return actor(user());
+  }
+
+  /**
+   * Whether the current role has an action on the cluster. No change of role adds to those of the
+   * login.
+   */
+  public boolean may(Action action) {
+    return current().may(action) && store.access().permits(action);
+  }
+
+  /** Whether the current role has the rights of another, which the login has not merely assumed. */
+  public boolean actsAs(String role) {
+    return current().countsAs(role)
+        && (roles().memberships(login()).contains(role) || store.access().permits(Action.ADMIN));
   }
 
   /**
@@ -300,11 +327,7 @@ public final class Authority {
         && Stream.of(table.name(), table.visibleName())
             .flatMap(name -> schema.get().object(name).stream())
             .map(Guarded::of)
-            .anyMatch(
-                object ->
-                    actor.owns(object)
-                        || object.kind().privileges().stream()
-                            .anyMatch(each -> actor.permits(object, each)));
+            .anyMatch(actor::hasAnyRight);
   }
 
   /** Notes that a plan of the session has the policies of a table. */
@@ -313,9 +336,9 @@ public final class Authority {
     recording.ifPresent(checks -> checks.restrictedTables().add(table.oid()));
   }
 
-  /** Requires a privilege for a plan. */
+  /** Requires a privilege for a plan, at least on one column. */
   public void require(Actor actor, SqlObject relation, Privilege privilege) {
-    actor.require(relation, privilege);
+    actor.requireOnColumns(relation, privilege, List.of());
     recording.ifPresent(
         checks -> checks.permits().add(new Permit(actor.name(), relation, privilege)));
   }
@@ -334,7 +357,7 @@ public final class Authority {
   /** Repeats the checks of a plan for the present schema, and so vouches for its tables. */
   public void repeat(Checks checks) {
     for (Permit permit : checks.permits()) {
-      actor(permit.role()).require(permit.relation(), permit.privilege());
+      actor(permit.role()).requireOnColumns(permit.relation(), permit.privilege(), List.of());
     }
     restrictedTables.addAll(checks.restrictedTables());
   }

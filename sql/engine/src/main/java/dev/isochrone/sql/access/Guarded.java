@@ -161,12 +161,7 @@ public record Guarded(
 
   /** The protection after a change of the owner. */
   public Protection givenTo(String role) {
-    return new Protection(
-            role,
-            protection.flags(),
-            shownAcl().map(acl -> acl.replacing(owner(), role)),
-            protection.defaults())
-        .with(Flag.OWNED, true);
+    return shownAcl().map(protection::with).orElse(protection).givenTo(role).with(Flag.OWNED, true);
   }
 
   /** Such as {@code view orders}. */

@@ -43,8 +43,13 @@ public record Roles(Schema schema, StoreAccess access, String login) {
   static final String WRITE_ALL = "pg_write_all_data";
 
   private static final ImmutableMap<String, Long> BUILT_IN =
-      ImmutableMap.of(
-          Protection.NONE.owner(), 10L, DATABASE_OWNER, 6171L, READ_ALL, 6181L, WRITE_ALL, 6182L);
+      ImmutableMap.<String, Long>builder()
+          .put(Protection.NONE.owner(), 10L)
+          .put(DATABASE_OWNER, 6171L)
+          .put(READ_ALL, 6181L)
+          .put(WRITE_ALL, 6182L)
+          .putAll(ClusterRoles.OIDS)
+          .buildOrThrow();
 
   /** A role need not be stored, so its OID is a hash. Only the catalog uses it. */
   public static long oidOf(String role) {
@@ -116,6 +121,10 @@ public record Roles(Schema schema, StoreAccess access, String login) {
   }
 
   public RoleDefinition definition(String role) {
+    return definitionIn(schema, role);
+  }
+
+  public static RoleDefinition definitionIn(Schema schema, String role) {
     return schema
         .role(role)
         .map(object -> (RoleDefinition) object.definition().body())
@@ -141,7 +150,7 @@ public record Roles(Schema schema, StoreAccess access, String login) {
         .map(access.policy()::rightsOf);
   }
 
-  private static Optional<Principal> principal(String role) {
+  static Optional<Principal> principal(String role) {
     try {
       return Optional.of(Principal.parse(role));
     } catch (IllegalArgumentException noCaller) {

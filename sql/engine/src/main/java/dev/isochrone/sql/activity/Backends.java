@@ -29,7 +29,7 @@ public interface Backends {
   /**
    * Signals a session if the caller may. Returns false if the session has ended.
    *
-   * @param isOwn whether the session belongs to the caller's user
+   * @param isPermitted whether a role of SQL permits it. Otherwise the caller needs {@code operate}
    */
-  boolean signal(Backend session, Signal signal, boolean isOwn);
+  boolean signal(Backend session, Signal signal, boolean isPermitted);
 }

@@ -99,6 +99,7 @@ public final class Binding {
   @CanIgnoreReturnValue
   NamedValue use(NamedValue column, Scope scope) {
     countParts(column.value());
+    security.onUse(column.value());
     if (column.tableOid() != 0 && scope.view().isEmpty()) {
       usedColumns
           .computeIfAbsent(column.tableOid(), any -> new TreeSet<>())

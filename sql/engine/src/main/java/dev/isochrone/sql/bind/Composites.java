@@ -28,6 +28,7 @@ public record Composites(ExprBinder exprs) {
       return row(row);
     } else if (expr instanceof Expr.Star star) {
       Scalar row = exprs.scope().range(star.qualifier()).wholeRow();
+      exprs.binding().security().onUse(row);
       exprs.binding().countParts(row);
       return row;
     } else if (expr instanceof Expr.AllFields) {

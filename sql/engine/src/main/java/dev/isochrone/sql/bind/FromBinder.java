@@ -238,6 +238,7 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     ValueSlot key = binding.slot(Types.BOOL, alias.name(), "");
     slots.add(key);
     TableScan scan = new TableScan(table, slots);
+    binding.security().onScan(scan);
     List<NamedValue> visible =
         new Rows(scan, columns).rename(alias.name(), alias.columns()).columns();
     return new Source(

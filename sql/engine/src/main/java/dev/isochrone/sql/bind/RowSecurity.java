@@ -2,6 +2,7 @@ package dev.isochrone.sql.bind;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.sql.access.Actor;
 import dev.isochrone.sql.access.Authority;
@@ -22,6 +23,7 @@ import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Protection.Flag;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.schema.View;
@@ -32,11 +34,13 @@ import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -66,6 +70,9 @@ public final class RowSecurity {
 
   /** The OIDs of the tables whose policies are being bound. */
   private final Set<Integer> open = new HashSet<>();
+
+  /** The columns that their readers lack a privilege on, each with its refusal. */
+  private final Map<Scalar, Supplier<SqlException>> forbidden = new HashMap<>();
 
   /** The owner of the view that is being bound. */
   private Optional<Actor> lender = Optional.empty();
@@ -146,9 +153,64 @@ public final class RowSecurity {
     }
   }
 
+  /** Requires a privilege on the table, or on any of its columns. */
   public void require(Table table, Privilege privilege) {
-    if (context.authority().isChecking()) {
-      context.authority().require(actor(), table.object(), privilege);
+    if (!context.authority().isChecking()) {
+      return;
+    }
+    context.authority().require(actor(), table.object(), privilege);
+    if (table.object().protection().has(Flag.HIDES_PAST)
+        && context.authority().state().readsPast()) {
+      Guarded object = Guarded.of(table.object());
+      if (!context.authority().current().owns(object)) { // No view lends the past.
+        throw context
+            .authority()
+            .current()
+            .refuse(object, Action.READ, "only the owner may read the past of");
+      }
+    }
+  }
+
+  /** The same for each column at these positions. */
+  public void require(Table table, Privilege privilege, Collection<Integer> positions) {
+    if (context.authority().isChecking() && !table.object().protection().columns().isEmpty()) {
+      actor()
+          .requireOnColumns(
+              table.object(),
+              privilege,
+              positions.stream().map(at -> table.columns().get(at).number()).toList());
+    }
+  }
+
+  /** Notes which columns of a new scan the statement must not name. */
+  void onScan(TableScan scan) {
+    Table table = scan.table();
+    if (context.authority().isChecking() && !table.object().protection().columns().isEmpty()) {
+      Actor reader = actor();
+      Guarded object = Guarded.of(table.object());
+      for (SqlColumn column : table.columns()) {
+        if (reader.holdsOnAnyColumn(object, Privilege.SELECT)
+            && !reader.permits(object, column.number(), Privilege.SELECT)) {
+          forbidden.put(
+              scan.outputs().get(table.position(column.number())),
+              () -> reader.refuse(object, Action.READ, "permission denied for"));
+        }
+      }
+    }
+  }
+
+  /** Call it for each value that a name stands for. */
+  void onUse(Scalar value) {
+    if (!forbidden.isEmpty()) {
+      Scalars.parts(value)
+          .filter(ValueSlot.class::isInstance)
+          .map(forbidden::get)
+          .filter(Objects::nonNull)
+          .findAny()
+          .ifPresent(
+              refusal -> {
+                throw refusal.get();
+              });
     }
   }
 
@@ -272,7 +334,12 @@ public final class RowSecurity {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(
           "infinite recursion detected in policy for relation \"%s\"", table.name());
     }
+    // A policy may use the columns that its table's reader can't.
+    Map<Scalar, Supplier<SqlException>> own =
+        new HashMap<>(Maps.filterKeys(forbidden, scan.outputs()::contains));
+    forbidden.keySet().removeAll(own.keySet());
     Scalar test = bind(table, scan.outputs(), Scope.of(stored), Parser.expression(text));
+    forbidden.putAll(own);
     if (isOutermost) {
       open.remove(table.oid());
     }

@@ -99,7 +99,7 @@ final class AccessFunctions {
         List.of("text", "oid", "name, text", "name, oid", "oid, text", "oid, oid")) {
       functions.scalar(
           "has_" + kind + "_privilege(" + first + column + ", text) bool",
-          call -> hasPrivilege(call, first.contains(",") ? 1 : 0, finder));
+          call -> hasPrivilege(call, first.contains(",") ? 1 : 0, kind.endsWith("column"), finder));
     }
   }
 
@@ -164,9 +164,15 @@ final class AccessFunctions {
                     OPTION.matcher(word).find()));
   }
 
-  private static boolean hasPrivilege(FunctionCall call, int position, Finder finder) {
+  private static boolean hasPrivilege(
+      FunctionCall call, int position, boolean isOfColumns, Finder finder) {
     Actor actor = authority(call).actor(role(call, position - 1));
     Optional<Guarded> object = finder.find(Visible.of(call), call.get(position));
+    Acl ofColumns =
+        object
+            .filter(any -> isOfColumns)
+            .map(table -> aclOfColumns(call, position + 1, table))
+            .orElse(Acl.EMPTY);
     return hasAny(
         call,
         (word, isOption) -> {
@@ -175,14 +181,32 @@ final class AccessFunctions {
               .map(
                   found ->
                       isOption
-                          ? actor.grantorOf(found, privilege).isPresent()
-                          : actor.permits(found, privilege))
+                          ? actor.grantorOf(found, ofColumns, privilege).isPresent()
+                          : (actor.permits(found, privilege) || actor.isIn(ofColumns, privilege)))
               .orElse(
                   actor.isSuperuser()
                       || (!isOption
                           && Set.of(Privilege.SELECT, Privilege.USAGE, Privilege.EXECUTE)
                               .contains(privilege)));
         });
+  }
+
+  /**
+   * The privileges on the column that an argument names. If that is the last argument, those on all
+   * columns.
+   */
+  private static Acl aclOfColumns(FunctionCall call, int position, Guarded object) {
+    Object wanted = call.get(position);
+    return new Acl(
+        object.holder().stream()
+            .flatMap(table -> table.definition().columns().stream())
+            .filter(
+                column ->
+                    position == call.size() - 1
+                        || wanted.equals(column.name())
+                        || wanted.equals((long) column.number()))
+            .flatMap(column -> object.protection().column(column.number()).items().stream())
+            .toList());
   }
 
   private static boolean hasRole(FunctionCall call) {

@@ -1,9 +1,12 @@
 package dev.isochrone.sql.catalog;
 
 import com.google.common.collect.Maps;
+import dev.isochrone.model.access.Action;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.bytes.Utf8;
+import dev.isochrone.sql.access.Authority;
+import dev.isochrone.sql.access.ClusterRoles;
 import dev.isochrone.sql.activity.Backend;
 import dev.isochrone.sql.activity.Backends;
 import dev.isochrone.sql.activity.LockState;
@@ -136,9 +139,10 @@ final class ActivityRows {
   }
 
   static Predicate<String> users(Context context) {
-    return context.store().canMonitor()
+    Authority authority = context.authority();
+    return authority.may(Action.MONITOR) || authority.actsAs(ClusterRoles.READ_STATS)
         ? any -> true
-        : user -> !user.isEmpty() && user.equals(context.user());
+        : user -> !user.isEmpty() && (user.equals(context.user()) || authority.actsAs(user));
   }
 
   /** The same on all nodes. */

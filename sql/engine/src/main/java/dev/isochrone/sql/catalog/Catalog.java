@@ -56,6 +56,8 @@ public final class Catalog {
           .put("pg_policy", RoleRows::policies)
           .put("pg_policies", RoleRows::policyDefinitions)
           .put("table_privileges", RoleRows::tablePrivileges)
+          .put("column_privileges", RoleRows::columnPrivileges)
+          .put("role_column_grants", RoleRows::columnPrivileges)
           .put("role_table_grants", RoleRows::tablePrivileges)
           .put("pg_settings", DatabaseRows::settings)
           .put("pg_locks", LockRows::rows)
@@ -90,6 +92,7 @@ public final class Catalog {
         others
             .with(SessionFunctions::define)
             .with(AccessFunctions::define)
+            .with(RightsReport::define)
             .with(ObjectFunctions::define)
             .with(FunctionTexts::define)
             .with(ActivityRows::define)
@@ -139,7 +142,8 @@ public final class Catalog {
         declared.keys(),
         (context, keys) -> {
           Rows rows = new Rows(declared, context.schema().database().name());
-          source.accept(new Visible(context, keys), rows);
+          source.accept(
+              new Visible(context, keys, !declared.schema().equals(Visible.CATALOG)), rows);
           OwnerColumns.fill(context.schema(), declared.name(), rows);
           return rows.all();
         });

@@ -28,6 +28,7 @@ final class DatabaseRows {
             .set("datctype", collation.libcLocale())
             .set("daticulocale", Optional.of(collation.locale()).filter(any -> collation.isIcu()))
             .set("datcollversion", collation.version())
+            .set("datconnlimit", RoleRows.connectionLimitIn(database.state().settings()))
             .set("datistemplate", database.state().isTemplate())
             .set("datallowconn", database.state().allowsConnections());
       }
@@ -38,10 +39,7 @@ final class DatabaseRows {
   static void loginSettings(Visible visible, Rows rows) {
     RoleRows.settings(visible, rows);
     Database database = visible.schema().database();
-    List<String> settings =
-        database.state().settings().entrySet().stream()
-            .map(each -> each.getKey() + "=" + each.getValue())
-            .toList();
+    List<String> settings = RoleRows.print(database.state().settings()).orElse(List.of());
     if (!settings.isEmpty()) {
       rows.add()
           .set("setdatabase", database.oid())

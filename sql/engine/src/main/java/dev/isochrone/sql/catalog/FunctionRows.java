@@ -84,7 +84,7 @@ final class FunctionRows {
   }
 
   static void routines(Visible visible, Rows rows) {
-    for (UserFunction function : visible.schema().functions()) {
+    for (UserFunction function : visible.functions()) {
       FunctionDefinition own = function.definition();
       Rows.Row row =
           addSpecific(rows, function)
@@ -104,7 +104,7 @@ final class FunctionRows {
   }
 
   static void parameters(Visible visible, Rows rows) {
-    for (UserFunction function : visible.schema().functions()) {
+    for (UserFunction function : visible.functions()) {
       int position = 0;
       for (FunctionDefinition.Parameter each : function.definition().parameters()) {
         Rows.Row row =

@@ -12,6 +12,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.model.table.Ttl;
 import dev.isochrone.sql.schema.Locality;
 import dev.isochrone.sql.schema.Materialization;
+import dev.isochrone.sql.schema.Protection;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import java.util.ArrayList;
@@ -71,6 +72,9 @@ final class PlacementOptions {
     }
     if (spec.attributes().survivesRegion()) {
       options.add("survive=region");
+    }
+    if (table.object().protection().has(Protection.Flag.HIDES_PAST)) {
+      options.add("past_readers=owner");
     }
     return options;
   }

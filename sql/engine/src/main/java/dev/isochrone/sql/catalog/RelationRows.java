@@ -95,6 +95,12 @@ final class RelationRows {
             .set("attcollation", AddOnRows.collationOf(visible, type))
             .set("attnotnull", column.isNotNull())
             .set("attgenerated", column.isGenerated() ? "s" : "")
+            .set(
+                "attacl",
+                entry
+                    .as(Table.class)
+                    .map(table -> table.object().protection().columns().get(column.number()))
+                    .map(AccessFunctions::print))
             .set("atthasdef", defaultOf(column).isPresent())
             .set(
                 "attidentity",

@@ -2,16 +2,20 @@ package dev.isochrone.sql.catalog;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.isochrone.sql.access.Actor;
+import dev.isochrone.sql.access.ClusterRoles;
 import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.access.Roles;
+import dev.isochrone.sql.budget.Limit;
 import dev.isochrone.sql.schema.Acl;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Protection;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.RoleDefinition;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Privilege;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** The rows about roles, privileges and policies. */
 final class RoleRows {
@@ -39,6 +44,7 @@ final class RoleRows {
           .set("rolcreatedb", isImpliedSuperuser || role.has(RoleAttribute.CREATEDB))
           .set("rolbypassrls", isImpliedSuperuser || role.has(RoleAttribute.BYPASSRLS))
           .set("rolcanlogin", canLogIn(roles, name))
+          .set("rolconnlimit", connectionLimitIn(role.settings()))
           .set("rolconfig", settingsOf(role));
     }
   }
@@ -50,11 +56,22 @@ final class RoleRows {
   }
 
   private static Optional<List<String>> settingsOf(RoleDefinition role) {
+    return print(role.settings());
+  }
+
+  /** The limit of connections has a column of its own. */
+  static Optional<List<String>> print(Map<String, String> settings) {
     return Optional.of(
-            role.settings().entrySet().stream()
+            settings.entrySet().stream()
+                .filter(each -> !each.getKey().equals(Limit.CONNECTIONS.setting()))
                 .map(each -> each.getKey() + "=" + each.getValue())
                 .toList())
         .filter(all -> !all.isEmpty());
+  }
+
+  static long connectionLimitIn(Map<String, String> settings) {
+    long count = Limit.CONNECTIONS.in(settings);
+    return count == Long.MAX_VALUE ? -1 : count;
   }
 
   static void users(Visible visible, Rows rows) {
@@ -85,8 +102,11 @@ final class RoleRows {
 
   static void members(Visible visible, Rows rows) {
     for (SqlObject member : visible.schema().roles()) {
-      ((RoleDefinition) member.definition().body())
-          .memberships()
+      RoleDefinition own = (RoleDefinition) member.definition().body();
+      // SUPERUSER stands for that membership, so a dump also suits PostgreSQL.
+      Maps.filterKeys(
+              own.memberships(),
+              role -> !(role.equals(ClusterRoles.ADMIN) && own.has(RoleAttribute.SUPERUSER)))
           .forEach(
               (role, isAdmin) ->
                   rows.add()
@@ -151,32 +171,73 @@ final class RoleRows {
 
   /** Those that the session's role has granted or holds. */
   static void tablePrivileges(Visible visible, Rows rows) {
-    Actor actor = visible.context().authority().current();
-    for (Relation relation :
-        visible.entries().stream()
-            .filter(RelationEntry::isTableOrView)
-            .flatMap(entry -> entry.relation().stream())
-            .toList()) {
+    for (Relation relation : tablesAndViews(visible)) {
+      addPrivileges(
+          visible,
+          relation,
+          aclOf(Guarded.of(visible.schema(), relation)),
+          rows,
+          (row, privilege) -> row.set("with_hierarchy", privilege == Privilege.SELECT));
+    }
+  }
+
+  /** The same for each column, including the privileges on its table. */
+  static void columnPrivileges(Visible visible, Rows rows) {
+    for (Relation relation : tablesAndViews(visible)) {
       Guarded table = Guarded.of(visible.schema(), relation);
-      for (Acl.Item item :
-          Iterables.filter(
-              table.shownAcl().orElse(Acl.initial(table.kind(), table.owner())).items(),
-              each ->
-                  actor.isSuperuser()
-                      || actor.countsAs(each.grantee())
-                      || actor.countsAs(each.grantor()))) {
-        for (Privilege privilege : item.privileges()) {
-          rows.add()
-              .set("grantor", item.grantor())
-              .set("grantee", item.grantee().equals(Acl.PUBLIC) ? "PUBLIC" : item.grantee())
-              .set("table_schema", relation.schema())
-              .set("table_name", relation.name())
-              .set("privilege_type", privilege)
-              .set(
-                  "is_grantable",
-                  item.grantable().contains(privilege) || item.grantee().equals(table.owner()))
-              .set("with_hierarchy", privilege == Privilege.SELECT);
-        }
+      for (SqlColumn column : RelationEntry.of(relation).columns()) {
+        Acl acl =
+            aclOf(table)
+                .only(Privilege.OF_COLUMNS)
+                .plus(table.protection().column(column.number()).items());
+        addPrivileges(
+            visible,
+            relation,
+            acl,
+            rows,
+            (row, privilege) -> row.set("column_name", column.name()));
+      }
+    }
+  }
+
+  private static List<Relation> tablesAndViews(Visible visible) {
+    return visible.entries().stream()
+        .filter(RelationEntry::isTableOrView)
+        .flatMap(entry -> entry.relation().stream())
+        .toList();
+  }
+
+  private static Acl aclOf(Guarded table) {
+    return table.shownAcl().orElse(Acl.initial(table.kind(), table.owner()));
+  }
+
+  private static void addPrivileges(
+      Visible visible,
+      Relation relation,
+      Acl acl,
+      Rows rows,
+      BiConsumer<Rows.Row, Privilege> complete) {
+    Actor actor = visible.context().authority().current();
+    String owner = Guarded.of(visible.schema(), relation).owner();
+    for (Acl.Item item :
+        Iterables.filter(
+            acl.items(),
+            each ->
+                actor.isSuperuser()
+                    || actor.countsAs(each.grantee())
+                    || actor.countsAs(each.grantor()))) {
+      for (Privilege privilege : item.privileges()) {
+        Rows.Row row =
+            rows.add()
+                .set("grantor", item.grantor())
+                .set("grantee", item.grantee().equals(Acl.PUBLIC) ? "PUBLIC" : item.grantee())
+                .set("table_schema", relation.schema())
+                .set("table_name", relation.name())
+                .set("privilege_type", privilege)
+                .set(
+                    "is_grantable",
+                    item.grantable().contains(privilege) || item.grantee().equals(owner));
+        complete.accept(row, privilege);
       }
     }
   }

@@ -1,6 +1,9 @@
 package dev.isochrone.sql.catalog;
 
 import com.google.common.collect.Lists;
+import dev.isochrone.model.access.Action;
+import dev.isochrone.sql.access.Authority;
+import dev.isochrone.sql.access.ClusterRoles;
 import dev.isochrone.sql.activity.Backend;
 import dev.isochrone.sql.activity.Backends;
 import dev.isochrone.sql.activity.Signal;
@@ -64,10 +67,27 @@ final class SignalFunctions {
     }
     boolean isSent =
         found.backends().stream()
-            .anyMatch(
-                session -> backends.signal(session, signal, session.user().equals(context.user())));
+            .anyMatch(session -> backends.signal(session, signal, isPermittedByRole(session)));
     context.checkCancelled(); // The session may be this one.
     return isSent || warn("PID %s is not a PostgreSQL backend process".formatted(pid));
+  }
+
+  /**
+   * Returns false if the signal needs the action {@code operate}, which the store checks for the
+   * login.
+   */
+  private boolean isPermittedByRole(Backend session) {
+    Authority authority = context.authority();
+    if (authority.actsAs(session.user())
+        || (authority.actsAs(ClusterRoles.SIGNAL)
+            && !authority.roles().isSuperuser(session.user()))) {
+      return true;
+    } else if (!authority.current().may(Action.OPERATE)
+        && context.store().access().permits(Action.OPERATE)) {
+      throw authority.refuse(
+          "must be a member of the role whose process is being signalled, or of pg_signal_backend");
+    }
+    return false;
   }
 
   private boolean awaitEnd(long timeoutMillis) {

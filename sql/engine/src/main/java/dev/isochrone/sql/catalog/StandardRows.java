@@ -1,11 +1,15 @@
 package dev.isochrone.sql.catalog;
 
 import com.google.common.base.Ascii;
+import dev.isochrone.sql.access.Guarded;
+import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Domain;
 import dev.isochrone.sql.type.Type;
@@ -24,7 +28,13 @@ final class StandardRows {
   private StandardRows() {}
 
   static void schemata(Visible visible, Rows rows) {
-    visible.namespaces().keySet().forEach(name -> rows.add().set("schema_name", name));
+    Schema schema = visible.schema();
+    for (String name : visible.namespaces().keySet()) {
+      if (schema.namespace(name).stream()
+          .allMatch(own -> visible.shows(actor -> actor.hasAnyRight(Guarded.of(schema, own))))) {
+        rows.add().set("schema_name", name);
+      }
+    }
   }
 
   static void tables(Visible visible, Rows rows) {
@@ -76,9 +86,22 @@ final class StandardRows {
   static void columns(Visible visible, Rows rows) {
     for (RelationEntry entry : visible.entries()) {
       if (entry.isTableOrView()) {
-        entry.columns().forEach(column -> setColumn(visible, rows.add(), entry, column));
+        entry.columns().stream()
+            .filter(
+                column -> entry.relation().stream().allMatch(own -> shows(visible, own, column)))
+            .forEach(column -> setColumn(visible, rows.add(), entry, column));
       }
     }
+  }
+
+  private static boolean shows(Visible visible, Relation relation, SqlColumn column) {
+    return visible.shows(
+        actor -> {
+          Guarded table = Guarded.of(visible.schema(), relation);
+          return actor.owns(table)
+              || Privilege.OF_COLUMNS.stream()
+                  .anyMatch(each -> actor.permits(table, column.number(), each));
+        });
   }
 
   private static void setColumn(

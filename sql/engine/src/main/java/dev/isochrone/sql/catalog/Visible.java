@@ -3,6 +3,9 @@ package dev.isochrone.sql.catalog;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
+import dev.isochrone.sql.access.Actor;
+import dev.isochrone.sql.access.Authority;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Relation;
@@ -12,6 +15,7 @@ import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,8 +34,9 @@ import java.util.stream.Stream;
  *
  * @param keys in a lookup, OIDs or names. The lists of relations then have only the relations that
  *     have such an OID or name themselves or in a part, with their indexes
+ * @param isStandard whether it is for {@code information_schema}, which hides what a role can't use
  */
-record Visible(Context context, Optional<Set<Object>> keys) {
+record Visible(Context context, Optional<Set<Object>> keys, boolean isStandard) {
   static final String CATALOG = "pg_catalog";
 
   private static final ImmutableMap<String, Integer> SYSTEM_SCHEMAS =
@@ -40,7 +46,7 @@ record Visible(Context context, Optional<Set<Object>> keys) {
           Declaration.ALL.values().stream().map(RelationEntry::of).toList(), RelationEntry::oid);
 
   Visible(Context context) {
-    this(context, Optional.empty());
+    this(context, Optional.empty(), /* isStandard= */ false);
   }
 
   static Visible of(FunctionCall call) {
@@ -175,6 +181,23 @@ record Visible(Context context, Optional<Set<Object>> keys) {
   }
 
   private boolean canSee(Relation relation) {
-    return context.authority().canSee(relation.spec());
+    return context.authority().canSee(relation.spec())
+        && (!isStandard || shows(actor -> actor.hasAnyRight(Guarded.of(schema(), relation))));
+  }
+
+  /**
+   * Whether {@code information_schema} shows what needs this right. Callers from outside SQL see
+   * all that their grants name.
+   */
+  boolean shows(Predicate<Actor> hasRight) {
+    Authority authority = context.authority();
+    return !authority.roles().definition(authority.user()).isDeclared()
+        || hasRight.test(authority.current());
+  }
+
+  List<UserFunction> functions() {
+    return schema().functions().stream()
+        .filter(function -> shows(actor -> actor.hasAnyRight(Guarded.of(function.object()))))
+        .toList();
   }
 }

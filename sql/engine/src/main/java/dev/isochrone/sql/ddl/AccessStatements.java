@@ -36,7 +36,7 @@ public final class AccessStatements {
       BiFunction<Map<String, String>, Control, Map<String, String>> configure) {
     requireLevel(context.store());
     AccessStatement.Body body = statement.body();
-    new Editor(library, context, modeOf(body))
+    new Editor(library, context, modeOf(body, context))
         .run(
             edit -> {
               if (body instanceof OfRoles ofRoles) {
@@ -66,8 +66,13 @@ public final class AccessStatements {
         store, FormatFeature.SQL_OBJECTS, "a change of roles, privileges or policies");
   }
 
-  private static Editor.Mode modeOf(AccessStatement.Body body) {
-    if (body instanceof OfPolicy policy
+  private static Editor.Mode modeOf(AccessStatement.Body body, Context context) {
+    if (body instanceof ChangeAcls grant && context.store().isOn(FormatFeature.WIDER_RIGHTS)) {
+      boolean isAlone = context.transaction().stored().options().isSingleStatement();
+      return !grant.change().isGrant() && isAlone
+          ? Editor.Mode.PAST_LOCKS
+          : Editor.Mode.BESIDE_WRITERS;
+    } else if (body instanceof OfPolicy policy
         && policy.change() instanceof AccessStatement.CommentOnPolicy) {
       return Editor.Mode.BESIDE_WRITERS;
     }

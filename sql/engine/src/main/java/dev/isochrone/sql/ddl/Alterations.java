@@ -93,7 +93,9 @@ final class Alterations {
       Table table = view.table(alter.name());
       if (setsOnlyLocality(editor, table, alter)) {
         // The table needs all its future homes. It is not locked yet, so this wait stops no writer.
-        editor.context().store().awaitRegions(editor.context()::checkCancelled);
+        if (editor.context().workspace().isLockable(table.spec())) {
+          editor.context().store().awaitRegions(table.spec(), editor.context()::checkCancelled);
+        }
         OnlineRewrites.run(editor, table, inner -> alterTable(inner, view.schema(), table, alter));
       } else {
         alterTable(editor, view.schema(), table, alter);
@@ -414,6 +416,7 @@ final class Alterations {
     }
     options.noteUnlogged(edit, table);
     SurviveOption.set(edit, edit.current(table), options);
+    options.setPastReaders(edit, edit.current(table));
     options.ttl(table).ifPresent(ttl -> TtlOption.set(edit, edit.adopt(edit.current(table)), ttl));
   }
 }

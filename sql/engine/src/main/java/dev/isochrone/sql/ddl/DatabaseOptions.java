@@ -1,10 +1,13 @@
 package dev.isochrone.sql.ddl;
 
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.sql.budget.Limit;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.ObjectDefinition.DatabaseState;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Option;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Collations;
@@ -42,6 +45,7 @@ record DatabaseOptions(
   private static DatabaseOptions read(List<Option> options, DatabaseState before, Context context) {
     boolean isTemplate = before.isTemplate();
     boolean allowsConnections = before.allowsConnections();
+    Map<String, String> settings = before.settings();
     Optional<String> template = Optional.empty();
     Map<String, String> locales = new HashMap<>();
     for (Option option : options) {
@@ -53,17 +57,30 @@ record DatabaseOptions(
         case "allow_connections" -> allowsConnections = (Boolean) Types.BOOL.parse(value, context);
         case "encoding" -> require(option, "(?i)utf-?8|unicode|6");
         case "tablespace" -> require(option, "pg_default");
-        case "connection_limit" -> require(option, "-1");
+        case "connection_limit" -> settings = Limit.CONNECTIONS.set(settings, value);
         case "locale", "lc_collate", "lc_ctype", "icu_locale", "locale_provider" ->
             locales.put(option.name(), value);
         case "owner", "strategy" -> {}
         default -> throw unknown(option);
       }
     }
+    checkLimits(before.settings(), settings, context);
     return new DatabaseOptions(
-        new DatabaseState(/* isDropped= */ false, isTemplate, allowsConnections, before.settings()),
+        new DatabaseState(/* isDropped= */ false, isTemplate, allowsConnections, settings),
         template,
         locales.isEmpty() ? Optional.empty() : Optional.of(collation(locales)));
+  }
+
+  /** As in PostgreSQL, the owner may limit connections. The other limits protect its neighbours. */
+  static void checkLimits(Map<String, String> before, Map<String, String> after, Context context) {
+    for (Limit limit : Limit.changed(before, after)) {
+      FormatChecks.require(context.store(), FormatFeature.WIDER_RIGHTS, "a limit of a database");
+      if (limit != Limit.CONNECTIONS && !context.authority().current().isSuperuser()) {
+        throw context
+            .authority()
+            .refuse("permission denied to set parameter \"" + limit.setting() + "\"");
+      }
+    }
   }
 
   private static Collation collation(Map<String, String> locales) {

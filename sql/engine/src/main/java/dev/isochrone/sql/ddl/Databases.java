@@ -8,6 +8,7 @@ import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.activity.Backend;
 import dev.isochrone.sql.activity.Backends;
 import dev.isochrone.sql.activity.Signal;
+import dev.isochrone.sql.budget.Limit;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
@@ -97,6 +98,12 @@ public final class Databases {
       Collation wanted = DatabaseOptions.ofNew(alter.options(), context).collation().orElseThrow();
       databases.editor.run(edit -> LocaleChange.run(edit, alter.name(), wanted.asDefault()));
 
+    } else if (statement instanceof Definition.AlterDatabase alter
+        && alter.options().size() == 1
+        && alter.options().get(0).name().equals("connection_limit")) {
+      String count = alter.options().get(0).value(); // The default database takes only this option.
+      databases.editor.run(
+          edit -> databases.configure(edit, old -> Limit.CONNECTIONS.set(old, count)));
     } else if (statement instanceof Definition.SetInDatabase set) {
       databases.editor.run(
           edit -> databases.configure(edit, old -> onSet.apply(old, set.change())));
@@ -168,7 +175,9 @@ public final class Databases {
   private void configure(Edit edit, UnaryOperator<Map<String, String>> change) {
     SqlObject holder = Owners.holderOf(edit, Guarded.ofDatabase(edit.schema(), name));
     DatabaseState state = (DatabaseState) holder.definition().body();
-    edit.put(holder, state.withSettings(change.apply(state.settings())));
+    Map<String, String> settings = change.apply(state.settings());
+    DatabaseOptions.checkLimits(state.settings(), settings, context);
+    edit.put(holder, state.withSettings(settings));
   }
 
   private void alter(Edit edit, Definition.AlterDatabase alter) {

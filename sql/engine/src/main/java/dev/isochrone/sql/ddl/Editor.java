@@ -16,6 +16,8 @@ import dev.isochrone.sql.schema.Compatibility;
 import dev.isochrone.sql.schema.Draft;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.LockName;
+import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.Workspace;
@@ -42,8 +44,12 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     AT_ONCE,
     /** Like WITHOUT_WRITERS, but new writers pass while the edit waits for earlier ones. */
     GENTLY,
-    /** For comments. Like WITHOUT_WRITERS if the edit changes anything else. */
+    /** For comments and privileges. Like WITHOUT_WRITERS if the edit changes anything else. */
     BESIDE_WRITERS,
+    /**
+     * For a lone {@code REVOKE}. The same, but it waits for no lock, which its target could hold.
+     */
+    PAST_LOCKS,
 
     WITHOUT_WRITERS,
     WITHOUT_READERS
@@ -201,7 +207,13 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
         return;
       }
       LockMode needed = weakestLock(edit, table, changed.get().get(table.id()));
-      if (mode == Mode.AT_ONCE || mode == Mode.GENTLY) {
+      if (mode == Mode.PAST_LOCKS && needed == LockMode.SHARE_UPDATE_EXCLUSIVE) {
+        boolean unused =
+            context
+                .locks()
+                .lockForTransaction(
+                    new NamedLock(LockName.ofTable(table.id()), needed), /* waits= */ false);
+      } else if (mode == Mode.AT_ONCE || mode == Mode.GENTLY) {
         context.locks().lockGently(table, needed);
       } else {
         context.locks().lockTable(table, needed);
@@ -220,7 +232,8 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
         || edit.rewrite().isPresent()
         || !context.store().isOn(FormatFeature.COMPATIBLE_CHANGES)) {
       return LockMode.EXCLUSIVE;
-    } else if (mode == Mode.BESIDE_WRITERS && before.isDefinedLike(after)) {
+    } else if ((mode == Mode.BESIDE_WRITERS || mode == Mode.PAST_LOCKS)
+        && Compatibility.keepsWrites(before, after)) {
       return LockMode.SHARE_UPDATE_EXCLUSIVE;
     }
     return Compatibility.keepsReads(before, after) && !context.transaction().table(before).isHeld()

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Lists;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.sql.access.Actor;
 import dev.isochrone.sql.access.Authority;
@@ -13,15 +14,21 @@ import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Protection;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
+import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.AccessStatement.AclChange;
 import dev.isochrone.sql.syntax.AccessStatement.ChangeAcls;
 import dev.isochrone.sql.syntax.AccessStatement.ChangeDefaults;
+import dev.isochrone.sql.syntax.AccessStatement.Granted;
 import dev.isochrone.sql.syntax.Definition.Kind;
 import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.Securable;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -65,40 +72,87 @@ record Grants(Edit edit, AclChange change) {
   private void apply(Guarded object) {
     Actor actor = edit.authority().current();
     if (!actor.owns(object)
-        && object.kind().privileges().stream().noneMatch(each -> actor.holds(object, each))) {
+        && object.kind().privileges().stream()
+            .noneMatch(
+                each ->
+                    actor.holds(object, each)
+                        || actor.holdsOnAnyColumn(object, each)
+                        || actor.grantorOf(object, Acl.EMPTY, each).isPresent())) {
       throw actor.refuse(object, Action.ADMIN, "permission denied for");
     }
     Acl acl = object.acl();
-    for (Privilege privilege : privileges(object.kind())) {
-      Optional<String> grantor = actor.grantorOf(object, privilege);
-      if (grantor.isPresent()) {
-        acl = changed(acl, grantor.get(), privilege);
-      } else {
-        edit.notices()
-            .add(
-                SqlState.WARNING.error(
-                    "%s on %s is unchanged, because it needs the grant option",
-                    privilege, object.describe()));
+    Map<Integer, Acl> columns = new HashMap<>(object.protection().columns());
+    for (Granted each : privileges(object.kind())) {
+      if (each.columns().isEmpty()) {
+        acl = changed(object, acl, Acl.EMPTY, each.privilege());
+      }
+      for (int number : columnsOf(object, each)) {
+        Acl own = columns.getOrDefault(number, Acl.EMPTY);
+        columns.put(number, changed(object, own, own, each.privilege()));
       }
     }
-    Acl rooted = acl.rootedAt(object.owner());
+    Acl rooted = requireRooted(acl, acl.rootedAt(object.owner()));
+    Protection next =
+        rooted.equals(object.acl()) ? object.protection() : object.protection().with(rooted);
+    for (Map.Entry<Integer, Acl> column : columns.entrySet()) {
+      next =
+          next.withColumn(
+              column.getKey(),
+              requireRooted(column.getValue(), column.getValue().rootedAt(object.owner(), rooted)));
+    }
+    Owners.put(edit, object, next);
+  }
+
+  /** A revocation on a table also concerns all its columns. */
+  private Collection<Integer> columnsOf(Guarded object, Granted granted) {
+    if (granted.columns().isEmpty()) {
+      return change.isGrant() ? List.of() : object.protection().columns().keySet();
+    } else if (!Privilege.OF_COLUMNS.contains(granted.privilege())
+        || object.kind() != Securable.TABLE) {
+      throw SqlState.INVALID_GRANT_OPERATION.error(
+          "invalid privilege type %s for column", granted.privilege());
+    }
+    FormatChecks.require(edit.store(), FormatFeature.WIDER_RIGHTS, "a privilege on columns");
+    Table table =
+        object
+            .holder()
+            .flatMap(edit.schema()::asTable)
+            .orElseThrow(() -> SqlException.notSupported("privileges on the columns of a view"));
+    return Lists.transform(granted.columns(), name -> Columns.get(table, name).number());
+  }
+
+  private Acl requireRooted(Acl acl, Acl rooted) {
     if (!rooted.equals(acl) && !change.isCascade()) {
       throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST
           .error("dependent privileges exist")
           .withHint("Use CASCADE to revoke them too.");
-    } else if (!rooted.equals(object.acl())) {
-      Owners.put(edit, object, object.protection().with(rooted));
     }
+    return rooted;
   }
 
-  private List<Privilege> privileges(Securable kind) {
-    for (Privilege privilege : change.privileges()) {
-      if (!kind.privileges().contains(privilege)) {
+  /** Changes the list of an object, or of one of its columns. */
+  private Acl changed(Guarded object, Acl acl, Acl ofColumn, Privilege privilege) {
+    Optional<String> grantor = edit.authority().current().grantorOf(object, ofColumn, privilege);
+    if (grantor.isEmpty()) {
+      edit.notices()
+          .add(
+              SqlState.WARNING.error(
+                  "%s on %s is unchanged, because it needs the grant option",
+                  privilege, object.describe()));
+    }
+    return grantor.map(role -> changed(acl, role, privilege)).orElse(acl);
+  }
+
+  private List<Granted> privileges(Securable kind) {
+    for (Granted each : change.privileges()) {
+      if (!kind.privileges().contains(each.privilege())) {
         throw SqlState.INVALID_GRANT_OPERATION.error(
-            "invalid privilege type %s for %s", privilege, kind.word());
+            "invalid privilege type %s for %s", each.privilege(), kind.word());
       }
     }
-    return change.privileges().isEmpty() ? kind.privileges() : change.privileges();
+    return change.privileges().isEmpty()
+        ? Lists.transform(kind.privileges(), each -> new Granted(each, List.of()))
+        : change.privileges();
   }
 
   private Acl changed(Acl before, String grantor, Privilege privilege) {
@@ -157,8 +211,12 @@ record Grants(Edit edit, AclChange change) {
     Acl acl = place.protection().defaultOf(creator, change.kind()).orElse(initial);
     List<Protection.Default> all = new ArrayList<>(place.protection().defaults());
     all.remove(new Protection.Default(creator, change.kind(), acl));
-    for (Privilege privilege : privileges(change.kind())) {
-      acl = changed(acl, creator, privilege);
+    for (Granted each : privileges(change.kind())) {
+      if (!each.columns().isEmpty()) {
+        throw SqlState.INVALID_GRANT_OPERATION.error(
+            "default privileges cannot be set for columns");
+      }
+      acl = changed(acl, creator, each.privilege());
     }
     if (!Set.copyOf(acl.items()).equals(Set.copyOf(initial.items()))) {
       all.add(new Protection.Default(creator, change.kind(), acl));

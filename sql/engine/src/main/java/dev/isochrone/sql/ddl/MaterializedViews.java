@@ -11,6 +11,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Materialization;
 import dev.isochrone.sql.schema.ObjectDefinition;
@@ -30,9 +31,10 @@ import dev.isochrone.sql.view.Refresh;
 import dev.isochrone.sql.view.StateRows;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Creates and refreshes materialized views. Their rows belong to the session's transaction. */
-final class MaterializedViews {
+public final class MaterializedViews {
   private static final String TAG = "CREATE MATERIALIZED VIEW";
 
   private MaterializedViews() {}
@@ -114,7 +116,9 @@ final class MaterializedViews {
         Incremental.of(edit.library(), edit.context(), table.materialization().orElseThrow());
     TableSpec source = query.source().spec();
     Store store = edit.store();
-    if (!store.canRead(source)) {
+    if (!store.canRead(source)
+        || (!query.source().object().protection().columns().isEmpty()
+            && !edit.authority().current().seesAllRows(query.source()))) {
       // The nodes maintain the view with their own rights.
       store.recordDenial(source);
       throw SqlState.INSUFFICIENT_PRIVILEGE.error(
@@ -170,6 +174,15 @@ final class MaterializedViews {
       }
       throw e;
     }
+  }
+
+  /** Takes all rows of a view until its next refresh. It runs nothing of the view's query. */
+  public static void empty(Library library, Context context, Table view) {
+    context.transaction().closeTable(view);
+    context.transaction().truncate(Set.of(view));
+    Materialization own = view.materialization().orElseThrow();
+    new Editor(library, context, Editor.Mode.WITHOUT_WRITERS)
+        .run(edit -> edit.put(own.state(), own.definition().populated(false)));
   }
 
   /**

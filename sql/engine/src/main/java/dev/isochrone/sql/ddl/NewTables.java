@@ -58,6 +58,9 @@ final class NewTables {
       }
       SequenceHomes.follow(editor, table, view.schema(), /* isPlaced= */ true);
     }
+    if (options.has("past_readers")) {
+      editor.run(edit -> options.setPastReaders(edit, created(edit, name)));
+    }
     if (options.has("survive")) {
       editor.run(edit -> SurviveOption.set(edit, created(edit, name), options));
     } else if (editor.view().schema().database().survivesRegion()) {

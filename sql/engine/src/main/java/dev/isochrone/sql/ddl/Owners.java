@@ -206,26 +206,10 @@ final class Owners {
   }
 
   private static void forget(Edit edit, SqlObject object, String role) {
-    Protection old = object.protection();
-    put(
-        edit,
-        Guarded.of(object),
-        new Protection(
-            old.owner(),
-            old.flags(),
-            old.acl().map(acl -> acl.without(role).rootedAt(old.owner())),
-            old.defaults().stream()
-                .filter(each -> !each.role().equals(role))
-                .map(
-                    each ->
-                        new Protection.Default(each.role(), each.kind(), each.acl().without(role)))
-                .filter(each -> !each.acl().items().isEmpty())
-                .toList()));
+    put(edit, Guarded.of(object), object.protection().without(role));
     for (Part.Policy policy : object.definition().policies()) {
-      List<String> others = policy.roles().stream().filter(each -> !each.equals(role)).toList();
       edit.change(
-          edit.schema().asTable(object).orElseThrow(),
-          table -> others.isEmpty() ? table.without(policy) : table.with(policy.withRoles(others)));
+          edit.schema().asTable(object).orElseThrow(), table -> policy.without(role, table));
     }
   }
 }

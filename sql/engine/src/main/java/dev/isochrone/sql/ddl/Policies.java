@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.graph.Traverser;
 import dev.isochrone.sql.access.Guarded;
@@ -10,6 +11,7 @@ import dev.isochrone.sql.plan.StoredContext;
 import dev.isochrone.sql.schema.Acl;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Dependency;
+import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Protection.Flag;
 import dev.isochrone.sql.schema.Schema;
@@ -29,12 +31,14 @@ import dev.isochrone.sql.syntax.Mention;
 import dev.isochrone.sql.syntax.Names;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.syntax.Privilege;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Defines row security, and keeps other DDL from changing its meaning. */
@@ -184,6 +188,49 @@ final class Policies {
         edit,
         object,
         object.protection().with(set.isForOwner() ? Flag.FORCED : Flag.ROW_SECURITY, set.isOn()));
+  }
+
+  /**
+   * Adds the restrictive policies that a drop has taken with the objects of this undrop. Returns a
+   * note on each.
+   */
+  static List<String> bringBack(Edit edit) {
+    Set<String> returned =
+        edit.draft().results().stream()
+            .filter(object -> edit.draft().basis().objectWithOid(object.oid()).isEmpty())
+            .map(SqlObject::name)
+            .collect(Collectors.toSet());
+    List<String> notes = new ArrayList<>();
+    for (Table table : edit.schema().tables()) {
+      for (Part.Policy policy :
+          Iterables.filter(table.object().definition().severed(), Part.Policy.class)) {
+        if (find(table, policy.name()).isEmpty()
+            && policy.texts().stream()
+                .flatMap(text -> Mention.in(text).stream())
+                .anyMatch(used -> returned.contains(used.name().name()))) {
+          notes.add(bringBack(edit, edit.current(table), policy));
+        }
+      }
+    }
+    return notes;
+  }
+
+  private static String bringBack(Edit edit, Table table, Part.Policy policy) {
+    String subject = "the restrictive policy %s of %s".formatted(policy.name(), table.name());
+    try {
+      edit.authority().current().requireOwner(Guarded.of(table.object()));
+      var unusedCheck = usesOf(edit, edit.schema(), table, policy.using(), policy.check());
+    } catch (SqlException e) {
+      return "%s stays dropped, so others may see more rows than before: %s"
+          .formatted(subject, e.getMessage());
+    }
+    ObjectDefinition definition = table.object().definition();
+    edit.put(
+        table.spec(),
+        definition.withSevered(
+            definition.severed().stream().filter(other -> !other.equals(policy)).toList()));
+    edit.change(edit.current(table), each -> each.with(policy.withNumber(each.freePartNumber())));
+    return subject + " is back";
   }
 
   /** Call it after each edit. */

@@ -2,11 +2,13 @@ package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Acl;
 import dev.isochrone.sql.schema.AddOn;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Dependency;
@@ -216,19 +218,27 @@ final class Removal {
     }
   }
 
-  /** The table remembers the last foreign key of each name, for an undrop of its parent. */
+  /**
+   * The table remembers the last foreign key and restrictive policy of each name, for an undrop.
+   */
   private void dropPart(Table table, Part part, String cause) {
     cascade(
-        (part instanceof Part.Trigger ? "trigger " : "constraint ")
+        (part instanceof Part.Trigger
+                ? "trigger "
+                : part instanceof Part.Policy ? "policy " : "constraint ")
             + part.name()
             + " on "
             + describe(table),
         cause);
-    if (part instanceof Part.ForeignKey key) {
+    if (part instanceof Part.ForeignKey
+        || (part instanceof Part.Policy policy
+            && !policy.isPermissive()
+            && edit.store().isOn(FormatFeature.WIDER_RIGHTS))) {
       ObjectDefinition definition = table.object().definition();
-      List<Part.ForeignKey> severed = new ArrayList<>(definition.severed());
-      severed.removeIf(earlier -> earlier.name().equals(key.name()));
-      severed.add(key);
+      List<Part> severed = new ArrayList<>(definition.severed());
+      severed.removeIf(
+          earlier -> earlier.getClass() == part.getClass() && earlier.name().equals(part.name()));
+      severed.add(part);
       edit.put(table.spec(), definition.withSevered(severed));
     }
     remove(edit, edit.current(table), part);
@@ -363,6 +373,7 @@ final class Removal {
             .object()
             .definition()
             .withComment(column.number(), Optional.empty())
+            .with(table.object().protection().withColumn(column.number(), Acl.EMPTY))
             .withDroppedColumns(
                 ColumnUndrop.remember(edit.editor().context(), table, column, lostParts))
             .with(table.definition().without(column)));

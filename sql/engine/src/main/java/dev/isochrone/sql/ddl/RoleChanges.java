@@ -2,10 +2,14 @@ package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import dev.isochrone.model.FormatFeature;
+import dev.isochrone.model.access.Action;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.access.Authority;
+import dev.isochrone.sql.access.ClusterRoles;
 import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.access.Roles;
+import dev.isochrone.sql.budget.Limit;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
@@ -14,6 +18,7 @@ import dev.isochrone.sql.schema.RoleDefinition;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Temporary;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.store.StoreAccess;
 import dev.isochrone.sql.syntax.AccessStatement.ConfigureRole;
 import dev.isochrone.sql.syntax.AccessStatement.DefineRole;
@@ -33,6 +38,7 @@ import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -48,7 +54,9 @@ record RoleChanges(
     if (statement instanceof DefineRole define) {
       define(define);
     } else if (statement instanceof ConfigureRole configure) {
-      configure(resolve(configure.role()), configure.setting());
+      configure(
+          resolve(configure.role()),
+          settings -> this.configure.apply(settings, configure.setting()));
     } else if (statement instanceof DropRoles drop) {
       drop.roles().forEach(role -> drop(edit.authority().nameIn(role), drop.ifExists()));
     } else {
@@ -90,9 +98,10 @@ record RoleChanges(
     String name =
         statement.isNew() ? edit.authority().nameIn(statement.role()) : resolve(statement.role());
     require(
-        canManage(name)
-            && Stream.of(RoleAttribute.SUPERUSER, RoleAttribute.BYPASSRLS)
-                .noneMatch(each -> statement.attributes().getOrDefault(each, false)),
+        setsOnlyOwnPassword(statement, name)
+            || (canManage(name)
+                && Stream.of(RoleAttribute.SUPERUSER, RoleAttribute.BYPASSRLS)
+                    .noneMatch(each -> statement.attributes().getOrDefault(each, false))),
         statement.isNew() ? "create role" : "alter role");
     if (statement.isNew() && roles().isTaken(name)) {
       throw SqlState.DUPLICATE_OBJECT.error("role \"%s\" already exists", name);
@@ -103,19 +112,39 @@ record RoleChanges(
     attributes.removeAll(statement.attributes().keySet());
     attributes.addAll(Maps.filterValues(statement.attributes(), isOn -> isOn).keySet());
     boolean isDemoted = !statement.attributes().getOrDefault(RoleAttribute.SUPERUSER, true);
+    boolean hasWiderRights = edit.store().isOn(FormatFeature.WIDER_RIGHTS);
     put(
         name,
         new RoleDefinition(
             statement.isNew() || isDemoted || old.isDeclared(),
             attributes,
             old.memberships(),
-            old.settings()));
+            old.settings(),
+            statement.isNew() && hasWiderRights ? edit.store().now() : old.createdAt()));
     if (isDemoted && roles().isSuperuser(name)) {
       throw SqlException.notSupported("NOSUPERUSER for an administrator of the cluster")
           .withHint("Use 'isochrone revoke admin'.");
+    } else if (isDemoted && old.has(RoleAttribute.SUPERUSER)) {
+      changeMemberships(name, all -> all.remove(ClusterRoles.ADMIN));
+    } else if (statement.attributes().getOrDefault(RoleAttribute.SUPERUSER, false)
+        && hasWiderRights
+        && edit.authority().may(Action.ADMIN)) {
+      changeMemberships(name, all -> all.putIfAbsent(ClusterRoles.ADMIN, false));
     }
+    statement
+        .connectionLimit()
+        .ifPresent(
+            count ->
+                configure(name, settings -> Limit.CONNECTIONS.set(settings, Long.toString(count))));
     statement.memberships().forEach(this::change);
     statement.password().ifPresent(password -> setPassword(name, password));
+  }
+
+  private boolean setsOnlyOwnPassword(DefineRole statement, String name) {
+    return !statement.isNew()
+        && name.equals(edit.authority().user())
+        && statement.attributes().isEmpty()
+        && statement.connectionLimit().isEmpty();
   }
 
   private void put(String name, RoleDefinition role) {
@@ -168,11 +197,16 @@ record RoleChanges(
     }
   }
 
-  private void configure(String name, Control setting) {
-    require(name.equals(edit.authority().user()) || canManage(name), "alter role");
+  private void configure(String name, UnaryOperator<Map<String, String>> change) {
+    boolean isOwn = name.equals(edit.authority().user());
+    require(isOwn || canManage(name), "alter role");
     RoleDefinition old = roles().definition(name);
-    Map<String, String> settings = configure.apply(old.settings(), setting);
-    put(name, new RoleDefinition(old.isDeclared(), old.attributes(), old.memberships(), settings));
+    Map<String, String> settings = change.apply(old.settings());
+    if (!Limit.changed(old.settings(), settings).isEmpty()) {
+      require(!isOwn && !name.equals(roles().login()), "change its own limits");
+      FormatChecks.require(edit.store(), FormatFeature.WIDER_RIGHTS, "a limit of a role");
+    }
+    put(name, old.withSettings(settings));
   }
 
   private void change(Membership statement) {
@@ -182,6 +216,9 @@ record RoleChanges(
               || (!roles().isSuperuser(role)
                   && roles().hasAdminOption(edit.authority().user(), role)),
           "change the members of role \"" + role + "\"");
+      if (roles().memberships(role).stream().anyMatch(ClusterRoles::has)) {
+        requireActionsOf(role);
+      }
       for (String member : Lists.transform(statement.members(), this::resolve)) {
         if (statement.isGrant() && roles().memberships(role).contains(member)) {
           throw SqlState.INVALID_GRANT_OPERATION.error(
@@ -202,14 +239,25 @@ record RoleChanges(
     }
   }
 
+  /** A superuser from an earlier release must not get actions of the cluster that it has lacked. */
+  private void requireActionsOf(String role) {
+    FormatChecks.require(
+        edit.store(), FormatFeature.WIDER_RIGHTS, "a change of the members of " + role);
+    if (!edit.authority().may(Action.ADMIN) && !edit.authority().actsAs(role)) {
+      throw edit.authority()
+          .refuse(
+              "only an administrator of the cluster may change the members of role \""
+                  + role
+                  + "\"");
+    }
+  }
+
   private void changeMemberships(String member, Consumer<Map<String, Boolean>> change) {
     RoleDefinition old = roles().definition(member);
     Map<String, Boolean> memberships = new LinkedHashMap<>(old.memberships());
     change.accept(memberships);
     if (!memberships.equals(old.memberships())) {
-      put(
-          member,
-          new RoleDefinition(old.isDeclared(), old.attributes(), memberships, old.settings()));
+      put(member, old.withMemberships(memberships));
     }
   }
 

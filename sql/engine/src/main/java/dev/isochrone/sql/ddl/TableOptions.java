@@ -5,6 +5,7 @@ import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.ReadLevel;
@@ -17,12 +18,15 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.model.table.TableLocality;
 import dev.isochrone.model.table.TableSpec.Placement;
 import dev.isochrone.model.table.Ttl;
+import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Protection;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredValues;
 import dev.isochrone.sql.schema.Table;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Option;
 import dev.isochrone.sql.type.Environment;
@@ -114,6 +118,7 @@ final class TableOptions {
                 || name.equals("history")
                 || name.equals("ttl")
                 || name.equals("survive")
+                || name.equals("past_readers")
                 || name.equals("unlogged")
                 || OF_MERGING.contains(name)
                 || name.equals(PLAIN_KEYS),
@@ -213,6 +218,25 @@ final class TableOptions {
 
   TableAttributes applyTo(TableAttributes attributes) {
     return read("history", text -> attributes.withHistory(duration(text))).orElse(attributes);
+  }
+
+  /** Lets only the owner read the table's past, or all its readers again. */
+  void setPastReaders(Edit edit, Table table) {
+    Optional<Boolean> hides =
+        read(
+            "past_readers",
+            text ->
+                switch (text) {
+                  case "owner" -> true;
+                  case "all" -> false;
+                  default -> throw new IllegalArgumentException("use owner or all");
+                });
+    if (hides.isPresent()) {
+      Guarded object = Guarded.of(table.object());
+      FormatChecks.require(edit.store(), FormatFeature.WIDER_RIGHTS, "the option past_readers");
+      edit.authority().current().requireOwner(object);
+      Owners.put(edit, object, object.protection().with(Protection.Flag.HIDES_PAST, hides.get()));
+    }
   }
 
   Optional<Boolean> survivesRegion() {

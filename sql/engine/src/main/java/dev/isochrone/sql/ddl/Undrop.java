@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.graph.Traverser;
@@ -91,6 +92,7 @@ public final class Undrop {
           undrop.bringForeignKeys();
           Policies.follow(undrop.edit);
           EditRights.checkReserved(context.authority().current(), draft.schema(), draft.results());
+          undrop.notes.addAll(Policies.bringBack(undrop.edit));
           return undrop;
         });
   }
@@ -228,7 +230,8 @@ public final class Undrop {
   }
 
   private Arrivals arrivals() {
-    return new Arrivals(saved, edit.schema(), edit.context().random());
+    return new Arrivals(
+        saved, edit.schema(), edit.context().random(), dropOf(wanted).orElseThrow());
   }
 
   /** Changes nothing if it throws. */
@@ -305,7 +308,8 @@ public final class Undrop {
           enforce(reference);
         }
       }
-      for (Part.ForeignKey key : child.object().definition().severed()) {
+      for (Part.ForeignKey key :
+          Iterables.filter(child.object().definition().severed(), Part.ForeignKey.class)) {
         schema
             .table(key.parent())
             .filter(parent -> (wasDropped(parent) || wasDropped(child)) && !child.object().isCopy())

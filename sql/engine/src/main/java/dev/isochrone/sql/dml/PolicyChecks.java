@@ -1,5 +1,6 @@
 package dev.isochrone.sql.dml;
 
+import dev.isochrone.model.access.Action;
 import dev.isochrone.sql.bind.RowSecurity;
 import dev.isochrone.sql.bind.RowSecurity.Condition;
 import dev.isochrone.sql.error.SqlState;
@@ -58,6 +59,13 @@ record PolicyChecks(
     for (Condition condition : conditions) {
       ChangedRows.load(target.outputs(), row, run);
       if (!Boolean.TRUE.equals(condition.test().evaluate(run))) {
+        run.context()
+            .store()
+            .access()
+            .recordRefusal(
+                run.context().authority().user(),
+                Action.WRITE,
+                target.table().spec().visibleName());
         throw SqlState.INSUFFICIENT_PRIVILEGE.error(
             "new row violates row-level security policy%s for table \"%s\"",
             condition.policy().map(name -> " \"" + name + "\"").orElse(""), target.table().name());

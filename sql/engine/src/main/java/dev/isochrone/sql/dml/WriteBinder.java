@@ -163,10 +163,13 @@ final class WriteBinder {
   }
 
   private Optional<List<Scalar>> values(List<Write.Assignment> assignments, Scope scope) {
-    return assignments.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new SetClause(target, new ExprBinder(binding, scope, "UPDATE")).bind(assignments));
+    if (assignments.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Scalar> values =
+        new SetClause(target, new ExprBinder(binding, scope, "UPDATE")).bind(assignments);
+    binding.security().require(target.table(), Privilege.UPDATE, target.positions(assignments));
+    return Optional.of(values);
   }
 
   private Modification insert(Write.Insert insert) {
@@ -262,11 +265,14 @@ final class WriteBinder {
           .error("INSERT has more target columns than expressions")
           .at(insert.columns().get(valueCount).at());
     }
-    return named.isEmpty()
-        ? target
-            .table()
-            .positions(Lists.transform(visible.subList(0, valueCount), SqlColumn::number))
-        : named;
+    List<Integer> positions =
+        named.isEmpty()
+            ? target
+                .table()
+                .positions(Lists.transform(visible.subList(0, valueCount), SqlColumn::number))
+            : named;
+    binding.security().require(target.table(), Privilege.INSERT, positions);
+    return positions;
   }
 
   /** A whole row: these values, defaults for the other columns, and no key yet. */
@@ -287,6 +293,14 @@ final class WriteBinder {
     Scope scope =
         outer.with(List.of(target.source().ranges().get(0), excluded.source().ranges().get(0)));
     List<Index> arbiters = arbiters(clause);
+    if (clause.constraint().isPresent()) {
+      binding
+          .security()
+          .require(
+              target.table(),
+              Privilege.SELECT,
+              target.table().positions(arbiters.get(0).definition().columns()));
+    }
     if (arbiters.stream().anyMatch(Index::isDeferrable)) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "ON CONFLICT does not support deferrable unique constraints as arbiters");

@@ -5,6 +5,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.budget.Budget;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Temporary;
@@ -32,6 +33,11 @@ import java.util.stream.Stream;
  */
 public final class SessionLocks {
   private static final int LOCKS_MAX = 20_000;
+
+  /** What a lock takes in the session and at its node. */
+  private static final int LOCK_BYTES = 1_024;
+
+  private static final int UNDO_BYTES = 64;
   private static final int BACK_OFFS_MAX = 50;
   private static final Duration GENTLE_WAIT_STEP = Duration.ofMillis(100);
   private static final Duration GENTLE_WAIT_MAX = Duration.ofSeconds(1);
@@ -40,6 +46,7 @@ public final class SessionLocks {
 
   private final StoreLocks store;
   private final Supplier<Duration> timeout;
+  private final Budget budget;
   private final Runnable checkCancelled;
   private final Set<NamedLock> ofTransaction = new HashSet<>();
   private final List<NamedLock> inOrder = new ArrayList<>();
@@ -50,10 +57,17 @@ public final class SessionLocks {
 
   private long changeCount;
 
-  public SessionLocks(StoreLocks store, Supplier<Duration> timeout, Runnable checkCancelled) {
+  public SessionLocks(
+      StoreLocks store, Supplier<Duration> timeout, Budget budget, Runnable checkCancelled) {
+    this.budget = budget;
     this.store = store;
     this.timeout = timeout;
     this.checkCancelled = checkCancelled;
+  }
+
+  public long keptBytes() {
+    return (long) LOCK_BYTES * (ofTransaction.size() + ofSession.elementSet().size())
+        + (long) UNDO_BYTES * undoable.size();
   }
 
   /** Waits for the lock of a table, and keeps it for the transaction. */
@@ -184,6 +198,8 @@ public final class SessionLocks {
       throw SqlState.OUT_OF_MEMORY
           .error("a session holds at most %s locks", LOCKS_MAX)
           .withHint("Release advisory locks that are no longer needed.");
+    } else if (!lock.name().isTable()) {
+      budget.keep(LOCK_BYTES);
     }
     return store.acquire(lock, new StoreLocks.Patience(waits, timeout.get()), checkCancelled);
   }

@@ -126,8 +126,15 @@ final class Callers {
   }
 
   /** Runs DDL, unless it would change what a waiting statement has planned for. */
-  Returned define(Definition statement, Resolver resolver, Supplier<Returned> work) {
-    if (statement instanceof Definition.Truncate truncate) {
+  Returned define(
+      Definition statement, boolean isComputed, Resolver resolver, Supplier<Returned> work) {
+    if (isComputed && !carried.isEmpty() && !(statement instanceof Definition.Truncate)) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE
+          .error(
+              "a function that has read \"%s\" cannot compute DDL, because all regions store the schema",
+              carried.iterator().next().name())
+          .withHint("Run the DDL before you read resident rows, or send it from the client.");
+    } else if (statement instanceof Definition.Truncate truncate) {
       requireUnused(
           CallSite::tables,
           table ->

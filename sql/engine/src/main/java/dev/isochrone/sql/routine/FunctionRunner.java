@@ -236,7 +236,7 @@ public final class FunctionRunner implements Functions {
     Supplier<Returned> work =
         () -> callers.run(tables, usesRows, () -> plan.run(frame, rowsMax, isVolatile));
     return sql.parsed().statement() instanceof Definition definition
-        ? callers.define(definition, resolver(), work)
+        ? callers.define(definition, sql.isComputed(), resolver(), work)
         : work.get();
   }
 

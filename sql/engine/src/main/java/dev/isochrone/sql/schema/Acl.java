@@ -84,6 +84,10 @@ public record Acl(List<Item> items) {
         item -> item.roles().equals(other.roles()) ? item.combine(other, Sets::difference) : item);
   }
 
+  public Acl only(List<Privilege> wanted) {
+    return map(item -> item.combine(item, (own, same) -> Sets.filter(own, wanted::contains)));
+  }
+
   public Acl without(String grantee) {
     return new Acl(items.stream().filter(item -> !item.grantee.equals(grantee)).toList());
   }
@@ -101,7 +105,13 @@ public record Acl(List<Item> items) {
 
   /** Keeps what a chain of grant options leads to from the owner. */
   public Acl rootedAt(String owner) {
+    return rootedAt(owner, EMPTY);
+  }
+
+  /** The same for a column, for which the grant options on its table count, too. */
+  public Acl rootedAt(String owner, Acl ofTable) {
     SetMultimap<String, Privilege> options = HashMultimap.create();
+    ofTable.items.forEach(item -> options.putAll(item.grantee, item.grantable));
     options.putAll(owner, List.of(Privilege.values()));
     while (true) {
       Acl kept =

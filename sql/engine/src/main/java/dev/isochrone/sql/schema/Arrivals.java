@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.table.LoadState;
@@ -39,6 +40,7 @@ public final class Arrivals {
   private final Schema saved;
   private final Schema live;
   private final long salt;
+  private final HlcTimestamp savedAt;
 
   /**
    * The stored tables of the arriving objects, with their names, definitions and links.
@@ -48,8 +50,13 @@ public final class Arrivals {
    */
   public record Fitted(SortedMap<Integer, TableSpec> tables, List<String> notes) {}
 
-  /** New ids follow from the salt, so an interrupted restore finds the same ones again. */
-  public Arrivals(Schema saved, Schema live, long salt) {
+  /**
+   * New ids follow from the salt, so an interrupted restore finds the same ones again.
+   *
+   * @param savedAt roles that were created later get nothing of their saved namesakes
+   */
+  public Arrivals(Schema saved, Schema live, long salt, HlcTimestamp savedAt) {
+    this.savedAt = savedAt;
     this.saved = saved;
     this.live = live;
     this.salt = salt;
@@ -345,6 +352,11 @@ public final class Arrivals {
       } else if (definition.body() instanceof TypeDefinition type) {
         definition = definition.withShape(fitTexts(object, type.shape()));
       }
+      for (SqlObject role : live.roles()) {
+        if (((RoleDefinition) role.definition().body()).createdAt().isAfter(savedAt)) {
+          definition = withoutRole(definition, role.name());
+        }
+      }
       if (saved.databaseOf(object.spec().name()).object().isEmpty()) {
         definition = live.in(Database.DEFAULT).admit(definition);
       }
@@ -352,6 +364,34 @@ public final class Arrivals {
         definition = definition.named(object.definition().storedName(), object.definition().name());
       }
       return table.with(table.attributes().withDefinition(saved.encode(definition, this::newId)));
+    }
+
+    /** Restrictive policies keep the role, because they only take rights away. */
+    private ObjectDefinition withoutRole(ObjectDefinition before, String role) {
+      Protection protection = before.protection();
+      if (protection.owner().equals(role)) {
+        protection =
+            protection
+                .givenTo(Protection.NONE.owner())
+                .with(Protection.Flag.OWNED, false)
+                .without(Protection.NONE.owner());
+      }
+      ObjectDefinition next = before.with(protection.without(role));
+      for (Part.Policy policy : Iterables.filter(before.policies(), Part.Policy::isPermissive)) {
+        next = next.with(policy.without(role, (TableDefinition) next.body()));
+      }
+      if (next.body() instanceof RoleDefinition member) {
+        next =
+            next.with(
+                member.withMemberships(
+                    Maps.filterKeys(member.memberships(), each -> !each.equals(role))));
+      }
+      if (!next.equals(before)) {
+        notes.add(
+            "the role %s is newer than %s, and gets no rights of its former namesake"
+                .formatted(role, before.name()));
+      }
+      return next;
     }
 
     private TableDefinition fitTexts(SqlObject object, TableDefinition body) {

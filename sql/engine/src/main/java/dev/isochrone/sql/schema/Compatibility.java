@@ -2,6 +2,7 @@ package dev.isochrone.sql.schema;
 
 import dev.isochrone.model.table.TableSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -12,9 +13,32 @@ import java.util.Optional;
 public final class Compatibility {
   private Compatibility() {}
 
+  /** Whether at most comments and privileges differ, which each statement checks anew. */
+  public static boolean keepsWrites(TableSpec before, TableSpec after) {
+    return before.isDefinedLike(after)
+        || (before.isDefinedLike(
+                after.with(after.attributes().withDefinition(before.attributes().definition())))
+            && withoutPrivileges(before)
+                .filter(old -> withoutPrivileges(after).equals(Optional.of(old)))
+                .isPresent());
+  }
+
+  private static Optional<ObjectDefinition> withoutPrivileges(TableSpec table) {
+    return DefinitionCodec.peek(table)
+        .map(
+            own ->
+                own.with(
+                    new Protection(
+                        own.protection().owner(),
+                        own.protection().flags(),
+                        Optional.empty(),
+                        List.of(),
+                        Map.of())));
+  }
+
   /** Whether all rows stay where and what they are, and all indexes and foreign keys stay. */
   public static boolean keepsReads(TableSpec before, TableSpec after) {
-    if (before.isDefinedLike(after)) {
+    if (keepsWrites(before, after)) {
       return true;
     }
     TableDefinition old = definitionOf(before).orElse(null);

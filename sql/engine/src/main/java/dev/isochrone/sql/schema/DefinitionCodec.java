@@ -204,9 +204,7 @@ final class DefinitionCodec {
         new ObjectDefinition(id, storedName, name, comments, reader.body(kind));
     if (format >= FORMAT_WITH_IDS) {
       definition =
-          definition
-              .withNamedIds(reader.namedIds())
-              .withSevered(in.list(1, same -> reader.foreignKey()));
+          definition.withNamedIds(reader.namedIds()).withSevered(in.list(1, same -> reader.part()));
     }
     if (format >= FORMAT_WITH_DROPPED_COLUMNS) {
       definition = definition.withDroppedColumns(in.list(1, same -> reader.droppedColumn()));
@@ -499,13 +497,6 @@ final class DefinitionCodec {
         ids.put(in.string(), in.u64());
       }
       return ids;
-    }
-
-    Part.ForeignKey foreignKey() throws FormatException {
-      if (part() instanceof Part.ForeignKey key) {
-        return key;
-      }
-      throw FormatException.malformed("only foreign keys can be severed");
     }
 
     DroppedColumn droppedColumn() throws FormatException {

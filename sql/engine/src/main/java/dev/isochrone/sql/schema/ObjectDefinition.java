@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  * @param comments by subject: 0 for the object, a column's number, or the negated number of a part
  * @param namedIds for each name in the texts of the body, the id of the object that it means; see
  *     {@link Dependencies}. Definitions of 0.3.0 have none
- * @param severed the foreign keys that the drops of their parents have removed, for an undrop
+ * @param severed the foreign keys and restrictive policies that the drops of other objects have
+ *     removed, for an undrop
  * @param droppedColumns those that can be undropped, the oldest drop first
  * @param collation the default of a database, or that under which a table was made; empty for C.
  *     Its derivation is not {@code DEFAULT} if it has arrived in a database with another default
@@ -39,7 +40,7 @@ public record ObjectDefinition(
     SortedMap<Integer, String> comments,
     Body body,
     SortedMap<String, Long> namedIds,
-    List<Part.ForeignKey> severed,
+    List<Part> severed,
     List<DroppedColumn> droppedColumns,
     Optional<Collation> collation,
     Protection protection) {
@@ -227,7 +228,7 @@ public record ObjectDefinition(
         protection);
   }
 
-  public ObjectDefinition withSevered(List<Part.ForeignKey> other) {
+  public ObjectDefinition withSevered(List<Part> other) {
     return new ObjectDefinition(
         id,
         storedName,

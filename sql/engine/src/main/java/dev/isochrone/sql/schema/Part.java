@@ -93,6 +93,16 @@ public sealed interface Part {
       return new Policy(number, name, columns, command, isPermissive, roles, using, check, sources);
     }
 
+    /** Its table, after the policy has lost a role. The policy ends with its last role. */
+    public TableDefinition without(String role, TableDefinition table) {
+      List<String> others = roles.stream().filter(each -> !each.equals(role)).toList();
+      return others.isEmpty() ? table.without(this) : table.with(withRoles(others));
+    }
+
+    public Policy withNumber(int other) {
+      return new Policy(other, name, columns, command, isPermissive, roles, using, check, sources);
+    }
+
     public Policy withRoles(List<String> others) {
       return new Policy(
           number, name, columns, command, isPermissive, others, using, check, sources);

@@ -2,6 +2,7 @@ package dev.isochrone.sql.schema;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
@@ -10,17 +11,27 @@ import dev.isochrone.model.table.TableAttributes;
 import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.RoleAttribute;
 import dev.isochrone.sql.syntax.Securable;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Encodes the parts of definitions that concern access. */
 final class ProtectionCodec {
   /** This bit of a format says that a {@link Protection} follows the definition. */
   private static final int PROTECTED = 0x40;
+
+  /** Among the flags, this word says that the privileges on columns follow the defaults. */
+  private static final String COLUMNS = "COLUMNS";
+
+  private static final int DECLARED = 1;
+
+  /** The time of a role's creation follows its settings. */
+  private static final int DATED = 2;
 
   private ProtectionCodec() {}
 
@@ -45,22 +56,41 @@ final class ProtectionCodec {
       return;
     }
     out.string(protection.owner());
-    list(out, protection.flags(), flag -> out.string(flag.name()));
+    List<String> flags = new ArrayList<>();
+    protection.flags().forEach(flag -> flags.add(flag.name()));
+    if (!protection.columns().isEmpty()) {
+      flags.add(COLUMNS);
+    }
+    list(out, flags, out::string);
     list(out, protection.acl().stream().toList(), acl -> write(out, acl));
     list(
         out,
         protection.defaults(),
         each -> write(out.string(each.role()).string(each.kind().name()), each.acl()));
+    if (!protection.columns().isEmpty()) {
+      list(
+          out,
+          protection.columns().entrySet(),
+          each -> write(out.u32(each.getKey()), each.getValue()));
+    }
   }
 
   static Protection protection(ByteReader in) throws FormatException {
+    String owner = in.string();
+    List<String> flags = in.list(1, ByteReader::string);
     return new Protection(
-        in.string(),
-        Set.copyOf(in.list(1, same -> Protection.Flag.valueOf(in.string()))),
+        owner,
+        flags.stream()
+            .filter(flag -> !flag.equals(COLUMNS))
+            .map(Protection.Flag::valueOf)
+            .collect(Collectors.toSet()),
         in.list(1, ProtectionCodec::acl).stream().findFirst(),
         in.list(
             1,
-            same -> new Protection.Default(in.string(), Securable.valueOf(in.string()), acl(in))));
+            same -> new Protection.Default(in.string(), Securable.valueOf(in.string()), acl(in))),
+        flags.contains(COLUMNS)
+            ? ImmutableMap.copyOf(in.list(1, same -> Map.entry(in.u32(), acl(in))))
+            : Map.of());
   }
 
   private static Acl acl(ByteReader in) throws FormatException {
@@ -68,11 +98,13 @@ final class ProtectionCodec {
   }
 
   static RoleDefinition role(ByteReader in) throws FormatException {
+    int bits = in.u8();
     return new RoleDefinition(
-        in.u8() == 1,
+        (bits & DECLARED) != 0,
         Set.copyOf(in.list(1, same -> RoleAttribute.valueOf(in.string()))),
         ImmutableMap.copyOf(in.list(1, same -> Map.entry(in.string(), in.u8() == 1))),
-        ImmutableMap.copyOf(in.list(1, same -> Map.entry(in.string(), in.string()))));
+        ImmutableMap.copyOf(in.list(1, same -> Map.entry(in.string(), in.string()))),
+        (bits & DATED) != 0 ? in.hlc() : HlcTimestamp.MIN);
   }
 
   static Part.Policy policy(ByteReader in, int number, String name, List<Integer> columns)
@@ -97,13 +129,18 @@ final class ProtectionCodec {
   }
 
   static void write(ByteWriter out, RoleDefinition role) {
-    list(out.u8(role.isDeclared() ? 1 : 0), role.attributes(), each -> out.string(each.name()));
+    boolean isDated = role.createdAt().isAfter(HlcTimestamp.MIN);
+    out.u8((role.isDeclared() ? DECLARED : 0) | (isDated ? DATED : 0));
+    list(out, role.attributes(), each -> out.string(each.name()));
     list(
         out,
         role.memberships().entrySet(),
         each -> out.string(each.getKey()).u8(each.getValue() ? 1 : 0));
     list(
         out, role.settings().entrySet(), each -> out.string(each.getKey()).string(each.getValue()));
+    if (isDated) {
+      out.hlc(role.createdAt());
+    }
   }
 
   static void write(ByteWriter out, Part.Policy policy) {

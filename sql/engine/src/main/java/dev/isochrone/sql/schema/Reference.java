@@ -71,8 +71,14 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
       return key.onDelete();
     } else if (isPeer) {
       return isMandatory() ? Action.NO_ACTION : Action.SET_NULL;
+    } else if (isMandatory()) {
+      return Action.CASCADE;
     }
-    return isMandatory() ? Action.CASCADE : Action.NO_ACTION;
+    // The parent's owner can't comment on the key of another role, which must not stop it either.
+    Protection own = child.object().protection();
+    boolean isOfOtherRole =
+        own.has(Protection.Flag.OWNED) && !own.owner().equals(parent.object().protection().owner());
+    return isOfOtherRole ? Action.SET_NULL : Action.NO_ACTION;
   }
 
   /** The child columns that can be null. Of a key (tenant, author), that is usually the author. */

@@ -2,6 +2,7 @@ package dev.isochrone.sql.schema;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.sql.syntax.RoleAttribute;
 import java.util.Map;
 import java.util.Set;
@@ -12,13 +13,16 @@ import java.util.Set;
  * @param isDeclared whether {@code CREATE ROLE} has made it. Otherwise SQL has only added to a
  *     caller that the cluster knows
  * @param memberships the roles of which it is a member, each with whether it has the admin option
- * @param settings those with which its sessions begin
+ * @param settings those with which its sessions begin, and its limits
+ * @param createdAt with the name, it identifies the role. MIN if {@code CREATE ROLE} has not noted
+ *     it
  */
 public record RoleDefinition(
     boolean isDeclared,
     Set<RoleAttribute> attributes,
     Map<String, Boolean> memberships,
-    Map<String, String> settings)
+    Map<String, String> settings,
+    HlcTimestamp createdAt)
     implements ObjectDefinition.Body {
   /** Stands for a caller that has no stored role. */
   public static final RoleDefinition IMPLIED =
@@ -26,7 +30,8 @@ public record RoleDefinition(
           /* isDeclared= */ false,
           Set.of(RoleAttribute.INHERIT, RoleAttribute.LOGIN),
           Map.of(),
-          Map.of());
+          Map.of(),
+          HlcTimestamp.MIN);
 
   public RoleDefinition {
     attributes = Sets.immutableEnumSet(attributes);
@@ -36,5 +41,13 @@ public record RoleDefinition(
 
   public boolean has(RoleAttribute attribute) {
     return attributes.contains(attribute);
+  }
+
+  public RoleDefinition withMemberships(Map<String, Boolean> others) {
+    return new RoleDefinition(isDeclared, attributes, others, settings, createdAt);
+  }
+
+  public RoleDefinition withSettings(Map<String, String> others) {
+    return new RoleDefinition(isDeclared, attributes, memberships, others, createdAt);
   }
 }

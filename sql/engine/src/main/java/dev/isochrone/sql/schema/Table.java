@@ -148,7 +148,7 @@ public final class Table implements Relation {
     return spec().id() == other.id()
         && spec().columns().equals(other.columns())
         && (spec().attributes().definition().equals(other.attributes().definition())
-            || spec().isDefinedLike(other));
+            || Compatibility.keepsWrites(spec(), other));
   }
 
   public RowCodec codec() {

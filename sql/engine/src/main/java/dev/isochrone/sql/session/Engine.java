@@ -3,10 +3,11 @@ package dev.isochrone.sql.session;
 import dev.isochrone.hlc.PhysicalClock;
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.hlc.TimeLimit;
-import dev.isochrone.model.SharedMemory;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.sql.activity.NodeActivity;
+import dev.isochrone.sql.budget.Budget;
+import dev.isochrone.sql.budget.NodeBudget;
 import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.function.OrderedAggregates;
 import dev.isochrone.sql.function.Routines;
@@ -63,9 +64,7 @@ public final class Engine {
               .with(LockStatements::define));
   private final NodeActivity activity = new NodeActivity();
 
-  private final SharedMemory memoryBlocks =
-      new SharedMemory(
-          Math.max(Runtime.getRuntime().maxMemory() / 8, Memory.BYTES_MAX), Memory.BLOCK_BYTES);
+  private final NodeBudget budget;
 
   private volatile @Nullable Schema schema;
 
@@ -75,6 +74,22 @@ public final class Engine {
    * @param random thread-safe and secure
    */
   public Engine(PhysicalClock clock, Ticker ticker, LongSupplier random, SpillSpace spillSpace) {
+    this(
+        clock,
+        ticker,
+        random,
+        spillSpace,
+        Math.max(Runtime.getRuntime().maxMemory() / 6, Memory.BYTES_MAX));
+  }
+
+  /** The same with so many bytes for its statements. */
+  public Engine(
+      PhysicalClock clock,
+      Ticker ticker,
+      LongSupplier random,
+      SpillSpace spillSpace,
+      long memoryBytes) {
+    this.budget = new NodeBudget(memoryBytes, ticker);
     this.spillSpace = spillSpace;
     this.samples = new Samples(ticker);
     this.plans = new PlanCache(ticker);
@@ -158,13 +173,23 @@ public final class Engine {
    */
   public void transact(
       Store store, TableName table, Runnable check, BiConsumer<Context, SqlTransaction> work) {
+    transact(store, store.locks(), table, check, work);
+  }
+
+  /** The same with other table locks. */
+  public void transact(
+      Store store,
+      StoreLocks locks,
+      TableName table,
+      Runnable check,
+      BiConsumer<Context, SqlTransaction> work) {
     AtomicReference<SqlTransaction> open = new AtomicReference<>();
     Settings settings =
         new Settings("", Map.of("lock_timeout", "1min", Border.SETTING, Border.LOCAL));
     SessionContext context =
         new SessionContext(
             store,
-            store.locks(),
+            locks,
             this,
             all -> all.around(table),
             settings,
@@ -191,21 +216,27 @@ public final class Engine {
 
   /** A workspace for transactions that take no table locks. */
   public Workspace newWorkspace(Store store, Runnable checkCancelled) {
+    Budget unlimited = Budget.unlimited();
     return new Workspace(
         store,
         () -> schemaOf(store.tables()),
-        this::newScratch,
-        new SessionLocks(StoreLocks.IGNORED, () -> Duration.ZERO, checkCancelled),
+        () -> newScratch(unlimited),
+        unlimited,
+        new SessionLocks(StoreLocks.IGNORED, () -> Duration.ZERO, unlimited, checkCancelled),
         checkCancelled,
         notice -> {});
   }
 
-  Scratch newScratch() {
-    return new Scratch(spillSpace, random);
+  public NodeBudget budget() {
+    return budget;
   }
 
-  Memory newMemory(long workBytes) {
-    return new Memory(memoryBlocks, workBytes, () -> new SpillFile(spillSpace, random));
+  Scratch newScratch(Budget own) {
+    return new Scratch(() -> new SpillFile(spillSpace, random, own), Scratch.MEMORY_BYTES_MAX, own);
+  }
+
+  Memory newMemory(Budget own, long workBytes) {
+    return new Memory(own, workBytes, () -> new SpillFile(spillSpace, random, own));
   }
 
   /** Call it every few seconds. */

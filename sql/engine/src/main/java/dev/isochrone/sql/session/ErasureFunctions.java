@@ -3,6 +3,7 @@ package dev.isochrone.sql.session;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.SetMultimap;
+import dev.isochrone.model.access.Action;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.model.scan.ScanRange;
@@ -111,7 +112,7 @@ final class ErasureFunctions {
           "cannot execute functions for erasure in a read-only transaction");
     }
     Actor actor = context.authority().current();
-    if (!actor.isSuperuser() && !actor.isCaller()) {
+    if (!actor.isSuperuser() && !actor.isCaller() && !actor.may(Action.ADMIN)) {
       throw context.authority().refuse("functions for erasure need grants of the cluster");
     }
     return context.store().erasures(context.activity().pid(), context::checkCancelled);

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.access.Actor;
 import dev.isochrone.sql.access.Guarded;
@@ -11,6 +12,7 @@ import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
@@ -21,6 +23,7 @@ import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.syntax.Write;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -52,15 +55,23 @@ final class LockStatements {
   }
 
   /** Locks the target of {@code COPY}, which has no plan. */
-  static void lockTarget(QualifiedName name, SessionContext context) {
+  static void lockTarget(Control.CopyIn copy, SessionContext context) {
     withCurrent(
-        name,
+        copy.table(),
         context,
         relation -> {
           if (relation instanceof Table table) {
             Actor actor = context.authority().current();
             actor.requireUsage(context.schema(), table.object());
-            actor.require(table.object(), Privilege.INSERT);
+            List<String> named = Lists.transform(copy.columns(), Write.Target::name);
+            actor.requireOnColumns(
+                table.object(),
+                Privilege.INSERT,
+                (named.isEmpty() ? table.visibleColumns() : table.columns())
+                    .stream()
+                        .filter(column -> named.isEmpty() || named.contains(column.name()))
+                        .map(SqlColumn::number)
+                        .toList());
             if (actor.isRestricted(table)) {
               throw SqlException.notSupported("COPY FROM with row-level security")
                   .withHint("Use INSERT statements instead.");

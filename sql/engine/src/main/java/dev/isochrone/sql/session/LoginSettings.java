@@ -1,6 +1,7 @@
 package dev.isochrone.sql.session;
 
 import dev.isochrone.sql.access.Authority;
+import dev.isochrone.sql.budget.Limit;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Database;
@@ -36,9 +37,14 @@ final class LoginSettings {
   static Map<String, String> change(Map<String, String> before, Control change) {
     Map<String, String> after = new LinkedHashMap<>(before);
     if (!(change instanceof Control.Set set)) {
-      ((Control.Reset) change).name().ifPresentOrElse(after::remove, after::clear);
+      ((Control.Reset) change)
+          .name()
+          .ifPresentOrElse(
+              after::remove, () -> after.keySet().removeIf(name -> Limit.named(name).isEmpty()));
     } else if (set.values().isEmpty()) {
       after.remove(set.name());
+    } else if (Limit.named(set.name()).isPresent()) {
+      return Limit.named(set.name()).orElseThrow().set(before, set.text());
     } else if (PRIVILEGED.contains(set.name()) || Setting.MODES.contains(set.name())) {
       throw SqlException.notSupported("a stored value of " + set.name());
     } else {

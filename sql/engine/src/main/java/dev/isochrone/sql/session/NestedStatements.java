@@ -69,6 +69,7 @@ final class NestedStatements implements Host {
   private final Cache<Object, Planned> plans =
       CacheBuilder.newBuilder()
           .concurrencyLevel(1)
+          .softValues()
           .maximumWeight(CACHED_CHARACTERS_MAX)
           .<Object, Planned>weigher(
               (key, plan) -> Math.max(PLAN_CHARACTERS_MIN, plan.prepared.text().length()))

@@ -30,6 +30,8 @@ public final class Portal {
   /** Whether the output no longer reads from a plan. */
   private boolean isDetached;
 
+  private boolean hasEnded;
+
   Portal(
       Prepared prepared,
       @Nullable Object[] parameters,
@@ -74,9 +76,20 @@ public final class Portal {
     return output != null;
   }
 
+  boolean hasEnded() {
+    return hasEnded;
+  }
+
+  /** An estimate for its plan, rows and pages. */
+  long bytes() {
+    return PlanCache.estimateBytes(prepared.text().length())
+        + (memory == null ? 0 : memory.allBytes());
+  }
+
   /** Runs the statement up to its first row. The portal has the memory until it is closed. */
   void start(Memory own, Supplier<Output> statement) {
     memory = own;
+    own.countPages();
     try {
       output = statement.get();
     } finally {
@@ -100,6 +113,7 @@ public final class Portal {
   @Nullable Object @Nullable [] next() {
     @Nullable Object[] row = pull();
     if (row == null) {
+      hasEnded = true;
       close();
       if (failure != null) {
         SqlException first = failure;
@@ -112,6 +126,7 @@ public final class Portal {
 
   private @Nullable Object @Nullable [] pull() {
     Iterator<@Nullable Object[]> rows = requireNonNull(output).rows();
+    requireNonNull(memory).countPages();
     try {
       if (rows.hasNext()) {
         return rows.next();
@@ -138,7 +153,8 @@ public final class Portal {
       return;
     }
     Memory kept = requireNonNull(memory).sibling();
-    RowSpool rest = new RowSpool(kept);
+    RowSpool rest = RowSpool.ofCursor(kept);
+
     try {
       for (@Nullable Object[] row = pull(); row != null; row = pull()) {
         rest.add(row);
@@ -153,6 +169,14 @@ public final class Portal {
       memory = kept;
     }
     detach(rest.iterator());
+  }
+
+  /** Frees its memory, because no statement can use it before a rollback closes it. */
+  void abandon() {
+    if (isStarted()) {
+      abandon(failedEarlier());
+      close();
+    }
   }
 
   private void abandon(SqlException reason) {

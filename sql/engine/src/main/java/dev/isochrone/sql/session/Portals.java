@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import dev.isochrone.sql.budget.Budget;
 import dev.isochrone.sql.error.SqlState;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -23,6 +24,9 @@ final class Portals {
   private final Map<String, Open> byName = new LinkedHashMap<>();
   private final long bytesMax;
 
+  /** The memory of all portals that were open after the last statement. */
+  private long keptBytes;
+
   /**
    * Creates the empty set.
    *
@@ -30,6 +34,39 @@ final class Portals {
    */
   Portals(long bytesMax) {
     this.bytesMax = bytesMax;
+  }
+
+  long keptBytes() {
+    return keptBytes;
+  }
+
+  /** Counts the open portals. If the budget has no room, it spills their rows, or else throws. */
+  void settle(Budget budget) {
+    long before = keptBytes;
+    recount();
+    if (keptBytes > before && !budget.tryKeep(0)) {
+      drain();
+      recount();
+      budget.keep(0);
+    }
+  }
+
+  /** The unnamed portal has no use once it has ended. */
+  void endRequest() {
+    if (byName.containsKey("") && get("").hasEnded()) {
+      close("");
+    }
+    recount();
+  }
+
+  private void recount() {
+    keptBytes = 0;
+    byName.forEach(
+        (name, open) ->
+            keptBytes +=
+                name.isEmpty() && open.portal().hasEnded()
+                    ? 0
+                    : open.bytes() + open.portal().bytes());
   }
 
   Portal get(String name) {
@@ -63,6 +100,12 @@ final class Portals {
 
   void closeSince(long mark) {
     closeIf(open -> open.mark() >= mark);
+  }
+
+  void abandonSince(long mark) {
+    byName.values().stream()
+        .filter(open -> open.mark() >= mark)
+        .forEach(open -> open.portal().abandon());
   }
 
   private void closeIf(Predicate<Open> test) {

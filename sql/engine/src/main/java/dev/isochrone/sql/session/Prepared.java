@@ -171,19 +171,25 @@ public final class Prepared {
 
   /** The next plan is that of a statement with its literals, and not with parameters for them. */
   void replace(Optional<Parsed> statement, Plan next, Basis now) {
-    if (fixedPart.filter(part -> !shape(next, part).equals(shape(plan, part))).isPresent()) {
-      // Drivers prepare the statement again if they see this state and routine.
-      throw SqlState.FEATURE_NOT_SUPPORTED
-          .error("cached plan must not change result type")
-          .with(SqlException.Field.ROUTINE, "RevalidateCachedQuery");
-    }
+    requireColumns(next.columns());
     parsed = statement;
     literals = new Object[0];
     plan = next;
     basis = now;
   }
 
-  private static Optional<List<String>> shape(Plan plan, Function<ResultColumn, String> part) {
-    return plan.columns().map(columns -> columns.stream().map(part).toList());
+  /** Throws if these columns differ from its own in what is fixed. */
+  void requireColumns(Optional<List<ResultColumn>> others) {
+    if (fixedPart.filter(part -> !shape(others, part).equals(shape(columns(), part))).isPresent()) {
+      // Drivers prepare the statement again if they see this state and routine.
+      throw SqlState.FEATURE_NOT_SUPPORTED
+          .error("cached plan must not change result type")
+          .with(SqlException.Field.ROUTINE, "RevalidateCachedQuery");
+    }
+  }
+
+  private static Optional<List<String>> shape(
+      Optional<List<ResultColumn>> columns, Function<ResultColumn, String> part) {
+    return columns.map(all -> all.stream().map(part).toList());
   }
 }

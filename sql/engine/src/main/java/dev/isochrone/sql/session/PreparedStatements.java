@@ -19,9 +19,11 @@ import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.syntax.Statement;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
+import java.lang.ref.SoftReference;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +36,43 @@ final class PreparedStatements {
   static final int COUNT_MAX = 10_000;
   private static final long CHARACTERS_MAX = Parser.CHARACTERS_MAX;
 
+  private static final int STATEMENT_BYTES = 512;
+  private static final int COLUMN_BYTES = 64;
+
+  /**
+   * A statement whose plan the collector may take, because a plan is far larger than its text.
+   *
+   * @param source the text to parse again
+   */
+  private record Kept(
+      String source,
+      List<Type> parameterTypes,
+      Optional<List<ResultColumn>> columns,
+      SoftReference<Prepared> plan) {
+    static Kept of(String source, Prepared prepared) {
+      return new Kept(
+          source, prepared.parameterTypes(), prepared.columns(), new SoftReference<>(prepared));
+    }
+
+    long characters(String name) {
+      return (long) name.length() + source.length() + parameterTypes.size();
+    }
+
+    long bytes(String name) {
+      return STATEMENT_BYTES
+          + 2 * characters(name)
+          + (long) COLUMN_BYTES * columns.map(List::size).orElse(0);
+    }
+  }
+
   private final SessionContext context;
   private final Portals portals;
-  private final Map<String, Prepared> byName = new HashMap<>();
+  private final Map<String, Kept> byName = new HashMap<>();
   private long characters;
+  private long keptBytes;
 
   /** What the names that have changed in this request meant before it. */
-  private final Map<String, Optional<Prepared>> before = new HashMap<>();
+  private final Map<String, Optional<Kept>> before = new HashMap<>();
 
   PreparedStatements(SessionContext context, Portals portals) {
     this.context = context;
@@ -71,15 +103,19 @@ final class PreparedStatements {
   void refresh(Prepared prepared) {
     Prepared.Basis basis = basis();
     if (!prepared.isCurrent(basis)) {
-      List<Type> types = // An enum may have new labels.
-          prepared.parameterTypes().stream()
-              .map(type -> basis.schema().type(type.catalogOid()).orElse(type))
-              .toList();
+      List<Type> types = newestOf(prepared.parameterTypes());
       // A literal takes the type that its column has now.
       Optional<Parsed> parsed =
           prepared.hasLiterals() ? Optional.of(parse(prepared.text())) : prepared.findParsed();
       prepared.replace(parsed, plan(parsed.map(Parsed::statement).orElse(null), types), basis);
     }
+  }
+
+  /** An enum may have new labels. */
+  private List<Type> newestOf(List<Type> types) {
+    return types.stream()
+        .map(type -> context.schema().type(type.catalogOid()).orElse(type))
+        .toList();
   }
 
   /** Takes a statement's table locks. It plans again if tables were replaced while it waited. */
@@ -192,34 +228,59 @@ final class PreparedStatements {
     return Optional.empty();
   }
 
-  Prepared get(String name) {
-    Prepared prepared = byName.get(name);
-    if (prepared == null) {
+  void requireKnown(String name) {
+    if (!byName.containsKey(name)) {
       throw SqlState.INVALID_SQL_STATEMENT_NAME.error(
           "prepared statement \"%s\" does not exist", name);
+    }
+  }
+
+  Prepared get(String name) {
+    requireKnown(name);
+    Kept kept = Objects.requireNonNull(byName.get(name));
+    Prepared prepared = kept.plan().get();
+    if (prepared == null) {
+      Optional<Parsed> parsed =
+          Parser.split(kept.source(), context.schema().database().name()).stream().findFirst();
+      prepared = plan(kept.source(), parsed, newestOf(kept.parameterTypes()));
+      prepared.fixColumns();
+      prepared.requireColumns(kept.columns());
+      byName.put(name, Kept.of(kept.source(), prepared));
     }
     return prepared;
   }
 
-  void add(String name, Prepared prepared) {
+  long keptBytes() {
+    return keptBytes;
+  }
+
+  /** Drops all plans, as the collector may. */
+  void forgetPlans() {
+    byName.values().forEach(kept -> kept.plan().clear());
+  }
+
+  /** Keeps a statement, which was planned from this source. */
+  void add(String name, String source, Prepared prepared) {
     prepared.fixColumns();
+    Kept kept = Kept.of(source, prepared);
     if (byName.containsKey(name)) {
       throw SqlState.DUPLICATE_PREPARED_STATEMENT.error(
           "prepared statement \"%s\" already exists", name);
     } else if (!name.isEmpty() // The unnamed statement can always run DEALLOCATE.
-        && (byName.size() >= COUNT_MAX || characters + size(name, prepared) > CHARACTERS_MAX)) {
+        && (byName.size() >= COUNT_MAX || characters + kept.characters(name) > CHARACTERS_MAX)) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED
           .error(
               "a session has at most %s prepared statements with %s characters",
               COUNT_MAX, CHARACTERS_MAX)
           .withHint("DEALLOCATE those that are no longer needed.");
     }
+    context.budget().keep(kept.bytes(name));
     before.putIfAbsent(name, Optional.empty());
-    put(name, Optional.of(prepared));
+    put(name, Optional.of(kept));
   }
 
   void remove(String name) {
-    Prepared removed = byName.get(name);
+    Kept removed = byName.get(name);
     if (removed != null) {
       if (!before.remove(name, Optional.empty())) {
         before.putIfAbsent(name, Optional.of(removed));
@@ -232,7 +293,7 @@ final class PreparedStatements {
     List.copyOf(byName.keySet()).stream().filter(name -> !name.isEmpty()).forEach(this::remove);
   }
 
-  void beginRequest() {
+  void endRequest() {
     before.clear();
   }
 
@@ -241,14 +302,14 @@ final class PreparedStatements {
     before.clear();
   }
 
-  private void put(String name, Optional<Prepared> prepared) {
-    Prepared old = prepared.isPresent() ? byName.put(name, prepared.get()) : byName.remove(name);
-    characters += size(name, prepared.orElse(null)) - size(name, old);
+  private void put(String name, Optional<Kept> next) {
+    Kept old = next.isPresent() ? byName.put(name, next.get()) : byName.remove(name);
+    next.ifPresent(kept -> count(name, kept, 1));
+    Optional.ofNullable(old).ifPresent(kept -> count(name, kept, -1));
   }
 
-  private static long size(String name, @Nullable Prepared prepared) {
-    return prepared == null
-        ? 0
-        : (long) name.length() + prepared.text().length() + prepared.parameterTypes().size();
+  private void count(String name, Kept kept, int sign) {
+    characters += sign * kept.characters(name);
+    keptBytes += sign * kept.bytes(name);
   }
 }

@@ -16,6 +16,7 @@ import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.spill.Memory;
+import dev.isochrone.sql.store.StoreAccess.CommandState;
 import dev.isochrone.sql.syntax.AccessStatement;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
@@ -31,6 +32,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,14 +53,15 @@ record Runner(
     lockTables(prepared);
     if (statement instanceof Definition.Refresh refresh) {
       Settings.Snapshot before = settings.snapshot();
-      String tag = define(refresh);
+      String tag = audited(prepared, () -> define(refresh));
       settings.restore(before); // The view's owner must not steer the session's later statements.
       return Output.of(tag);
     } else if (statement instanceof Definition definition) {
+      Supplier<String> work = () -> define(definition);
       return Output.of(
-          definition instanceof Definition.Alter
-              ? context.nested().alter(() -> define(definition))
-              : define(definition));
+          audited(
+              prepared,
+              definition instanceof Definition.Alter ? () -> context.nested().alter(work) : work));
     } else if (statement instanceof Control.Do || statement instanceof Control.Call) {
       return context.nested().start(prepared, parameters);
     } else if (statement instanceof Control.Declare declare) {
@@ -115,6 +118,7 @@ record Runner(
                 memory),
         () -> {
           memory.release();
+          memory.countPages();
           statements.refresh(prepared);
           lockTables(prepared);
         });
@@ -137,6 +141,36 @@ record Runner(
     if (!prepared.locks().isEmpty() && transactions.readsPresent(prepared.command().isWrite())) {
       statements.lockTables(prepared);
     }
+  }
+
+  /**
+   * Runs DDL, and notes its shape in the audit log unless it has changed only temporary objects.
+   */
+  private String audited(Prepared prepared, Supplier<String> work) {
+    Definition definition = (Definition) prepared.parsed().statement();
+    String detail =
+        "as %s in %s: %s"
+            .formatted(
+                context.authority().user(),
+                context.schema().database().name(),
+                prepared.parsed().shape());
+    boolean isTransactional = Definitions.isTransactional(context.library(), context, definition);
+    String tag;
+    try {
+      tag = work.get();
+    } catch (SqlException e) {
+      if (e.state() == SqlState.INSUFFICIENT_PRIVILEGE) {
+        context.store().access().recordCommand(detail, CommandState.REFUSED);
+      }
+      throw e;
+    }
+    if (context.workspace().needsStages()
+        || (definition instanceof Definition.Truncate && transactions.hasBegun())) {
+      context.workspace().commands().add(detail);
+    } else if (!isTransactional) {
+      context.store().access().recordCommand(detail, CommandState.COMMITTED);
+    }
+    return tag;
   }
 
   private String define(Definition definition) {
@@ -208,7 +242,7 @@ record Runner(
       return Output.of("LOCK TABLE");
     } else if (control instanceof Control.CopyIn copy) {
       beginWrite("COPY FROM");
-      LockStatements.lockTarget(copy.table(), context);
+      LockStatements.lockTarget(copy, context);
       return Output.of("COPY " + new CopyIn(copy, context).run(client));
     }
     return Output.of(transact(control).or(() -> set(control)).orElseGet(() -> keepHouse(control)));
@@ -286,13 +320,14 @@ record Runner(
               .toList();
       statements.add(
           prepare.name(),
+          prepare.body(),
           statements.plan(
               prepare.text(),
               Optional.of(new Parsed(prepare.statement(), prepare.body(), "", Optional.empty())),
               types));
       return "PREPARE";
     } else if (control instanceof Control.Deallocate deallocate) {
-      deallocate.name().ifPresent(statements::get);
+      deallocate.name().ifPresent(statements::requireKnown);
       deallocate.name().ifPresentOrElse(statements::remove, statements::removeNamed);
       return deallocate.name().isPresent() ? "DEALLOCATE" : "DEALLOCATE ALL";
     } else if (control instanceof Control.Close close) {
@@ -323,6 +358,9 @@ record Runner(
       settings.resetAll();
       context.locks().unlockAll();
       Notifications.run(context, new Control.Unlisten(Optional.empty()));
+    }
+    if (what.equals("PLANS")) {
+      statements.forgetPlans();
     }
     if (what.equals("ALL") || what.equals("TEMP")) {
       TemporaryObjects.discard(context.library(), context);

@@ -5,14 +5,20 @@ import static java.util.Objects.requireNonNullElse;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
+import dev.isochrone.sql.access.Authority;
+import dev.isochrone.sql.access.Roles;
 import dev.isochrone.sql.activity.LocalStatements;
 import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.activity.SessionActivity;
+import dev.isochrone.sql.budget.Budget;
+import dev.isochrone.sql.budget.Limit;
 import dev.isochrone.sql.ddl.Definitions;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Database;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoredTables;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Literals;
@@ -59,6 +65,9 @@ public final class Session implements AutoCloseable {
   private Repeats repeats;
   private long lockMark;
 
+  /** The tables from which the budget has its limits. */
+  private @Nullable StoredTables limitedBy;
+
   /**
    * Opens a session.
    *
@@ -97,9 +106,12 @@ public final class Session implements AutoCloseable {
     this.plans = new SharedPlans(context, statements, pid);
     this.repeats = new Repeats(context);
     this.runner = new Runner(context, client, settings, transactions, statements, portals);
+    context.budget().count(portals::keptBytes);
+    context.budget().count(statements::keptBytes);
     try {
       settings.logIn(context.authority().logIn(), database.database().state().settings());
       database.checkName(settings);
+      obeyLimits();
     } catch (SqlException e) {
       close();
       throw e;
@@ -112,6 +124,34 @@ public final class Session implements AutoCloseable {
 
   private SqlTransaction storeTransaction() {
     return transactions.store();
+  }
+
+  /** Counts the session as a connection, or throws if its role or database has too many. */
+  public void countConnection() {
+    Authority authority = context.authority();
+    if (authority.roles().isSuperuser(authority.roles().login())) {
+      context.budget().add(Limit.CONNECTIONS, 1);
+    } else {
+      authority.auditLogin(() -> context.budget().take(Limit.CONNECTIONS, 1));
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A store returns the same object until a table changes.
+  private void obeyLimits() {
+    StoredTables tables = context.store().tables();
+    if (tables != limitedBy) {
+      Schema all = context.engine().schemaOf(tables);
+      Database own = all.database(database.database().name()).orElse(database.database());
+      context
+          .budget()
+          .obey(
+              List.of(
+                  new Budget.Holder(
+                      "role \"" + settings.user() + "\"",
+                      Roles.definitionIn(all, settings.user()).settings()),
+                  new Budget.Holder("database \"" + own.name() + "\"", own.state().settings())));
+      limitedBy = tables;
+    }
   }
 
   /** Sends the notices that follow the login. */
@@ -168,7 +208,7 @@ public final class Session implements AutoCloseable {
   public void beginRequest() {
     context.forgetCancel();
     context.onStatementReceived();
-    statements.beginRequest();
+    obeyLimits();
 
     isRepeatable = transactions.state() == TransactionBlocks.State.IDLE;
     repeats = new Repeats(context);
@@ -191,7 +231,7 @@ public final class Session implements AutoCloseable {
     if (name.isEmpty()) { // A named statement may run much later, and at another read level.
       lockBeforeDescribing(prepared);
     }
-    statements.add(name, prepared);
+    statements.add(name, text, prepared);
   }
 
   /**
@@ -243,8 +283,9 @@ public final class Session implements AutoCloseable {
 
   /** Returns a prepared statement, planned for the current schema. */
   public Prepared statement(String name) {
-    Prepared prepared = statements.get(name);
     context.onStatementReceived();
+    transactions.ensureBegun();
+    Prepared prepared = statements.get(name);
     enter(prepared.statement());
     statements.refresh(prepared);
     return prepared;
@@ -270,6 +311,9 @@ public final class Session implements AutoCloseable {
             transactions.mark(),
             /* isHeld= */ false,
             (long) bytes + statement.text().length()));
+    if (!name.isEmpty()) {
+      portals.settle(context.budget());
+    }
   }
 
   /** Parses a simple query. Each element plans one statement; call it when its turn has come. */
@@ -334,11 +378,15 @@ public final class Session implements AutoCloseable {
     }
     OptionalLong rows = OptionalLong.empty();
     try {
+      if (!isExit(parsed.statement())) {
+        context.budget().awaitSlot(context::checkCancelled);
+      }
       Optional<String> tag = run(portal, rowsMax, isLast);
       repeats.onCompleted();
       rows = OptionalLong.of(tag.map(Session::rowsOf).orElse(rowsMax));
       return tag;
     } finally {
+      context.budget().endStatement();
       long nanos = context.engine().ticker().nanos() - startNanos;
       context
           .activity()
@@ -371,6 +419,9 @@ public final class Session implements AutoCloseable {
     for (; returned < rowsMax; returned++) {
       @Nullable Object[] row = portal.next();
       if (row == null) {
+        if (!isExit(portal.prepared().parsed().statement())) {
+          portals.settle(context.budget());
+        }
         if (isLast) {
           sync();
         }
@@ -378,6 +429,9 @@ public final class Session implements AutoCloseable {
       }
       context.checkCancelled();
       client.row(row, portal.columns().orElseThrow(), portal.formats(), context);
+    }
+    if (isInBlock() || !isLast) { // Otherwise the portal ends with its request.
+      portals.settle(context.budget());
     }
     return Optional.empty();
   }
@@ -417,6 +471,8 @@ public final class Session implements AutoCloseable {
     if (transactions.state() == TransactionBlocks.State.IMPLICIT) {
       transactions.commit();
       isRepeatable = false;
+    } else if (transactions.state() == TransactionBlocks.State.BLOCK) {
+      portals.settle(context.budget());
     }
   }
 
@@ -442,6 +498,9 @@ public final class Session implements AutoCloseable {
 
   /** Ends a request, and returns the letter of {@code ReadyForQuery}. */
   public char endRequest() {
+    statements.endRequest();
+    portals.endRequest();
+    context.budget().recount();
     if (!isInBlock()) {
       localStatements.end(transactions.roundTrips());
     }
@@ -492,6 +551,7 @@ public final class Session implements AutoCloseable {
       transactions.rollBack();
     } finally {
       context.workspace().release();
+      context.budget().close();
       context.store().locks().close();
       context.activity().close(); // It is listed for as long as it has locks.
     }

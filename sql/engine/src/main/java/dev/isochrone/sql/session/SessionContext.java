@@ -9,6 +9,7 @@ import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.activity.SessionActivity;
+import dev.isochrone.sql.budget.Budget;
 import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -68,6 +69,7 @@ class SessionContext implements Context {
   private final Multiset<Integer> sequenceUses = HashMultiset.create();
   private final AtomicReference<@Nullable SqlException> interruption = new AtomicReference<>();
 
+  private final Budget budget;
   private final SessionLocks locks;
   private final Workspace workspace;
   private final Authority authority;
@@ -110,12 +112,16 @@ class SessionContext implements Context {
       Supplier<SqlTransaction> transaction,
       BiConsumer<SqlException, Boolean> notices) {
     this.store = store;
-    this.locks = new SessionLocks(locks, settings::lockTimeout, this::checkCancelled);
+    // Work without a session limits its own size, and has no end at which it could give memory
+    // back.
+    this.budget = pid == 0 ? engine.budget().newOfNode() : new Budget(engine.budget());
+    this.locks = new SessionLocks(locks, settings::lockTimeout, budget, this::checkCancelled);
     this.workspace =
         new Workspace(
             store,
             () -> scope.apply(engine.schemaOf(store.tables())),
-            engine::newScratch,
+            () -> engine.newScratch(budget),
+            budget,
             this.locks,
             this::checkCancelled,
             this::notice);
@@ -123,9 +129,12 @@ class SessionContext implements Context {
     this.settings = settings;
     this.authority = new Authority(store, workspace::schema, settings.user(), settings::get);
     settings.checkRolesBy(authority::onSet);
+    settings.countIn(budget);
+    budget.count(this.locks::keptBytes);
+    budget.count(workspace::keptBytes);
     this.transaction = transaction;
     this.notices = notices;
-    this.memory = engine.newMemory(settings.workBytes());
+    this.memory = engine.newMemory(budget, settings.workBytes());
     this.statementStart = engine.now();
     this.transactionStart = statementStart;
     this.activity =
@@ -136,6 +145,10 @@ class SessionContext implements Context {
             statementStart,
             store::lockState,
             this::interrupt);
+  }
+
+  Budget budget() {
+    return budget;
   }
 
   Encoding encoding() {
@@ -318,6 +331,14 @@ class SessionContext implements Context {
 
   @Override
   public void checkCancelled() {
+    checkInterrupted();
+    if (budget.isLookDue()) {
+      budget.giveWay(
+          () -> workspace.needsStages() || locks.excludesWriters(), this::checkInterrupted);
+    }
+  }
+
+  private void checkInterrupted() {
     SqlException reason = interruption.get();
     if (reason != null && !hasRunElsewhere) {
       throw reason;
@@ -509,7 +530,7 @@ class SessionContext implements Context {
     if (nested != null) {
       nested.functions().onStatement();
     }
-    memory = engine.newMemory(settings.workBytes());
+    memory = engine.newMemory(budget, settings.workBytes());
     return memory;
   }
 

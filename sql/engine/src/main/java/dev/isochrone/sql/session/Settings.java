@@ -7,6 +7,8 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.isochrone.sql.access.Authority;
+import dev.isochrone.sql.budget.Budget;
+import dev.isochrone.sql.budget.Limit;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Database;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
 /** The settings of one session. A change ends with its transaction, unless that commits. */
@@ -42,6 +45,7 @@ final class Settings {
       Set.of(SUPERUSER, SharedPlans.MODE, Setting.PARTIAL_COMMITS);
 
   private static final int CUSTOM_MAX = 1_000;
+  private static final int ENTRY_BYTES = 128;
   private static final int CHARACTERS_MAX = 16 << 10;
 
   /**
@@ -74,6 +78,9 @@ final class Settings {
   private final Map<String, Optional<String>> found = new HashMap<>();
 
   private BiPredicate<String, String> roleCheck = (name, value) -> false;
+  private LongConsumer keep = bytes -> {};
+  private long bytes;
+  private long customBytes;
   private Snapshot now;
   private Snapshot atBegin;
   private boolean hasChanged = true;
@@ -93,6 +100,16 @@ final class Settings {
     this.atBegin = now;
   }
 
+  void countIn(Budget budget) {
+    keep = budget::keep;
+    budget.count(() -> bytes + customBytes);
+  }
+
+  /** An estimate for the present {@link #snapshot}. */
+  long bytes() {
+    return bytes;
+  }
+
   /** See {@link Authority#onSet}. */
   void checkRolesBy(BiPredicate<String, String> check) {
     roleCheck = check;
@@ -105,6 +122,7 @@ final class Settings {
   void logIn(Map<String, String> ofRole, Map<String, String> ofDatabase) {
     ofRole.forEach(initial::putIfAbsent);
     ofDatabase.forEach(initial::putIfAbsent);
+    initial.keySet().removeIf(name -> Limit.named(name).isPresent());
     initial.compute(Database.SURVIVE, (key, ignored) -> ofDatabase.get(key));
     initial.put(
         SUPERUSER, roleCheck.test(Authority.ROLE, valueIn(initial, Authority.ROLE)) ? "on" : "off");
@@ -212,6 +230,7 @@ final class Settings {
   void set(String name, String text, boolean isLocal) {
     String key = key(name);
     String value = check(key, text);
+    keep.accept((long) ENTRY_BYTES + key.length() + value.length());
     if (key.equals(Database.SURVIVE)) {
       throw LoginSettings.onlyOfDatabases();
     } else if (key.equals("datestyle")) {
@@ -229,6 +248,7 @@ final class Settings {
             "a session has at most %s custom settings", CUSTOM_MAX);
       }
       custom.add(key);
+      customBytes += ENTRY_BYTES + key.length();
     }
     if (key.equals(Authority.ROLE) || key.equals(Authority.SESSION_USER)) {
       assign(SUPERUSER, roleCheck.test(key, value) ? "on" : "off", isLocal);
@@ -313,7 +333,10 @@ final class Settings {
   }
 
   void restore(Snapshot snapshot) {
-    hasChanged |= !snapshot.equals(now);
+    if (!snapshot.equals(now)) {
+      hasChanged = true;
+      bytes = bytesOf(snapshot.current()) + bytesOf(snapshot.committed());
+    }
     now = snapshot;
     hasUncommitted = true;
     found.clear();
@@ -361,6 +384,10 @@ final class Settings {
     if (key.length() + value.length() > CHARACTERS_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
           "a setting has at most %s characters", CHARACTERS_MAX);
+    } else if (Limit.named(key).isPresent()) {
+      throw SqlState.CANT_CHANGE_RUNTIME_PARAM
+          .error("parameter \"%s\" belongs to a role or a database", key)
+          .withHint("Use ALTER ROLE ... SET or ALTER DATABASE ... SET.");
     } else if (setting == null && !CUSTOM_NAME.matcher(key).matches()) {
       throw unknown(key);
     }
@@ -386,6 +413,10 @@ final class Settings {
             valueIn(current, Setting.REGIONS).equals("local"),
             valueIn(current, Setting.PARTIAL_COMMITS).equals("on"),
             stylesIn(current)));
+  }
+
+  private static long bytesOf(Map<String, String> values) {
+    return values.values().stream().mapToLong(value -> ENTRY_BYTES + value.length()).sum();
   }
 
   private static Styles stylesIn(Map<String, String> values) {

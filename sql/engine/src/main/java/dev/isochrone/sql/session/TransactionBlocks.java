@@ -1,5 +1,6 @@
 package dev.isochrone.sql.session;
 
+import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionBlocks {
   private static final Pattern MOMENT = Pattern.compile("(\\d{13})\\.(\\d{1,7})");
+  private static final int SAVEPOINT_BYTES = 512;
   private static final Set<String> STORE_SETTINGS =
       Set.of(Setting.CONSISTENCY, Setting.MAX_STALENESS, Setting.WRITE_CONCERN);
 
@@ -54,7 +56,8 @@ final class TransactionBlocks {
     FAILED
   }
 
-  private record Named(String name, long mark, int locks, Settings.Snapshot settings) {}
+  /** {@code bytes} is an estimate for this savepoint and all earlier ones. */
+  private record Named(String name, long mark, int locks, Settings.Snapshot settings, long bytes) {}
 
   private final SessionContext context;
   private final Settings settings;
@@ -93,6 +96,11 @@ final class TransactionBlocks {
     this.settings = settings;
     this.portals = portals;
     this.attempts = new Attempts(context);
+    context.budget().count(this::savepointBytes);
+  }
+
+  private long savepointBytes() {
+    return savepoints.isEmpty() ? 0 : Iterables.getLast(savepoints).bytes();
   }
 
   State state() {
@@ -181,6 +189,11 @@ final class TransactionBlocks {
     return attempts.pinSnapshot(homes);
   }
 
+  /** Whether the store's transaction is open. */
+  boolean hasBegun() {
+    return store != null;
+  }
+
   /** Whether the announced statement has used the store's transaction. */
   boolean hasUsedStore() {
     return !needsSnapshot;
@@ -203,11 +216,7 @@ final class TransactionBlocks {
       Runnable check = context::checkCancelled;
       open =
           new SqlTransaction(
-              context.store(),
-              context.store().begin(options(), check),
-              context.workspace(),
-              settings::reach,
-              check);
+              context.store(), begin(check), context.workspace(), settings::reach, check);
       settings.freeze(STORE_SETTINGS);
       repeatSavepoints(open);
       store = open;
@@ -222,6 +231,12 @@ final class TransactionBlocks {
     }
     attempts.onUse(open);
     return open;
+  }
+
+  private StoreTransaction begin(Runnable check) {
+    StoreTransaction begun = context.store().begin(options(), check);
+    begun.countPagesBy(context.budget()::onPage);
+    return begun;
   }
 
   /** Gives a transaction that begins late the savepoints that the session has already. */
@@ -432,6 +447,7 @@ final class TransactionBlocks {
       rollBack();
     } else if (state == State.BLOCK) {
       state = State.FAILED;
+      portals.abandonSince(savepoints.isEmpty() ? beginMark : Iterables.getLast(savepoints).mark());
       if (store != null && savepoints.isEmpty()) {
         store.rollBack(); // Other transactions need not wait for this client's ROLLBACK.
       } else if (store != null) {
@@ -467,7 +483,18 @@ final class TransactionBlocks {
       // A rollback must not free the locks of rows that a cursor has yet to return.
       portals.drainLocking();
     }
-    Named savepoint = new Named(name, ++mark, context.locks().savepoint(), settings.snapshot());
+    boolean sharesSettings =
+        !savepoints.isEmpty()
+            && Iterables.getLast(savepoints).settings().equals(settings.snapshot());
+    long bytes = SAVEPOINT_BYTES + (sharesSettings ? 0 : settings.bytes());
+    context.budget().keep(bytes);
+    Named savepoint =
+        new Named(
+            name,
+            ++mark,
+            context.locks().savepoint(),
+            settings.snapshot(),
+            savepointBytes() + bytes);
     if (store != null) {
       inStore.add(store.savepoint());
     }

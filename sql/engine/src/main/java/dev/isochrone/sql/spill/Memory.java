@@ -3,6 +3,9 @@ package dev.isochrone.sql.spill;
 import dev.isochrone.model.SharedMemory;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.budget.Budget;
+import dev.isochrone.sql.budget.Limit;
+import dev.isochrone.sql.budget.NodeBudget;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Json;
@@ -10,8 +13,12 @@ import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.TextValue;
 import java.math.BigDecimal;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class Memory {
   public static final long BYTES_MAX = 32 << 20;
 
-  /** A statement takes memory from its node in blocks. Its first is free. */
-  public static final int BLOCK_BYTES = 64 << 10;
+  public static final int BLOCK_BYTES = NodeBudget.BLOCK_BYTES;
+
+  /** An open file has ciphers and buffers. */
+  private static final int FILE_BYTES = 32 << 10;
 
   /** The estimate for the largest {@code jsonb}. */
   private static final long ROW_BYTES_MAX = 64 << 20;
@@ -34,7 +43,7 @@ public final class Memory {
   /** A statement spills early if it comes so near to what its node allows. */
   private static final int MARGIN_BYTES = 8 << 20;
 
-  private final SharedMemory blocks;
+  private final Budget budget;
   private final SharedMemory.Share share;
   private final long workBytes;
   private final Supplier<SpillFile> files;
@@ -42,19 +51,26 @@ public final class Memory {
   private @Nullable SpillFile file;
   private long total;
   private long peak;
-  private int taken;
+  private long takenBlocks;
+
+  /** By table, the size of the last page that the store has read. No spill makes these smaller. */
+  private final Map<Integer, Long> pages = new HashMap<>(2);
+
+  private long pageBytes;
+  private final ObjLongConsumer<Integer> pageCounter = this::onPage;
+  private boolean isReading;
 
   /** The largest row so far. Two of them may exceed the limit, because no part can spill less. */
   private long rowBytes;
 
   /**
-   * Takes its blocks from those of a node.
+   * Takes its blocks from the budget of a session.
    *
    * @param workBytes what the parts that can spill share; at most {@link #BYTES_MAX}
    */
-  public Memory(SharedMemory blocks, long workBytes, Supplier<SpillFile> files) {
-    this.blocks = blocks;
-    this.share = blocks.newShare();
+  public Memory(Budget budget, long workBytes, Supplier<SpillFile> files) {
+    this.budget = budget;
+    this.share = budget.newShare();
     this.workBytes = workBytes;
     this.files = files;
   }
@@ -62,7 +78,7 @@ public final class Memory {
   /** For work whose caller limits its size. It never spills. */
   public static Memory withoutFile() {
     return new Memory(
-        new SharedMemory(Long.MAX_VALUE, BLOCK_BYTES),
+        Budget.unlimited(),
         Long.MAX_VALUE,
         () -> {
           throw new IllegalStateException("no account is ever full");
@@ -73,11 +89,29 @@ public final class Memory {
    * Another memory of the same node, for rows that outlive the statement or have their own limit.
    */
   public Memory sibling() {
-    return new Memory(blocks, workBytes, files);
+    return new Memory(budget, workBytes, files);
   }
 
   public long bytes() {
     return total;
+  }
+
+  /** Also with what no spill frees. */
+  public long allBytes() {
+    return total + pageBytes + (file == null ? 0 : FILE_BYTES);
+  }
+
+  /** Counts the pages that the store reads for the session, until another memory does. */
+  public void countPages() {
+    isReading = true;
+    budget.countPagesBy(pageCounter);
+  }
+
+  private void onPage(int tableId, long bytes) {
+    if (isReading) {
+      pageBytes += bytes - Objects.requireNonNullElse(pages.put(tableId, bytes), 0L);
+      take();
+    }
   }
 
   /** Whether it has a file. */
@@ -97,8 +131,12 @@ public final class Memory {
   public void release() {
     accounts.values().forEach(Account::clear);
     accounts.clear();
+    pages.clear();
+    pageBytes = 0;
+    isReading = false;
     share.resize(0);
-    taken = 0;
+    budget.add(Limit.MEMORY, -takenBlocks * BLOCK_BYTES);
+    takenBlocks = 0;
     if (file != null) {
       file.close();
       file = null;
@@ -106,17 +144,25 @@ public final class Memory {
   }
 
   private void grow() {
-
     if (total > BYTES_MAX + 2 * Math.min(rowBytes, ROW_BYTES_MAX)) {
       throw tooMuch("keep its rows")
           .withHint(
               "Read fewer rows or columns, or add a LIMIT. docs/queries.md lists what can't spill.");
-    } else if (!share.tryResize(total)) {
-      throw SqlState.OUT_OF_MEMORY
-          .error("the statement is too large for the memory that others leave at this node")
-          .withHint("Try again, use another node, or give the node a larger heap.");
     }
-    taken = (int) (total / BLOCK_BYTES);
+    take();
+  }
+
+  private void take() {
+    long blocks = (total + pageBytes) / BLOCK_BYTES;
+    if (blocks > takenBlocks) {
+      if (!share.tryResize(blocks * BLOCK_BYTES)) {
+        throw SqlState.OUT_OF_MEMORY
+            .error("the statement is too large for the memory that others leave at this node")
+            .withHint("Try again, use another node, or give the node a larger heap.");
+      }
+      budget.take(Limit.MEMORY, (blocks - takenBlocks) * BLOCK_BYTES);
+      takenBlocks = blocks;
+    }
   }
 
   public static SqlException tooMuch(String purpose) {
@@ -133,7 +179,7 @@ public final class Memory {
       bytes += more;
       total += more;
       peak = Math.max(peak, total);
-      if (more > 0 && total / BLOCK_BYTES > taken) {
+      if (more > 0 && (total + pageBytes) / BLOCK_BYTES > takenBlocks) {
         grow();
       }
     }
@@ -153,7 +199,7 @@ public final class Memory {
     /** Whether its part should spill: it has half of the memory that the other parts leave. */
     public boolean isFull() {
       return bytes > Math.max(workBytes / 256, (workBytes - total + bytes) / 2)
-          || (bytes > BLOCK_BYTES && blocks.freeBytes() < total + MARGIN_BYTES);
+          || (bytes > BLOCK_BYTES && !budget.hasRoomFor(total + MARGIN_BYTES));
     }
 
     /** The file of the statement. */
@@ -166,7 +212,7 @@ public final class Memory {
 
     /** Rows with files of their own, which {@link #clear} frees. */
     public PrivateRows newSortedRows() {
-      Scratch scratch = new Scratch(files, workBytes / 8);
+      Scratch scratch = new Scratch(files, workBytes / 8, budget);
       onClear(() -> scratch.keepOnly(List.of()));
       return scratch.newRows();
     }

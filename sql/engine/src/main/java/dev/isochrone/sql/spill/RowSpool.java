@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RowSpool implements Iterable<@Nullable Object[]> {
   private static final int TAIL_BYTES_MAX = 256 << 10;
+  private static final int IDLE_TAIL_BYTES_MAX = 32 << 10;
 
   /** So many rows, between two positions of the file. */
   private record Block(long from, long to, int count) {}
@@ -31,6 +32,7 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
 
   private final List<@Nullable Object[]> tail = new ArrayList<>();
   private long spilled;
+  private int tailBytesMax = TAIL_BYTES_MAX;
 
   /** Why the tail could not spill. It tries again when it has doubled. */
   private @Nullable SqlException diskFailure;
@@ -48,6 +50,13 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
     this.retryBytes = memory.canSpill() ? 0 : Long.MAX_VALUE;
   }
 
+  /** A spool with small blocks, for rows that may wait long for their reader. */
+  public static RowSpool ofCursor(Memory memory) {
+    RowSpool spool = new RowSpool(memory);
+    spool.tailBytesMax = IDLE_TAIL_BYTES_MAX;
+    return spool;
+  }
+
   public long size() {
     return spilled + tail.size();
   }
@@ -58,7 +67,7 @@ public final class RowSpool implements Iterable<@Nullable Object[]> {
     } catch (SqlException e) {
       throw diskFailure == null ? e : diskFailure;
     }
-    if (memory.bytes() > retryBytes && (memory.bytes() > TAIL_BYTES_MAX || memory.isFull())) {
+    if (memory.bytes() > retryBytes && (memory.bytes() > tailBytesMax || memory.isFull())) {
       memory.flush(); // Losing the bytes of other parts must fail the statement.
       try {
         spill();

@@ -1,12 +1,12 @@
 package dev.isochrone.sql.spill;
 
 import com.google.common.collect.Sets;
+import dev.isochrone.sql.budget.Budget;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -17,10 +17,17 @@ public final class Scratch {
   /** The mark that shows all writes. */
   public static final long NEWEST = Long.MAX_VALUE;
 
-  private static final int MEMORY_BYTES_MAX = 4 << 20;
+  public static final int MEMORY_BYTES_MAX = 4 << 20;
+
+  /**
+   * So much stays in memory however full the node is, because smaller files cost more than they
+   * save.
+   */
+  private static final int MEMORY_BYTES_MIN = 64 << 10;
 
   private final SegmentFiles files;
   private final long memoryBytesMax;
+  private final Budget budget;
   private final Set<PrivateRows> written = new LinkedHashSet<>();
   private long memoryBytes;
 
@@ -30,12 +37,13 @@ public final class Scratch {
   /** The number of the last write of the transactions that have ended. */
   private long ended;
 
-  /** The source of random numbers must be secure. */
-  public Scratch(SpillSpace space, LongSupplier random) {
-    this(() -> new SpillFile(space, random), MEMORY_BYTES_MAX);
+  /** For rows that belong to no session. */
+  public Scratch(Supplier<SpillFile> files, long memoryBytesMax) {
+    this(files, memoryBytesMax, Budget.unlimited());
   }
 
-  public Scratch(Supplier<SpillFile> files, long memoryBytesMax) {
+  public Scratch(Supplier<SpillFile> files, long memoryBytesMax, Budget budget) {
+    this.budget = budget;
     this.files = new SegmentFiles(files);
     this.memoryBytesMax = memoryBytesMax;
   }
@@ -76,7 +84,7 @@ public final class Scratch {
   /** Makes room for a write. */
   void beforeWrite(PrivateRows rows) {
     written.add(rows);
-    while (memoryBytes > memoryBytesMax) {
+    while (memoryBytes > memoryBytesMax || (memoryBytes > MEMORY_BYTES_MIN && !budget.tryKeep(0))) {
       Collections.max(written, Comparator.comparingLong(PrivateRows::memoryBytes)).flush();
     }
   }
@@ -87,5 +95,6 @@ public final class Scratch {
 
   void addMemory(long bytes) {
     memoryBytes += bytes;
+    budget.addRows(bytes);
   }
 }

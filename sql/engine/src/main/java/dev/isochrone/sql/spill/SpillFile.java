@@ -3,6 +3,8 @@ package dev.isochrone.sql.spill;
 import dev.isochrone.model.bytes.ByteReader;
 import dev.isochrone.model.bytes.ByteWriter;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.sql.budget.Budget;
+import dev.isochrone.sql.budget.Limit;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.io.EOFException;
@@ -30,6 +32,7 @@ public final class SpillFile implements AutoCloseable {
   private static final int PIECE_BYTES = 2 << 10;
 
   private final SpillSpace space;
+  private final Budget budget;
   private final FileChannel channel;
   private final SecretKey key;
   private final Cipher encryption;
@@ -40,8 +43,14 @@ public final class SpillFile implements AutoCloseable {
   /** All encrypted bytes pass through it. */
   private final byte[] encrypted = new byte[ENCRYPTED_BYTES];
 
-  /** The source of random numbers must be secure. */
+  /** A file that belongs to no session. */
   public SpillFile(SpillSpace space, LongSupplier random) {
+    this(space, random, Budget.unlimited());
+  }
+
+  /** The source of random numbers must be secure. */
+  public SpillFile(SpillSpace space, LongSupplier random, Budget budget) {
+    this.budget = budget;
     ByteWriter secret = new ByteWriter();
     LongStream.generate(random).limit(4).forEach(secret::u64);
     this.space = space;
@@ -114,7 +123,13 @@ public final class SpillFile implements AutoCloseable {
 
   /** A failure uses up the positions of the bytes, so no part of the key stream serves twice. */
   private void write(byte[] plain) {
-    space.reserve(flushed, plain.length);
+    budget.take(Limit.FILES, plain.length);
+    try {
+      space.reserve(flushed, plain.length);
+    } catch (SqlException e) {
+      budget.add(Limit.FILES, -plain.length);
+      throw e;
+    }
     long from = flushed;
     flushed += plain.length;
     try {
@@ -157,6 +172,7 @@ public final class SpillFile implements AutoCloseable {
   @Override
   public void close() {
     space.release(flushed);
+    budget.add(Limit.FILES, -flushed);
     flushed = 0;
     try {
       channel.close();

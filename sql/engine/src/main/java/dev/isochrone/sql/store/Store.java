@@ -152,8 +152,11 @@ public interface Store {
   /** Throws unless another region may inherit the rows in each possible home of a table. */
   void checkHeirs(TableSpec table);
 
-  /** Gives regions that are new or have just returned a few seconds to catch up. */
-  void awaitRegions(Runnable checkCancelled);
+  /**
+   * Gives regions that are new or have just returned a few seconds to catch up. It may then refuse
+   * a change of the table.
+   */
+  void awaitRegions(TableSpec table, Runnable checkCancelled);
 
   /** The number of a region's partitions. */
   int partitionCount(Region region);
@@ -200,9 +203,6 @@ public interface Store {
 
   /** Checks and audits a {@code LISTEN}, and returns the listeners of this node. */
   Listeners listen();
-
-  /** Whether the caller may see what other callers do. */
-  boolean canMonitor();
 
   /** What this connection holds and awaits. Any thread may ask. */
   LockState lockState();

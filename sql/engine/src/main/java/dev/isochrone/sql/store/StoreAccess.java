@@ -18,11 +18,24 @@ public interface StoreAccess {
     ALL
   }
 
+  /** How far a statement has come. */
+  enum CommandState {
+    REFUSED,
+    /** It has run, and its transaction is open. */
+    STARTED,
+    COMMITTED,
+    ROLLED_BACK,
+    UNKNOWN
+  }
+
   /** Empty while access control is off, and for the work of the node itself. */
   Optional<Identity> caller();
 
   /** The users, the roles, and the other holders of grants. */
   AccessPolicy policy();
+
+  /** Whether the caller has an action on the cluster. */
+  boolean permits(Action action);
 
   Coverage coverage(Rights rights, Action action, TableSpec table);
 
@@ -36,6 +49,14 @@ public interface StoreAccess {
 
   /** Notes in the audit log that the engine has refused a role. */
   void recordRefusal(String role, Action action, TableName table);
+
+  void recordRefusedLogin(String cause);
+
+  /**
+   * Notes a change of the schema or of rights in the audit log, or throws if that can't take its
+   * start.
+   */
+  void recordCommand(String detail, CommandState state);
 
   /** Throws if the caller's own grants lack an action, with the reason. */
   void explainRefusal(Action action, TableSpec table);

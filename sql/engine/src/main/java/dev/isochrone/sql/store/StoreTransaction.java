@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -84,6 +85,9 @@ public interface StoreTransaction {
   }
 
   record Row(Key key, Document document) {}
+
+  /** Sets what gets the table's id and the size of each page of a scan. It may throw. */
+  default void countPagesBy(ObjLongConsumer<Integer> counter) {}
 
   /** The next version of a row. Without a document, it deletes the row. */
   record Write(Key key, Optional<Document> document) {

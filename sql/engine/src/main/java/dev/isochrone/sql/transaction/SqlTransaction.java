@@ -17,6 +17,7 @@ import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.request.WriteConcern;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
@@ -25,6 +26,7 @@ import dev.isochrone.sql.store.DomainWork;
 import dev.isochrone.sql.store.RowScan;
 import dev.isochrone.sql.store.Snapshot;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreAccess.CommandState;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Options;
@@ -455,6 +457,11 @@ public final class SqlTransaction implements AutoCloseable {
       runDeferredChecks();
       workspace.channels().commit(() -> commitRows(checkTimeout));
       workspace.onCommitted();
+    } catch (SqlException e) {
+      if (e.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN) {
+        workspace.commands().endSince(0, CommandState.UNKNOWN);
+      }
+      throw e;
     } finally {
       rollBack();
     }

@@ -9,9 +9,11 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.KeyPart;
 import dev.isochrone.sql.access.Actor;
 import dev.isochrone.sql.access.Guarded;
+import dev.isochrone.sql.access.Roles;
 import dev.isochrone.sql.bind.Queries;
 import dev.isochrone.sql.bind.Residency;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.Result;
@@ -21,6 +23,7 @@ import dev.isochrone.sql.schema.Protection.Flag;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
+import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.transaction.WriteBatcher;
 import dev.isochrone.sql.write.RowWriter;
@@ -75,6 +78,24 @@ public final class Refresh {
     }
   }
 
+  /**
+   * Nodes advance a continuous view with their own rights, but only while its owner may read its
+   * source.
+   */
+  public static void checkOwnerReads(Context context, Table view, Table source) {
+    Roles roles = context.authority().roles();
+    String owner = view.object().protection().owner();
+    Guarded newest = Guarded.of(roles.schema().objectWithOid(source.oid()).orElse(source.object()));
+    // The rights of other owners, such as those of their groups, are known only while they are
+    // connected.
+    boolean isKnown =
+        roles.definition(owner).isDeclared() || roles.access().policy().users().containsKey(owner);
+    if (isKnown && !context.authority().actor(owner).permits(newest, Privilege.SELECT)) {
+      throw SqlState.INSUFFICIENT_PRIVILEGE.error(
+          "the owner of \"%s\" may not read all of \"%s\"", view.name(), source.name());
+    }
+  }
+
   private void replaceRows() {
     checkSources(context, table);
     Optional<Progress> unused = Progress.read(transaction, view, Guard.LOCK);
@@ -87,6 +108,7 @@ public final class Refresh {
     if (view.isContinuous()) {
       Incremental query = Incremental.of(library, context, view);
       sourceId = query.source().spec().id();
+      checkOwnerReads(context, table, query.source());
       if (transaction.table(query.source().spec()).isHeld()) {
         throw SqlException.notSupported(
                 "filling a continuous view in a transaction that has written its source")

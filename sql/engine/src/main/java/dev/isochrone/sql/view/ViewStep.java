@@ -120,6 +120,8 @@ public final class ViewStep {
         || !tryLock(context, table)) {
       return Result.IDLE;
     }
+    // After the feed was read, so that a REVOKE that has ended precedes none of these changes.
+    Refresh.checkOwnerReads(context, table, query.source());
     transaction.statement().renew();
     apply();
     transaction.table(view.state().spec()).put(reached.toRow());

@@ -311,4 +311,20 @@ public final class PrivateSchema {
         after.values().stream().filter(table -> !isNew(table)).toList(),
         before.values().stream().filter(table -> !isEdited(table)).toList());
   }
+
+  /** An estimate of the memory that a decoded table takes. */
+  static long bytesOf(TableSpec table) {
+    return 2_048 + 5L * table.attributes().definition().length();
+  }
+
+  /** The same for a change. Savepoints keep what it drops, so that frees nothing. */
+  static long growthBy(TableChange change) {
+    return Stream.concat(change.created().stream(), change.changed().stream())
+        .mapToLong(
+            table ->
+                Math.max(
+                    0,
+                    bytesOf(table) - change.before(table).map(PrivateSchema::bytesOf).orElse(0L)))
+        .sum();
+  }
 }

@@ -13,6 +13,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.activity.Listeners;
 import dev.isochrone.sql.activity.Notification;
 import dev.isochrone.sql.activity.SessionActivity;
+import dev.isochrone.sql.budget.Budget;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.store.Store;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionChannels {
   private static final long UNSENT_BYTES_MAX = Listeners.LAG_BYTES_MAX / 2;
   private static final int CHANNELS_MAX = 10_000;
+  private static final int CHANNEL_BYTES = 256;
 
   /**
    * How long a commit waits for its session's own notifications, which clients expect with the
@@ -47,6 +49,7 @@ public final class SessionChannels {
   public record Mark(ImmutableSet<String> wanted, int unsentCount) {}
 
   private final Store store;
+  private final Budget budget;
   private final Deque<Notification> unsent = new ArrayDeque<>();
   private final Set<Notification> distinct = new HashSet<>();
 
@@ -59,8 +62,13 @@ public final class SessionChannels {
   private Runnable onArrival = () -> {};
   private volatile Listeners.@Nullable Inbox inbox;
 
-  SessionChannels(Store store) {
+  SessionChannels(Store store, Budget budget) {
     this.store = store;
+    this.budget = budget;
+  }
+
+  long bytes() {
+    return unsentBytes + (long) CHANNEL_BYTES * Math.max(wanted.size(), committed.size());
   }
 
   /** Sets what wakes the connection. It must not block. */
@@ -82,6 +90,7 @@ public final class SessionChannels {
 
   public void listen(SessionActivity session, int database, String channel) {
     Listeners listeners = store.listen();
+    budget.keep(CHANNEL_BYTES);
     if (wanted.size() >= CHANNELS_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
           "a session can listen on at most %s channels", CHANNELS_MAX);
@@ -104,6 +113,7 @@ public final class SessionChannels {
 
   /** Ignores a notification that the transaction has already. */
   public void add(Notification notification) {
+    budget.keep(notification.bytes());
     if (unsentBytes > UNSENT_BYTES_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED
           .error("a transaction can send at most %s MiB of notifications", UNSENT_BYTES_MAX >> 20)

@@ -36,6 +36,7 @@ public final class TemporaryTables {
   private final PrivateSequences sequences = new PrivateSequences();
   private String namespace = "";
   private int lastNumber;
+  private long bytes;
   private List<SqlObject> objects = List.of();
   private Map<Integer, Overlay> rows = Map.of();
   private @Nullable Layers layers;
@@ -105,6 +106,11 @@ public final class TemporaryTables {
     return Objects.requireNonNull(layers).cluster().stored();
   }
 
+  /** An estimate for the definitions. */
+  long bytes() {
+    return bytes;
+  }
+
   Map<Integer, Overlay> rows() {
     return rows;
   }
@@ -114,6 +120,7 @@ public final class TemporaryTables {
     List<SqlObject> next = Temporary.objectsIn(schema);
     if (!next.equals(objects)) {
       objects = List.copyOf(next);
+      bytes = next.stream().map(SqlObject::spec).mapToLong(PrivateSchema::bytesOf).sum();
       layers = null;
     }
   }

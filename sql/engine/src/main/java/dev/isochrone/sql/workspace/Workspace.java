@@ -12,6 +12,7 @@ import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.budget.Budget;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
@@ -32,6 +33,7 @@ import dev.isochrone.sql.store.StagedCommit;
 import dev.isochrone.sql.store.StagedCommit.Role;
 import dev.isochrone.sql.store.StagedCommit.Upload;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreAccess.CommandState;
 import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Write;
@@ -68,6 +70,7 @@ public final class Workspace {
       int closedCount,
       int domainSteps,
       SessionChannels.Mark channels,
+      int commandCount,
       Strays strays) {}
 
   private static final Schema NO_TABLES = Schema.of(new StoredTables(0, List.of()));
@@ -76,8 +79,10 @@ public final class Workspace {
   private final Supplier<Schema> committed;
   private final Supplier<Scratch> scratches;
   private final Scratch scratch;
+  private final Budget budget;
   private final DomainLog domainLog;
   private final SessionChannels channels;
+  private final CommandLog commands;
   private final Nesting nesting = new Nesting();
   private final SessionLocks locks;
   private final Runnable checkCancelled;
@@ -96,6 +101,9 @@ public final class Workspace {
 
   /** Null until the transaction asks for it. */
   private @Nullable PrivateSchema definitions;
+
+  /** An estimate for the edits of {@link #definitions}. */
+  private long editedBytes;
 
   /** Whether the store keeps the transaction's row locks in {@link #staged}, without a limit. */
   private boolean storesLocks;
@@ -116,6 +124,7 @@ public final class Workspace {
       Store store,
       Supplier<Schema> committed,
       Supplier<Scratch> scratches,
+      Budget budget,
       SessionLocks locks,
       Runnable checkCancelled,
       Consumer<SqlException> notices) {
@@ -123,11 +132,13 @@ public final class Workspace {
     this.committed = committed;
     this.scratches = scratches;
     this.scratch = scratches.get();
+    this.budget = budget;
+    this.commands = new CommandLog(store);
     this.locks = locks;
     this.checkCancelled = checkCancelled;
     this.notices = notices;
     this.domainLog = new DomainLog(store, this);
-    this.channels = new SessionChannels(store);
+    this.channels = new SessionChannels(store, budget);
   }
 
   /** A workspace that stays empty: it knows no table, and has no files. */
@@ -136,7 +147,8 @@ public final class Workspace {
         store,
         () -> NO_TABLES,
         () -> new Scratch(Workspace::noFile, 0),
-        new SessionLocks(StoreLocks.IGNORED, () -> Duration.ZERO, () -> {}),
+        Budget.unlimited(),
+        new SessionLocks(StoreLocks.IGNORED, () -> Duration.ZERO, Budget.unlimited(), () -> {}),
         () -> {},
         notice -> {});
   }
@@ -147,7 +159,12 @@ public final class Workspace {
 
   /** An empty workspace for a transaction beside that of the session. */
   public Workspace sibling() {
-    return new Workspace(store, committed, scratches, locks, checkCancelled, notices);
+    return new Workspace(store, committed, scratches, budget, locks, checkCancelled, notices);
+  }
+
+  /** An estimate of its memory, without the rows. */
+  public long keptBytes() {
+    return editedBytes + temporary.bytes() + channels.bytes() + commands.bytes();
   }
 
   public DomainLog domainLog() {
@@ -156,6 +173,10 @@ public final class Workspace {
 
   public SessionChannels channels() {
     return channels;
+  }
+
+  public CommandLog commands() {
+    return commands;
   }
 
   public Nesting nesting() {
@@ -259,6 +280,9 @@ public final class Workspace {
       int lockCount = locks.savepoint();
       draft.affected().stream().filter(this::isLockable).forEach(lock);
       if (locks.savepoint() == lockCount || before.basis().equals(basis())) {
+        long growth = PrivateSchema.growthBy(change);
+        budget.keep(growth);
+        editedBytes += growth;
         definitions = before.with(change);
         domainLog.onEdit(shared);
         overlay(change.created(), /* isWhole= */ true);
@@ -444,6 +468,7 @@ public final class Workspace {
         closed.size(),
         domainLog.mark(),
         channels.mark(),
+        commands.mark(),
         strays);
   }
 
@@ -461,6 +486,7 @@ public final class Workspace {
     definitions = mark.definitions();
     domainLog.rollBackTo(mark.domainSteps());
     channels.restore(mark.channels());
+    commands.endSince(mark.commandCount(), CommandState.ROLLED_BACK);
     strays = mark.strays();
     overlays = mark.overlays();
     scratch.rollBackTo(mark.rows());
@@ -647,6 +673,7 @@ public final class Workspace {
 
   /** Keeps what the transaction has done to temporary objects. */
   public void onCommitted() {
+    commands.endSince(0, CommandState.COMMITTED);
     if (definitions != null) {
       temporary.keepObjects(definitions.schema());
     }
@@ -665,12 +692,14 @@ public final class Workspace {
     StagedCommit open = staged;
     staged = null;
     definitions = null;
+    editedBytes = 0;
     overlays = temporary.rows();
 
     closed.clear();
     storesLocks = false;
     domainLog.clear();
     channels.endTransaction();
+    commands.endSince(0, CommandState.ROLLED_BACK);
     nesting.endTransaction();
     strays = Strays.NONE;
     sequences.clear();

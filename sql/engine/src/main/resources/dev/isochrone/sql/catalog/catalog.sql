@@ -107,6 +107,16 @@ CREATE TABLE information_schema.table_privileges (
   table_name name, privilege_type varchar, is_grantable varchar(3), with_hierarchy varchar(3)
 ) WITH (oid = 13771, view);
 
+CREATE TABLE information_schema.column_privileges (
+  grantor name, grantee name, table_catalog name DEFAULT '$database', table_schema name,
+  table_name name, column_name name, privilege_type varchar, is_grantable varchar(3)
+) WITH (oid = 13654, view);
+
+CREATE TABLE information_schema.role_column_grants (
+  grantor name, grantee name, table_catalog name DEFAULT '$database', table_schema name,
+  table_name name, column_name name, privilege_type varchar, is_grantable varchar(3)
+) WITH (oid = 13756, view);
+
 CREATE TABLE information_schema.role_table_grants (
   grantor name, grantee name, table_catalog name DEFAULT '$database', table_schema name,
   table_name name, privilege_type varchar, is_grantable varchar(3), with_hierarchy varchar(3)

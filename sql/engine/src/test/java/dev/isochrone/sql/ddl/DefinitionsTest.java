@@ -2,6 +2,7 @@ package dev.isochrone.sql.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.model.table.DomainName;
@@ -327,7 +328,7 @@ class DefinitionsTest {
     session.run(
         "INSERT INTO t (a) VALUES (5); INSERT INTO c VALUES (1); ALTER TABLE t RENAME TO damaged");
 
-    Arrivals arrivals = new Arrivals(saved, Schema.of(store.tables()), 7);
+    Arrivals arrivals = new Arrivals(saved, Schema.of(store.tables()), 7, HlcTimestamp.MAX);
     arrivals.fit(arrivals.withNeeds(List.of(wanted))).tables().values().forEach(this::create);
 
     assertThat(session.run("INSERT INTO t (a) VALUES (5) RETURNING id")).containsExactly("1");

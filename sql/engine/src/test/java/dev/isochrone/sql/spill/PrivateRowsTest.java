@@ -144,7 +144,10 @@ class PrivateRowsTest {
 
   @Test
   void scan_thatHasEnded_keepsNoBlocks() {
-    Scratch roomy = new Scratch(space, names::nextLong); // Its segments have many blocks.
+    Scratch roomy =
+        new Scratch(
+            () -> new SpillFile(space, names::nextLong),
+            Scratch.MEMORY_BYTES_MAX); // Its segments have many blocks.
     PrivateRows many = roomy.newRows();
     many.write(IntStream.range(0, 50_000).mapToObj(id -> put(id, 10)).toList());
     assertThat(many.hasSpilled()).isTrue();

@@ -302,7 +302,7 @@ public final class MemoryStore implements Store {
   public void checkHeirs(TableSpec table) {}
 
   @Override
-  public void awaitRegions(Runnable checkCancelled) {}
+  public void awaitRegions(TableSpec table, Runnable checkCancelled) {}
 
   @Override
   public SortedSet<Region> possibleHomes(TableSpec table) {
@@ -440,11 +440,6 @@ public final class MemoryStore implements Store {
   @Override
   public Backends backends(NodeActivity local, Runnable checkCancelled) {
     return new LocalBackends(local);
-  }
-
-  @Override
-  public boolean canMonitor() {
-    return false;
   }
 
   /** A page has the changes of one commit, or of several. */

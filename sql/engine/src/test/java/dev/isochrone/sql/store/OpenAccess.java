@@ -49,4 +49,15 @@ final class OpenAccess implements StoreAccess {
   public Runnable prepareDrop(String name) {
     return () -> {};
   }
+
+  @Override
+  public boolean permits(Action action) {
+    return true;
+  }
+
+  @Override
+  public void recordRefusedLogin(String cause) {}
+
+  @Override
+  public void recordCommand(String detail, CommandState state) {}
 }

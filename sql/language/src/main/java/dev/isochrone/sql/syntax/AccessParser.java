@@ -14,6 +14,7 @@ import dev.isochrone.sql.syntax.AccessStatement.DefineRole;
 import dev.isochrone.sql.syntax.AccessStatement.Disown;
 import dev.isochrone.sql.syntax.AccessStatement.DropPolicy;
 import dev.isochrone.sql.syntax.AccessStatement.DropRoles;
+import dev.isochrone.sql.syntax.AccessStatement.Granted;
 import dev.isochrone.sql.syntax.AccessStatement.Membership;
 import dev.isochrone.sql.syntax.AccessStatement.OfPolicy;
 import dev.isochrone.sql.syntax.AccessStatement.OfRoles;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** Parses an {@link AccessStatement}. */
@@ -128,6 +130,7 @@ final class AccessParser {
   private static DefineRole defineRole(Tokens in, RoleSpec role, boolean isNew, boolean logsIn) {
     Map<RoleAttribute, Boolean> attributes = new EnumMap<>(RoleAttribute.class);
     Optional<String> password = Optional.empty();
+    OptionalLong connectionLimit = OptionalLong.empty();
     List<Membership> memberships = new ArrayList<>();
     in.accept("with");
     while (!in.isAtEndOfStatement()) {
@@ -140,9 +143,7 @@ final class AccessParser {
         boolean isAdmin = in.next().is("admin");
         memberships.add(new Membership(/* isGrant= */ true, List.of(role), roles(in), isAdmin));
       } else if (in.accept("connection", "limit")) {
-        if (in.integer() != -1) {
-          throw in.notSupported("CONNECTION LIMIT");
-        }
+        connectionLimit = OptionalLong.of(in.integer());
       } else if (in.accept("valid", "until")) {
         if (!in.string().equals("infinity")) {
           throw in.notSupported("VALID UNTIL");
@@ -154,7 +155,7 @@ final class AccessParser {
     if (logsIn) {
       attributes.putIfAbsent(RoleAttribute.LOGIN, true);
     }
-    return new DefineRole(isNew, role, attributes, password, memberships);
+    return new DefineRole(isNew, role, attributes, password, connectionLimit, memberships);
   }
 
   private static void attribute(Tokens in, Map<RoleAttribute, Boolean> attributes) {
@@ -176,14 +177,12 @@ final class AccessParser {
     boolean isOption =
         !isGrant && (in.accept("grant", "option", "for") || in.accept("admin", "option", "for"));
     int at = in.at();
-    List<String> words =
-        (in.accept("all", "privileges") || in.accept("all")) ? List.of() : in.list(Tokens::label);
-    in.refuse("privileges on columns", "(");
+    List<Word> words = words(in);
     if (!isForDefaults && !words.isEmpty() && in.accept(isGrant ? "to" : "from")) {
       var membership =
           new Membership(
               isGrant,
-              Lists.transform(words, word -> new RoleSpec(word, /* isKeyword= */ false)),
+              Lists.transform(words, word -> new RoleSpec(word.text(), /* isKeyword= */ false)),
               roles(in),
               isGrant ? in.accept("with", "admin", "option") : isOption);
       boolean unused = isCascade(in, isGrant);
@@ -203,17 +202,7 @@ final class AccessParser {
     in.require(!isAll || (kind.compareTo(Securable.FUNCTION) <= 0 && in.accept("in", "schema")));
     List<String> schemas = isAll ? in.list(Tokens::name) : List.of();
     in.expect(isGrant ? "to" : "from");
-    List<Privilege> privileges =
-        words.stream()
-            .map(
-                each ->
-                    Privilege.named(each)
-                        .orElseThrow(
-                            () ->
-                                SqlState.SYNTAX_ERROR
-                                    .error("unrecognized privilege type \"%s\"", each)
-                                    .at(at)))
-            .toList();
+    List<Granted> privileges = words.stream().map(each -> each.toPrivilege(at)).toList();
     return new ChangeAcls(
         new AclChange(
             isGrant,
@@ -226,6 +215,35 @@ final class AccessParser {
         names,
         functions,
         schemas);
+  }
+
+  /** The name of a privilege or of a role. */
+  private record Word(String text, List<String> columns) {
+    Granted toPrivilege(int at) {
+      return new Granted(
+          Privilege.named(text)
+              .orElseThrow(
+                  () ->
+                      SqlState.SYNTAX_ERROR
+                          .error("unrecognized privilege type \"%s\"", text)
+                          .at(at)),
+          columns);
+    }
+  }
+
+  /** Empty for all privileges on the whole object. */
+  private static List<Word> words(Tokens in) {
+    if (!in.accept("all", "privileges") && !in.accept("all")) {
+      return in.list(same -> new Word(in.label(), columns(in)));
+    }
+    List<String> columns = columns(in);
+    return columns.isEmpty()
+        ? List.of()
+        : Lists.transform(Privilege.OF_COLUMNS, each -> new Word(each.name(), columns));
+  }
+
+  private static List<String> columns(Tokens in) {
+    return in.is("(") ? in.inParentheses(inner -> inner.list(Tokens::name)) : List.of();
   }
 
   private static boolean isCascade(Tokens in, boolean isGrant) {

@@ -3,6 +3,7 @@ package dev.isochrone.sql.syntax;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A statement about roles, privileges or policies, with its command tag. */
 public record AccessStatement(String tag, Body body) implements Definition.OfAccess {
@@ -16,6 +17,7 @@ public record AccessStatement(String tag, Body body) implements Definition.OfAcc
       RoleSpec role,
       Map<RoleAttribute, Boolean> attributes,
       Optional<String> password,
+      OptionalLong connectionLimit,
       List<Membership> memberships)
       implements OfRoles {}
 
@@ -29,6 +31,9 @@ public record AccessStatement(String tag, Body body) implements Definition.OfAcc
       boolean isGrant, List<RoleSpec> roles, List<RoleSpec> members, boolean isOption)
       implements OfRoles {}
 
+  /** A privilege on some columns, or without any on the whole object. */
+  public record Granted(Privilege privilege, List<String> columns) {}
+
   /**
    * What {@code GRANT} or {@code REVOKE} does to each object.
    *
@@ -38,7 +43,7 @@ public record AccessStatement(String tag, Body body) implements Definition.OfAcc
   public record AclChange(
       boolean isGrant,
       Securable kind,
-      List<Privilege> privileges,
+      List<Granted> privileges,
       List<RoleSpec> grantees,
       boolean isOption,
       boolean isCascade) {}

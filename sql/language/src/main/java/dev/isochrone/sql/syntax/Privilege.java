@@ -2,6 +2,7 @@ package dev.isochrone.sql.syntax;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Enums;
+import com.google.common.collect.ImmutableList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,6 +21,9 @@ public enum Privilege {
   CREATE('C'),
   TEMPORARY('T'),
   CONNECT('c');
+
+  public static final ImmutableList<Privilege> OF_COLUMNS =
+      ImmutableList.of(INSERT, SELECT, UPDATE, REFERENCES);
 
   private final char letter;
 

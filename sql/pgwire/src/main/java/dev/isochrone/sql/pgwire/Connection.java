@@ -178,6 +178,7 @@ final class Connection {
     Answers answers = new Answers(in, startup.out());
     try (Session opened =
         new Session(login.store(), server.engine(), key.pid(), login.user(), parameters, answers)) {
+      opened.countConnection();
       opened.activity().onTerminate(this::terminate);
       startup.out().setEncoding(opened::encoding);
       session.complete(opened);

@@ -29,6 +29,9 @@ final class MessageReader {
 
   private static final int KEPT_MESSAGES_MAX = 4_096;
 
+  /** What a message takes besides its bytes. */
+  private static final int MESSAGE_BYTES_MIN = 64;
+
   private final DataInputStream in;
   private final ByteBuffer header = ByteBuffer.allocate(1 + Integer.BYTES);
   private final Semaphore budget;
@@ -36,6 +39,9 @@ final class MessageReader {
   private final Deque<Message> kept = new ArrayDeque<>();
   private int keptBytes;
   private boolean isRequestKept = true;
+
+  /** Whether it has taken {@link #KEPT_BYTES_MAX} from the budget, for many small messages. */
+  private boolean hasAllowance;
 
   /**
    * Creates a reader.
@@ -48,7 +54,7 @@ final class MessageReader {
   }
 
   Message next() {
-    if (keptBytes > KEPT_BYTES_MAX || kept.size() > KEPT_MESSAGES_MAX) {
+    if (!canKeep()) {
       forget();
       isRequestKept = false;
     }
@@ -56,6 +62,27 @@ final class MessageReader {
     kept.add(message);
     keptBytes += message.length();
     return message;
+  }
+
+  private boolean canKeep() {
+    if (!isRequestKept || keptBytes > KEPT_BYTES_MAX || kept.size() > KEPT_MESSAGES_MAX) {
+      return false;
+    } else if (keptBytes + MESSAGE_BYTES_MIN * kept.size() <= SMALL_BYTES_MAX) {
+      return true;
+    }
+    // A repeat only saves the client an error, so it must leave room for the largest message.
+    hasAllowance =
+        hasAllowance
+            || (budget.availablePermits() >= MESSAGE_BYTES_MAX + KEPT_BYTES_MAX
+                && budget.tryAcquire(KEPT_BYTES_MAX));
+    return hasAllowance;
+  }
+
+  private void releaseAllowance() {
+    if (hasAllowance) {
+      budget.release(KEPT_BYTES_MAX);
+      hasAllowance = false;
+    }
   }
 
   /** Waits for the next message, and returns its type. */
@@ -89,9 +116,11 @@ final class MessageReader {
     rewind();
     ahead.forEach(message -> budget.release(cost(message.length())));
     ahead.clear();
+    releaseAllowance();
   }
 
   private void forget() {
+    releaseAllowance();
     while (!kept.isEmpty()) {
       int cost = cost(kept.remove().length());
       if (cost > 0) {

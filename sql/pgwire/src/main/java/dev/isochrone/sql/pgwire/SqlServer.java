@@ -71,7 +71,7 @@ public final class SqlServer implements AutoCloseable {
   private final Connection.Shared shared;
   private final Map<Integer, Running> connections = new ConcurrentHashMap<>();
   private final ScheduledExecutorService sweeper = Threads.scheduler("sql-sweeper");
-  private final Thread acceptor = Threads.daemon("sql-acceptor", this::acceptAll);
+  private final Thread acceptor = Threads.vital("sql-acceptor", this::acceptAll);
 
   private record Running(Connection connection, Thread thread) {}
 

@@ -63,6 +63,13 @@ class GeneratedTest {
     }
   }
 
+  @ForSeeds(20)
+  void rights_generated_refuseAsPostgres(long seed) throws Exception {
+    try (Pair pair = new Pair(postgres)) {
+      new RightsGenerator(seed).compare(STATEMENTS, pair);
+    }
+  }
+
   /** Many of the patterns are ambiguous, so we may refuse to extract their groups. */
   @ForSeeds(5)
   void regularExpressions_generated_answerAsPostgresOrAreRefused(long seed) throws Exception {

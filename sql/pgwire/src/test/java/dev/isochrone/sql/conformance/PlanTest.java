@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.sql.pgwire.TestServer;
-import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.store.MemoryStore;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -15,8 +14,6 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -194,21 +191,6 @@ Round trips between regions: 0, and 1 for each batch of rows""");
   void rowBeyondTheMemoryLimit_isRefused() {
     assertFails(
         "SELECT repeat('x', 16000000), repeat('y', 16000000), repeat('z', 16000000)", "53200");
-  }
-
-  @Test
-  void cursors_shareTheMemoryOfTheirNode() throws SQLException {
-    String cursor =
-        "DECLARE c%s CURSOR FOR SELECT g FROM generate_series(1, 2) g WHERE g::text NOT IN (SELECT 100 + h || repeat('x', 1000000) FROM generate_series(1, 30) h)";
-    long fitting = Math.max(Runtime.getRuntime().maxMemory() / 8, Memory.BYTES_MAX) / 30_000_000;
-    String all =
-        LongStream.rangeClosed(0, fitting)
-            .mapToObj(cursor::formatted)
-            .collect(Collectors.joining(";"));
-
-    assertFails("BEGIN ISOLATION LEVEL SERIALIZABLE;" + all, "53200");
-    run("ROLLBACK; BEGIN;" + cursor.formatted(0));
-    assertThat(run("FETCH c0")).isEqualTo("1");
   }
 
   @Test

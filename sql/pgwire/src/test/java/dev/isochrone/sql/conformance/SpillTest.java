@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.isochrone.hlc.Ticker;
-import dev.isochrone.model.SharedMemory;
 import dev.isochrone.model.bytes.Bytes;
+import dev.isochrone.sql.budget.Budget;
+import dev.isochrone.sql.budget.NodeBudget;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.spill.RowSpool;
@@ -311,7 +312,7 @@ class SpillTest {
     Random random = new Random(seed);
     Memory memory =
         new Memory(
-            new SharedMemory(Memory.BYTES_MAX, Memory.BLOCK_BYTES),
+            new Budget(new NodeBudget(Memory.BYTES_MAX, () -> 0)),
             1_000,
             () -> new SpillFile(space, random::nextLong));
     RowSpool spool = new RowSpool(memory);
@@ -362,7 +363,7 @@ class SpillTest {
 
   @Test
   void memory_largeStatementsTakeAllTheyCan_leavesRoomForAMediumOne() {
-    SharedMemory node = new SharedMemory(Memory.BYTES_MAX, Memory.BLOCK_BYTES);
+    Budget node = new Budget(new NodeBudget(Memory.BYTES_MAX, () -> 0));
     Supplier<Memory.Account> statements =
         () -> new Memory(node, Memory.BYTES_MAX, () -> new SpillFile(space, () -> 1)).open(this);
     statements.get().add(Memory.BYTES_MAX);

@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
@@ -27,6 +28,15 @@ import org.postgresql.PGConnection;
 @Tag("ci")
 class ActivityTest {
   @AutoClose private final TestServer server = TestServer.start();
+
+  @BeforeEach
+  void createUsers() throws SQLException {
+    try (Connection admin = server.connect()) {
+      run(
+          admin,
+          "CREATE USER ann; CREATE USER bob IN ROLE pg_read_all_data; GRANT ALL ON SCHEMA public TO ann");
+    }
+  }
 
   private Connection connect(String user) throws SQLException {
     return DriverManager.getConnection(

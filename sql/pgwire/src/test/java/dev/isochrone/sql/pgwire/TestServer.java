@@ -43,11 +43,33 @@ public final class TestServer implements AutoCloseable {
   static TestServer start(
       int port, int sessionsMax, Ticker ticker, Authenticator authenticator, SqlServer.Node node) {
     Engine engine =
+        new Engine(PhysicalClock.system(), ticker, new SecureRandom()::nextLong, spillSpace());
+    return start(port, sessionsMax, engine, authenticator, node);
+  }
+
+  /** A server whose statements share so many bytes. */
+  public static TestServer withMemory(long bytes) {
+    var engine =
         new Engine(
             PhysicalClock.system(),
-            ticker,
+            Ticker.system(),
             new SecureRandom()::nextLong,
-            new SpillSpace(Path.of(System.getProperty("java.io.tmpdir"))));
+            spillSpace(),
+            bytes);
+    return start(
+        TestPorts.free(),
+        SqlServer.SESSIONS_MAX,
+        engine,
+        anyUser(new MemoryStore()),
+        SqlServer.Node.ALONE);
+  }
+
+  private static SpillSpace spillSpace() {
+    return new SpillSpace(Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
+  private static TestServer start(
+      int port, int sessionsMax, Engine engine, Authenticator authenticator, SqlServer.Node node) {
     try {
       return new TestServer(
           SqlServer.listen(ListenConfig.loopback(port), sessionsMax, engine, authenticator, node));

@@ -94,7 +94,7 @@ public final class ExpiryFeature implements NodeFeature {
     this.gateway = gateway;
     this.replicas = replicas;
     this.expired = new ExpiredRows(gateway, node.sealer(), clock, formatLevel);
-    this.thread = Threads.daemon("expiry-" + node.node(), this::run);
+    this.thread = Threads.vital("expiry-" + node.node(), this::run);
   }
 
   @Override

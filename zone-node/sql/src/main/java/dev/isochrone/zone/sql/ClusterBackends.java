@@ -83,11 +83,11 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
   }
 
   @Override
-  public boolean signal(Backend session, Signal signal, boolean isOwn) {
+  public boolean signal(Backend session, Signal signal, boolean isPermitted) {
     Optional<NodeEntry> node =
         nodes(any -> true).filter(each -> each.id().name().equals(session.node())).findAny();
     String detail = "pid %s of %s at %s".formatted(session.pid(), session.user(), session.node());
-    Set<Action> actions = isOwn ? Set.of() : Set.of(Action.OPERATE);
+    Set<Action> actions = isPermitted ? Set.of() : Set.of(Action.OPERATE);
     AtomicBoolean isSent = new AtomicBoolean();
     audited.run(
         signal == Signal.CANCEL ? "Sql/Cancel" : "Sql/Terminate",

@@ -100,4 +100,9 @@ public interface DirectoryChanges {
 
   /** Whether the leader of the directory answers a single call. */
   boolean isAvailable(Waiter waiter);
+
+  /**
+   * Refuses if a change of these tables would wait for another region. It disturbs no transaction.
+   */
+  void probe(List<Integer> tableIds, Waiter waiter);
 }

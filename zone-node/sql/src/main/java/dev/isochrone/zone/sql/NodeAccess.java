@@ -14,11 +14,14 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
+import dev.isochrone.server.audit.AuditEvent;
+import dev.isochrone.server.audit.AuditLevel;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.StoreAccess;
 import dev.isochrone.sql.store.StoreAccess.Coverage;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The users and grants of the cluster, as SQL uses them for one caller. Its changes block. */
 record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
@@ -44,6 +47,44 @@ record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
                 () ->
                     SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
                         "the credentials of this session have ended")));
+  }
+
+  @Override
+  public boolean permits(Action action) {
+    return own().meets(Demand.toInspect(action));
+  }
+
+  @Override
+  public void recordRefusedLogin(String cause) {
+    schema
+        .audit()
+        .appendRefusal(
+            own()
+                .event(
+                    SqlLogins.CONNECT,
+                    Demand.KNOWN_CALLER.withDetail(cause),
+                    RefusalCode.NOT_PERMITTED.name()));
+  }
+
+  @Override
+  public void recordCommand(String detail, CommandState state) {
+    String result =
+        switch (state) {
+          case REFUSED -> RefusalCode.NOT_PERMITTED.name();
+          case STARTED -> AuditEvent.STARTED;
+          case COMMITTED -> AuditEvent.DONE;
+          case ROLLED_BACK -> "ROLLED_BACK";
+          case UNKNOWN -> RefusalCode.OUTCOME_UNKNOWN.name();
+        };
+    AuditEvent event = own().event("Sql/Command", Demand.KNOWN_CALLER.withDetail(detail), result);
+    if (state == CommandState.REFUSED) {
+      schema.audit().appendRefusal(event);
+    } else if (state != CommandState.STARTED) {
+      var unused = schema.audit().appendDurably(event);
+    } else if (!schema.audit().tryAppend(event)
+        && !waiter.await(schema.audit().appendDurably(event))) {
+      throw SqlErrors.of(SchemaGrants.NOT_RECORDED);
+    }
   }
 
   @Override
@@ -101,8 +142,23 @@ record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
 
   @Override
   public Runnable preparePassword(String user, String password) {
+    boolean isOwn =
+        own().hasPassword()
+            && caller()
+                .map(Identity::principal)
+                .equals(Principal.ifValid(Principal.Kind.LOCAL, user));
     List<SchemaGrants.Need> needs =
-        admit(isUser(user) ? "Access/SetPassword" : "Access/CreateUser", user);
+        isOwn
+            ? List.of(
+                new SchemaGrants.Need(
+                    "Access/ChangePassword",
+                    new Demand(
+                        Set.of(),
+                        Target.CLUSTER,
+                        AuditLevel.ADMIN,
+                        max -> List.of(),
+                        user + " sql")))
+            : admit(isUser(user) ? "Access/SetPassword" : "Access/CreateUser", user);
     if (Principal.ifValid(Principal.Kind.LOCAL, user).isEmpty()
         || BuiltInRole.named(user).isPresent()
         || policy().roles().contains(user)) {
@@ -112,12 +168,16 @@ record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
               "Use a letter and then [a-z0-9_.@-], and no name that 'isochrone role list' shows.");
     }
     PasswordKey key = SqlErrors.valueOf(waiter.await(own().control().logins().newKey(password)));
-    return () ->
-        apply(
-            needs,
-            isUser(user)
-                ? new AccessChange.SetPassword(user, key, Optional.empty())
-                : new AccessChange.CreateUser(user, key));
+    return () -> {
+      apply(
+          needs,
+          isUser(user)
+              ? new AccessChange.SetPassword(user, key, Optional.empty())
+              : new AccessChange.CreateUser(user, key));
+      if (isOwn) { // A new password ends all connections of its user, but this one knows it.
+        var unused = waiter.await(own().logIn(user, password));
+      }
+    };
   }
 
   @Override

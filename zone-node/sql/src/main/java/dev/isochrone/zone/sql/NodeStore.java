@@ -318,8 +318,11 @@ final class NodeStore implements Store {
   }
 
   @Override
-  public void awaitRegions(Runnable checkCancelled) {
-    context.awaitRegions(waiter(checkCancelled));
+  public void awaitRegions(TableSpec table, Runnable checkCancelled) {
+    Waiter waiter = waiter(checkCancelled);
+    context.requirePresent(table, context.directory().homes(table), waiter);
+    changes.probe(List.of(table.id()), waiter);
+    context.awaitRegions(waiter);
   }
 
   @Override
@@ -454,11 +457,6 @@ final class NodeStore implements Store {
 
   private NodeNotifications notifications() {
     return new NodeNotifications(stores, grants, changes, waiter(() -> {}));
-  }
-
-  @Override
-  public boolean canMonitor() {
-    return grants.caller().meets(Demand.toInspect(Action.MONITOR));
   }
 
   @Override

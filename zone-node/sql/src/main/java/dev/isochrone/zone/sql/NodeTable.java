@@ -204,7 +204,16 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
               new Computation(
                   table, ranges, wanted.colocated(), wanted.fragment(), wanted.rowsMax()),
               owner.options().isStrong() ? Optional.empty() : Optional.of(owner.copies.readAt()));
-      return new FragmentPages(gather, () -> await(view, gather::next));
+      return new FragmentPages(
+          gather,
+          () -> {
+            List<Bytes> outputs = await(view, gather::next);
+            // Each home may be sending its next outputs already.
+            owner.onPage(
+                table,
+                (1L + gather.callsUnderWay()) * outputs.stream().mapToLong(Bytes::length).sum());
+            return outputs;
+          });
     } catch (RefusedException e) {
       throw SqlErrors.of(e.refusal());
     }

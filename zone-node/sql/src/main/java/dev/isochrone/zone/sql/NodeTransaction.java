@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,7 @@ final class NodeTransaction implements StoreTransaction {
   private Duration lockTimeout = Duration.ZERO;
   private Runnable checkCommitTimeout = () -> {};
   private Optional<Traffic> traffic = Optional.empty();
+  private ObjLongConsumer<Integer> pages = (table, bytes) -> {};
 
   /** Null before the first use. Unless it {@link #isHeld}, the next statement may replace it. */
   private @Nullable Begun begun;
@@ -197,6 +199,16 @@ final class NodeTransaction implements StoreTransaction {
 
   void onWrite(PlacedKey key) {
     firstHome = firstHome.or(() -> Optional.of(key.place().home().region()));
+  }
+
+  @Override
+  public void countPagesBy(ObjLongConsumer<Integer> counter) {
+    pages = counter;
+    plain.countPagesBy(counter);
+  }
+
+  void onPage(TableSpec table, long bytes) {
+    pages.accept(table.id(), bytes);
   }
 
   @Override

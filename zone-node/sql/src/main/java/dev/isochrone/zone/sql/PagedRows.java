@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.sql.store.StoreTransaction.Row;
+import dev.isochrone.sql.store.StoreTransaction.Write;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import java.util.Collections;
 import java.util.Iterator;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class PagedRows extends AbstractIterator<Row> {
   /** Pages begin small, because a query with a limit may need no more. */
   static final int FIRST_PAGE_ROWS = 256;
+
+  /** What the objects of a row take besides its bytes. */
+  private static final int ROW_BYTES = 200;
 
   /** Reads pages. */
   @FunctionalInterface
@@ -30,6 +34,15 @@ final class PagedRows extends AbstractIterator<Row> {
           Lists.transform(page.rows(), row -> new Row(row.key(), row.document().orElseThrow())),
           page.resume());
     }
+
+    /** An estimate of its memory. */
+    long bytes() {
+      return bytesOf(rows);
+    }
+  }
+
+  static long bytesOf(List<Row> rows) {
+    return rows.stream().mapToLong(row -> ROW_BYTES + Write.put(row).estimateBytes()).sum();
   }
 
   private final int firstPageRows;

@@ -61,6 +61,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -90,6 +91,7 @@ final class PlainRows {
 
   private Optional<Traffic> traffic = Optional.empty();
   private int roundTrips;
+  private ObjLongConsumer<Integer> pageCounter = (table, bytes) -> {};
 
   /** Reads of copies include the connection's writes, which {@code seen} collects. */
   PlainRows(StoreContext context, Waiter waiter, AtomicReference<SessionToken> seen) {
@@ -282,6 +284,10 @@ final class PlainRows {
             });
   }
 
+  void countPagesBy(ObjLongConsumer<Integer> counter) {
+    pageCounter = counter;
+  }
+
   /** Scans a range. An empty level is the table's default, but with the connection's writes. */
   Iterator<Row> scan(TableSpec table, ScanRange range, Optional<ReadLevel> wanted) {
     return new PagedRows(pages(table, range, wanted, UnaryOperator.identity()));
@@ -346,8 +352,11 @@ final class PlainRows {
                     : byDefault);
     return (resume, rowsMax) -> {
       ScanPage<ScannedRow> page = page(table, range, level, complete, resume, rowsMax);
-      return new PagedRows.Page(
-          Lists.transform(page.rows(), row -> row(table, row)), page.resume());
+      var rows =
+          new PagedRows.Page(
+              page.rows().stream().map(row -> row(table, row)).toList(), page.resume());
+      pageCounter.accept(table.id(), rows.bytes());
+      return rows;
     };
   }
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Checks and audits the changes that one connection makes to tables. Its calls block. */
 record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
-  private static final Refusal NOT_RECORDED =
+  static final Refusal NOT_RECORDED =
       Refusal.of(
           RefusalCode.DISK_FULL, "this node can't write its audit log, so it starts no change");
 

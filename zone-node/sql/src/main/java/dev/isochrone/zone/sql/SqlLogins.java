@@ -9,6 +9,7 @@ import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.access.Demand;
 import dev.isochrone.server.access.ScramExchange;
+import dev.isochrone.server.audit.AuditEvent;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.pgwire.Authenticator;
 import dev.isochrone.sql.store.Store;
@@ -27,7 +28,7 @@ import javax.net.ssl.SSLSession;
 public record SqlLogins(AccessControl access, Function<Caller, Store> stores, boolean usesScram)
     implements Authenticator {
   /** The name of the call in the audit log. */
-  private static final String CONNECT = "Sql/Connect";
+  static final String CONNECT = "Sql/Connect";
 
   /** The command {@code isochrone sql} of all releases sends its token under this name. */
   private static final String TOKEN_USER = "isochrone";
@@ -43,6 +44,13 @@ public record SqlLogins(AccessControl access, Function<Caller, Store> stores, bo
         principal(caller).filter(holder -> isNamedBy(holder, user)).isPresent();
     if (isEnabled && !isByCertificate) {
       ask(caller, user, tls, client);
+    }
+    if (isEnabled
+        && !caller.hasPassword()
+        && caller.identity().isPresent()) { // Logins by password have their record.
+      Demand how =
+          Demand.KNOWN_CALLER.withDetail(isByCertificate ? "sql by certificate" : "sql by token");
+      boolean unused = access.audit().tryAppend(caller.event("Access/Login", how, AuditEvent.DONE));
     }
     return admit(
         caller,

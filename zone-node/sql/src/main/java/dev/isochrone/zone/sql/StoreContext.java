@@ -35,6 +35,7 @@ import dev.isochrone.placement.ResidencyDomain;
 import dev.isochrone.placement.TableHomes;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.sql.error.SqlException;
+import dev.isochrone.sql.schema.Compatibility;
 import dev.isochrone.sql.store.ConflictLog;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.store.StoreTransaction;
@@ -282,7 +283,7 @@ public record StoreContext(
         .filter(
             found ->
                 found.versions().schema() == table.versions().schema()
-                    || found.isDefinedLike(table))
+                    || Compatibility.keepsWrites(table, found))
         .isEmpty()) {
       throw outdated(table, "changed");
     }

@@ -15,6 +15,7 @@ import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.schema.Compatibility;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.store.LockedRow;
@@ -169,10 +170,14 @@ final class TransactionalTable extends NodeTable {
   private Iterator<Row> scan(Transaction.View view, ScanRange range) {
     Transaction transaction = transaction();
     return new PagedRows(
-        (resume, rowsMax) ->
-            PagedRows.Page.of(
-                await(
-                    view, limit -> transaction.scan(view, table, range, resume, rowsMax, limit))));
+        (resume, rowsMax) -> {
+          var page =
+              PagedRows.Page.of(
+                  await(
+                      view, limit -> transaction.scan(view, table, range, resume, rowsMax, limit)));
+          owner.onPage(table, page.bytes());
+          return page;
+        });
   }
 
   @Override
@@ -188,13 +193,18 @@ final class TransactionalTable extends NodeTable {
             table, ranges, order.skipped(), order.direction(), order.rowsExpected());
     var scan = new OrderedScan(transaction(), view, request);
     var pages =
-        new AbstractIterator<Iterator<Transaction.Row>>() {
+        new AbstractIterator<Iterator<Row>>() {
           @Override
-          protected @Nullable Iterator<Transaction.Row> computeNext() {
-            return scan.hasEnded() ? endOfData() : await(view, scan::next).iterator();
+          protected @Nullable Iterator<Row> computeNext() {
+            if (scan.hasEnded()) {
+              return endOfData();
+            }
+            List<Row> rows = Lists.transform(await(view, scan::next), TransactionalTable::toRow);
+            owner.onPage(table, 2 * PagedRows.bytesOf(rows)); // The scan has rows that come later.
+            return rows.iterator();
           }
         };
-    return Iterators.transform(Iterators.concat(pages), TransactionalTable::toRow);
+    return Iterators.concat(pages);
   }
 
   /** A wrong guess must not lead to another region, or to a row that the caller may not read. */
@@ -282,7 +292,7 @@ final class TransactionalTable extends NodeTable {
   void buffer(List<Transaction.Write> writes) {
     requireWritable();
     Transaction transaction = owner.held();
-    transaction.dependOn(table);
+    transaction.dependOnForWrites(table, Compatibility::keepsWrites);
     owner.onWrite(writes.get(0).key());
     Step.Ok unused =
         SqlErrors.valueOf(owner.begun().locks().run(limit -> transaction.writeAll(writes, limit)));
@@ -290,7 +300,7 @@ final class TransactionalTable extends NodeTable {
 
   @Override
   public void dependOnDefinition() {
-    owner.held().dependOn(table);
+    owner.held().dependOnForWrites(table, Compatibility::keepsWrites);
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Routes;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +25,11 @@ final class SchemaVersions {
   private static final class Use {
     @Nullable TableSpec written;
     @Nullable TableSpec read;
+    BiPredicate<TableSpec, TableSpec> keepsWrites = TableSpec::isDefinedLike;
     BiPredicate<TableSpec, TableSpec> keepsReads = TableSpec::isDefinedLike;
 
     boolean allows(TableSpec now) {
-      return (written == null || hasVersionOf(written, now) || written.isDefinedLike(now))
+      return (written == null || hasVersionOf(written, now) || keepsWrites.test(written, now))
           && (read == null || hasVersionOf(read, now) || keepsReads.test(read, now));
     }
   }
@@ -38,6 +40,12 @@ final class SchemaVersions {
   void add(TableSpec table) {
     Use use = byTable.computeIfAbsent(table.id(), id -> new Use());
     use.written = earlier(use.written, table);
+  }
+
+  /** The same, but it may change as far as this test of its former and present version allows. */
+  void add(TableSpec table, BiPredicate<TableSpec, TableSpec> keepsWrites) {
+    add(table);
+    Objects.requireNonNull(byTable.get(table.id())).keepsWrites = keepsWrites;
   }
 
   /** Adds a table that may change as far as the test of its former and present version allows. */

@@ -482,6 +482,13 @@ public final class Transaction {
     writes.schemas().add(table);
   }
 
+  /**
+   * The same, except for the changes that this test of the former and the present version allows.
+   */
+  public void dependOnForWrites(TableSpec table, BiPredicate<TableSpec, TableSpec> keepsWrites) {
+    writes.schemas().add(table, keepsWrites);
+  }
+
   /** The same for a read, unless the test accepts this version and the table's later one. */
   public void dependOn(TableSpec table, BiPredicate<TableSpec, TableSpec> keepsReads) {
     writes.schemas().addRead(table, keepsReads);

@@ -7,12 +7,15 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.hlc.HlcTimestamp;
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.backup.ErasureEffect;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.model.refusal.RefusalCode;
+import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.ddl.MaterializedViews;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.plan.Context;
@@ -22,6 +25,7 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreLocks;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.transaction.SqlTransaction;
@@ -30,6 +34,8 @@ import dev.isochrone.sql.write.Batches;
 import dev.isochrone.sql.write.EditBatcher;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.zone.sql.SqlErrors;
+import dev.isochrone.zone.sql.Waiter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +59,9 @@ public record Cascade(
     Runnable checkCancelled) {
   private static final int ATTEMPTS_MAX = 10;
 
+  /** Any reader can create a view whose query never ends. */
+  private static final Duration REFRESH_MAX = Duration.ofMinutes(5);
+
   /** A restore asks only when a view was erased, so its record needs no real key. */
   private static final Key ANY_ROW = Key.of(0);
 
@@ -70,17 +79,17 @@ public record Cascade(
     List<ErasureEffect> effects =
         new ArrayList<>(
             isTransactional ? delete(rows, isPreview) : List.of(erasePlain(rows, isPreview)));
-    reach
-        .views()
-        .forEach(view -> effects.add(new ErasureEffect(nameOf(view), ErasureEffect.REFRESH, 0)));
     if (isPreview) {
+      reach
+          .views()
+          .forEach(view -> effects.add(new ErasureEffect(nameOf(view), ErasureEffect.REFRESH, 0)));
       return effects;
     }
     try {
       HlcTimestamp deletedAt = calls.now();
       rows.prefix().ifPresent(prefix -> calls.record(root, List.of(prefix), deletedAt));
       reach.erased().forEach(table -> calls.markDropped(table.spec()));
-      replaceViews();
+      effects.addAll(replaceViews());
       if (isTransactional) {
         new Sweep(this).run(rows);
       }
@@ -150,10 +159,45 @@ public record Cascade(
   }
 
   /** Gives each view a new table, which has no past. */
-  public void replaceViews() {
+  @CanIgnoreReturnValue
+  public List<ErasureEffect> replaceViews() {
+    List<ErasureEffect> effects = new ArrayList<>();
     for (Table planned : reach.views()) {
+      boolean isRefreshed = tryRefresh(planned);
+      if (!isRefreshed) { // Without locks, because the view's owner could hold them.
+        transact(
+            store,
+            StoreLocks.IGNORED,
+            checkCancelled,
+            (context, transaction) -> {
+              MaterializedViews.empty(engine.library(), context, current(planned));
+              transaction.commit();
+            });
+      }
+      calls.record(current(planned), List.of(ANY_ROW), calls.now());
+      calls.markDropped(current(planned).spec());
+      effects.add(
+          new ErasureEffect(
+              nameOf(planned), isRefreshed ? ErasureEffect.REFRESH : ErasureEffect.EMPTY, 0));
+    }
+    return effects;
+  }
+
+  /** Returns false if the view itself is the obstacle. An outage is no reason to empty it. */
+  private boolean tryRefresh(Table planned) {
+    TimeLimit limit = TimeLimit.in(REFRESH_MAX, engine.ticker());
+    Runnable check =
+        () -> {
+          checkCancelled.run();
+          if (limit.isExpired()) {
+            throw SqlState.QUERY_CANCELED.error("the refresh takes too long");
+          }
+        };
+    try {
       transact(
           viewStore,
+          viewStore.locks(),
+          check,
           (context, transaction) -> {
             context.locks().lockTable(current(planned).spec(), LockMode.EXCLUSIVE);
             Table view = current(planned);
@@ -161,8 +205,15 @@ public record Cascade(
             Refresh.run(engine.library(), context, view);
             transaction.commit();
           });
-      calls.record(current(planned), List.of(ANY_ROW), calls.now());
-      calls.markDropped(current(planned).spec());
+      return true;
+    } catch (SqlException e) {
+      checkCancelled.run();
+      if (e.refusal()
+          .filter(cause -> Waiter.isTransient(cause) || cause.kind() == RefusalKind.UNKNOWN)
+          .isPresent()) {
+        throw e;
+      }
+      return false;
     }
   }
 
@@ -173,8 +224,8 @@ public record Cascade(
     Reach now = new Reach(schema(), current(reach.root()), reach.isInDomain());
     if (!Lists.transform(now.specs(), TableSpec::id)
             .equals(Lists.transform(reach.specs(), TableSpec::id))
-        || !Lists.transform(now.views(), Table::id)
-            .equals(Lists.transform(reach.views(), Table::id))) {
+        || !Lists.transform(reach.views(), Table::id)
+            .containsAll(Lists.transform(now.views(), Table::id))) {
       throw changed();
     }
   }
@@ -196,13 +247,14 @@ public record Cascade(
 
   /** Runs work in a transaction, and again after a conflict. */
   public void transact(BiConsumer<Context, SqlTransaction> work) {
-    transact(store, work);
+    transact(store, store.locks(), checkCancelled, work);
   }
 
-  private void transact(Store through, BiConsumer<Context, SqlTransaction> work) {
+  private void transact(
+      Store through, StoreLocks locks, Runnable check, BiConsumer<Context, SqlTransaction> work) {
     for (int attempt = 1; ; attempt++) {
       try {
-        engine.transact(through, reach.root().spec().name(), checkCancelled, work);
+        engine.transact(through, locks, reach.root().spec().name(), check, work);
         return;
       } catch (SqlException e) {
         if (!(e.state() == SqlState.SERIALIZATION_FAILURE

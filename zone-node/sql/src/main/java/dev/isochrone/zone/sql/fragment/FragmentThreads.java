@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * priorities have no effect on Linux.
  */
 public final class FragmentThreads implements Executor, AutoCloseable {
-  static final int COUNT = Runtime.getRuntime().availableProcessors();
+  public static final int COUNT = Runtime.getRuntime().availableProcessors();
 
   /** Even on one processor, a page that waits for the disk must not hold up all others. */
   private static final int THREADS_MIN = 2;
@@ -64,7 +64,12 @@ public final class FragmentThreads implements Executor, AutoCloseable {
 
   /** Grows while this thread does not run. */
   private long notRunningNanos() {
-    return node.ticker().nanos() - CLOCKS.getCurrentThreadCpuTime();
+    return node.ticker().nanos() - threadNanos();
+  }
+
+  /** The processor time of the calling thread. */
+  public static long threadNanos() {
+    return CLOCKS.getCurrentThreadCpuTime();
   }
 
   private boolean isWriting() {

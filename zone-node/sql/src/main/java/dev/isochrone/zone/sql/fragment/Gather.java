@@ -244,6 +244,10 @@ public final class Gather {
         : view.remember(home.origin, begun, computed, deadline).map(any -> computed.outputs());
   }
 
+  public long callsUnderWay() {
+    return homes.stream().filter(home -> home.reply != null).count();
+  }
+
   /** Stops the pages that are under way, and frees a large fragment. Any thread may call it. */
   public void close() {
     isClosed = true;

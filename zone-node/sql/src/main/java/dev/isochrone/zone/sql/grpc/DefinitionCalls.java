@@ -70,7 +70,10 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
    * which disturbs no transaction.
    */
   void probe(TableChange change, Set<Integer> closed, Waiter waiter) {
-    List<Integer> tables = fencedTables(change, closed);
+    probe(fencedTables(change, closed), waiter);
+  }
+
+  void probe(List<Integer> tables, Waiter waiter) {
     if (FormatFeature.STAGED_COMMITS.isOn(node.formatLevel()) && !otherHolders(tables).isEmpty()) {
       int homeVersion = node.directory().get().overrides().versions().current();
       SqlErrors.throwIfRefused(

@@ -146,4 +146,9 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
         "commit it, or close its connection; pg_stat_activity at that node lists it, and pg_terminate_backend ends it. After five idle minutes it is rolled back",
         /* isFailure= */ true);
   }
+
+  @Override
+  public void probe(List<Integer> tableIds, Waiter waiter) {
+    calls.probe(tableIds, waiter);
+  }
 }

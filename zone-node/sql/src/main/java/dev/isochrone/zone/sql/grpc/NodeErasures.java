@@ -1,6 +1,5 @@
 package dev.isochrone.zone.sql.grpc;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import dev.isochrone.api.internal.v1.ErasureStepsGrpc;
@@ -51,8 +50,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Runs erasures for callers of SQL and gRPC. It checks all grants first. It then deletes with the
@@ -69,6 +70,7 @@ final class NodeErasures implements AutoCloseable {
   private final Caller ofNode;
   private final ExecutorService pool;
   private final SubjectErasures subjects;
+  private final UnfinishedErasures unfinished;
 
   NodeErasures(
       StoreContext context,
@@ -82,6 +84,8 @@ final class NodeErasures implements AutoCloseable {
     this.ofNode = parts.access().callerOfNode();
     this.pool = Threads.workers("erasures-" + context.node().self().id(), THREADS_MAX, WAITING_MAX);
     this.subjects = new SubjectErasures(parts.node(), parts.subjects(), spread, this);
+    this.unfinished = new UnfinishedErasures(context.node().ticker());
+    context.node().stalls().addSource(unfinished::list);
     parts.subjects().eraseWith(subjects::start);
     stores.eraseWith(OfCaller::new);
   }
@@ -124,8 +128,7 @@ final class NodeErasures implements AutoCloseable {
     var erasures =
         new OfCaller(AccessInterceptor.CALLER.get().copy(), /* pid= */ 0, () -> checkAwaited(call));
     return DefinedTables.on(
-        pool,
-        () -> erasures.run(table, root -> NamedRows.ofPrefix(root, prefix), request.getPreview()));
+        pool, () -> erasures.run(table, prefix, NamedRows::ofPrefix, request.getPreview()));
   }
 
   private CascadeAnswer toAnswer(List<ErasureEffect> effects) {
@@ -153,7 +156,7 @@ final class NodeErasures implements AutoCloseable {
 
     @Override
     public List<ErasureEffect> erase(TableSpec table, Key values, boolean isPreview) {
-      return run(table, root -> NamedRows.ofPrimaryKey(root, values), isPreview);
+      return run(table, values, NamedRows::ofPrimaryKey, isPreview);
     }
 
     @Override
@@ -172,7 +175,15 @@ final class NodeErasures implements AutoCloseable {
       stores.audited(caller, call, List.of(Demand.toChange(Action.ADMIN, "sql", name)), change);
     }
 
-    List<ErasureEffect> run(TableSpec table, Function<Table, NamedRows> rows, boolean isPreview) {
+    List<ErasureEffect> run(
+        TableSpec table, Key key, BiFunction<Table, Key, NamedRows> rows, boolean isPreview) {
+      Supplier<List<ErasureEffect>> work =
+          () -> run(table, root -> rows.apply(root, key), isPreview);
+      return isPreview ? work.get() : unfinished.track(table, key, work);
+    }
+
+    private List<ErasureEffect> run(
+        TableSpec table, Function<Table, NamedRows> rows, boolean isPreview) {
       List<ErasureEffect> effects = new ArrayList<>();
       withCascade(
           table,
@@ -189,16 +200,16 @@ final class NodeErasures implements AutoCloseable {
       return effects;
     }
 
-    /** A refresh shows the present rows of a view's sources to the view's readers. */
+    /**
+     * Views need no grant, or any reader could stop an erasure. Those that the caller can't refresh
+     * are emptied.
+     */
     private List<Demand> demandsOf(Reach reach, boolean isPreview) {
       RowDemands rows = new RowDemands(context.gateway().directory(), caller.clock());
       SetMultimap<Table, Action> actions = LinkedHashMultimap.create();
-      Iterables.concat(reach.changed(), reach.views())
+      reach
+          .changed()
           .forEach(table -> actions.putAll(table, List.of(Action.SCHEMA, Action.DELETE)));
-      for (Table view : reach.views()) {
-        actions.putAll(view, List.of(Action.READ, Action.WRITE));
-        reach.sourcesOf(view).forEach(source -> actions.put(source, Action.READ));
-      }
       return actions.entries().stream()
           .map(
               each ->

@@ -7,6 +7,8 @@ import dev.isochrone.api.internal.v1.CancelStatementRequest;
 import dev.isochrone.api.internal.v1.LoadGrpc;
 import dev.isochrone.api.internal.v1.MoveTenantAnswer;
 import dev.isochrone.api.internal.v1.SqlSessionsGrpc;
+import dev.isochrone.model.LastResult;
+import dev.isochrone.model.access.Grant;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.model.refusal.Refusal;
 import dev.isochrone.placement.NodeEntry;
@@ -17,6 +19,7 @@ import dev.isochrone.server.Services;
 import dev.isochrone.server.access.AccessControl;
 import dev.isochrone.server.access.Caller;
 import dev.isochrone.server.audit.AuditEvent;
+import dev.isochrone.sql.access.ClusterRoles;
 import dev.isochrone.sql.activity.SessionActivity;
 import dev.isochrone.sql.pgwire.CancelKey;
 import dev.isochrone.sql.pgwire.SqlServer;
@@ -57,6 +60,8 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
   SqlFeature(NodeParts node, AccessControl access, StoreFeature stores) {
     this.node = node;
     this.engine = stores.engine();
+    LastResult<Schema, List<Grant>> grants = new LastResult<>(ClusterRoles::grantsIn);
+    access.addGrants(() -> grants.apply(engine.schemaOf(stores.nodeStores().tables())));
     this.logins = new SqlLogins(access, stores::storeOf, node.config().usesScram());
     this.pids = CancelKey.pidsOf(node.self().id().name(), node.random().getAsLong());
     this.moves = new TenantMoves(stores.nodeStores(), engine, access, this::nextPid);

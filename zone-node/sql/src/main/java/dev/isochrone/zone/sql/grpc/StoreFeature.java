@@ -81,6 +81,7 @@ final class StoreFeature implements NodeFeature {
             root.toFile()::getUsableSpace,
             () -> DiskSpace.bytesBelow(root, node.config().disk().refuse()));
     this.engine = new Engine(node.physicalClock(), node.ticker(), node.random(), spillSpace);
+    engine.budget().shareProcessors(FragmentThreads.COUNT, FragmentThreads::threadNanos);
     NodeWork.connect(engine.activity(), node.work());
     this.backends =
         new GrpcBackendCalls(

@@ -1,0 +1,87 @@
+package dev.isochrone.sql.budget;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import dev.isochrone.hlc.Ticker;
+import dev.isochrone.model.SharedMemory;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** What the sessions of a node share. Thread-safe. */
+public final class NodeBudget {
+  /** A statement takes memory from its node in blocks. Its first is free. */
+  public static final int BLOCK_BYTES = 64 << 10;
+
+  /** The same for what a session keeps between its statements. */
+  private static final int KEPT_BLOCK_BYTES = 16 << 10;
+
+  /** Long statements give way for so long after a short one. */
+  private static final Duration BUSY_FOR = Duration.ofMillis(100);
+
+  final SharedMemory running;
+  final SharedMemory kept;
+  final long keptBytesMax;
+  final Ticker ticker;
+
+  private final Map<String, Usage> usages = new HashMap<>();
+  private final Multiset<String> members = HashMultiset.create();
+
+  private volatile LongSupplier threadNanos = () -> 0;
+  private volatile int lanes = 1;
+  private volatile long busyUntilNanos;
+
+  /**
+   * Creates a budget with so many bytes for statements. Sessions may keep half as much. Their
+   * cursors count as both, so idle sessions leave half of the memory to statements.
+   */
+  public NodeBudget(long bytes, Ticker ticker) {
+    this.running = new SharedMemory(bytes, BLOCK_BYTES);
+    this.keptBytesMax = bytes / 2;
+    this.kept = new SharedMemory(keptBytesMax, KEPT_BLOCK_BYTES);
+    this.ticker = ticker;
+    this.busyUntilNanos = ticker.nanos();
+  }
+
+  /**
+   * Lets short statements go first. Beside them, the long statements of one role get half of the
+   * processors.
+   *
+   * @param clock gives the processor time of the calling thread
+   */
+  public void shareProcessors(int count, LongSupplier clock) {
+    lanes = Math.max(1, count / 2);
+    threadNanos = clock;
+  }
+
+  /** A budget whose statements count, but that needs no close, because what it keeps does not. */
+  public Budget newOfNode() {
+    return new Budget(this, new SharedMemory(keptBytesMax, KEPT_BLOCK_BYTES).newShare());
+  }
+
+  long threadNanos() {
+    return threadNanos.getAsLong();
+  }
+
+  void onShortStatement() {
+    busyUntilNanos = ticker.nanos() + BUSY_FOR.toNanos();
+  }
+
+  /** How long a long statement must rest after so much processor time. */
+  long restNanos(Usage role, long workNanos) {
+    long now = ticker.nanos();
+    return busyUntilNanos - now > 0 ? role.book(now, workNanos / lanes) : 0;
+  }
+
+  synchronized Usage join(String holder) {
+    members.add(holder);
+    return usages.computeIfAbsent(holder, any -> new Usage());
+  }
+
+  synchronized void leave(String holder) {
+    if (members.remove(holder, 1) == 1) {
+      usages.remove(holder);
+    }
+  }
+}

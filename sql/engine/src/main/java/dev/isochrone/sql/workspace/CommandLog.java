@@ -1,0 +1,43 @@
+package dev.isochrone.sql.workspace;
+
+import dev.isochrone.sql.store.Store;
+import dev.isochrone.sql.store.StoreAccess.CommandState;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The changes of the schema and of rights in an open transaction. The audit log gets how each ends.
+ */
+public final class CommandLog {
+  private final Store store;
+  private final List<String> open = new ArrayList<>();
+  private long bytes;
+
+  CommandLog(Store store) {
+    this.store = store;
+  }
+
+  /** Notes a statement that has run. Its text must have no values. */
+  public void add(String detail) {
+    store.access().recordCommand(detail, CommandState.STARTED);
+    open.add(detail);
+    bytes += detail.length();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  int mark() {
+    return open.size();
+  }
+
+  /** Records the end of all statements after a mark. */
+  public void endSince(int mark, CommandState state) {
+    while (open.size() > mark) {
+      String detail = open.remove(mark);
+      bytes -= detail.length();
+      store.access().recordCommand(detail, state);
+    }
+  }
+}
