@@ -188,12 +188,10 @@ class AdministratorTest {
           GRANT SELECT ON members, bills TO tenant; GRANT SELECT (id) ON members TO intern;
           ALTER TABLE bills ENABLE ROW LEVEL SECURITY; CREATE POLICY base ON bills USING (true);
           CREATE POLICY own ON bills AS RESTRICTIVE USING (id IN (TABLE members))""",
-          "DROP TABLE members CASCADE",
-          "DROP ROLE intern",
-          "CREATE ROLE intern");
+          "DROP TABLE members CASCADE; DROP ROLE intern; CREATE ROLE intern");
 
       assertThat(cluster.administer("table undrop members"))
-          .contains("policy own of bills is back", "role intern is newer");
+          .contains("policy own of bills is back", "gives the role intern nothing");
 
       await().atMost(DEADLINE).until(() -> tenant.rows("TABLE bills"), List.of("1")::equals);
       assertThat(root.rows("SELECT has_any_column_privilege('intern', 'members', 'SELECT')"))

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 class HoardingTest {
   private static final Pattern URL = Pattern.compile("postgresql://\\w+@([^/]+)/");
 
-  /** Each statement keeps more memory. */
+  /**
+   * Each statement keeps more memory. A write waits for memory instead of failing, so it gets a
+   * timeout.
+   */
   private static final ImmutableList<String> HOARDS =
       ImmutableList.of(
           "DECLARE c%1$s CURSOR FOR TABLE docs; FETCH 10 FROM c%1$s",
@@ -38,7 +41,7 @@ class HoardingTest {
           "SELECT pg_advisory_lock(pg_backend_pid(), 200 * %1$s + g) FROM generate_series(1, 200) g",
           "SELECT pg_notify('c', repeat('x', 7000) || %1$s || '.' || g) FROM generate_series(1, 50) g",
           "CREATE TEMP TABLE t%1$s AS TABLE docs LIMIT 100",
-          "INSERT INTO docs SELECT -(pg_backend_pid() * 1000::int8 + 40 * %1$s + g), repeat('x', 8000) FROM generate_series(1, 20) g");
+          "SET statement_timeout = 300; INSERT INTO docs SELECT -(pg_backend_pid() * 1000::int8 + 40 * %1$s + g), repeat('x', 8000) FROM generate_series(1, 20) g");
 
   @Test
   void node_eachSessionKeepsAllItMay_goesOnServing(@TempDir Path dir) throws Exception {
@@ -87,6 +90,11 @@ class HoardingTest {
           shop,
           "INSERT INTO docs VALUES (501); UPDATE docs SET body = 'x' WHERE id = 1; SELECT sum(length(body)) FROM docs");
       assertThat(Files.readString(log)).doesNotContain("OutOfMemoryError");
+    } catch (SQLException e) {
+      throw new AssertionError(
+          "session %s has failed; the node's log: %s"
+              .formatted(sessions.size(), Files.readString(log)),
+          e);
     } finally {
       node.destroyForcibly().waitFor();
       for (Connection each : sessions) {
@@ -107,7 +115,9 @@ class HoardingTest {
       }
       return true;
     } catch (SQLException e) {
-      assertThat(e.getSQLState()).as(e.getMessage()).startsWith("53");
+      if (!e.getSQLState().matches("53...|57014")) {
+        throw e;
+      }
       return false;
     }
   }

@@ -257,7 +257,7 @@ class TableIdentityTest {
 
   @Test
   @Tag("full")
-  void erase_viewThatCallsAFunction_refreshesWithTheCallersRights() throws Exception {
+  void erase_viewWhoseFunctionTheCallerMayNotCall_isEmptied() throws Exception {
     sql.run(
         "CREATE TABLE guests (id int PRIMARY KEY)",
         "INSERT INTO guests VALUES (7), (8)",
@@ -268,10 +268,10 @@ class TableIdentityTest {
     cluster.administer("grant admin on seats to cert:host");
 
     assertThat(cluster.runAs("host", "erase guests 7 --yes").output())
-        .contains("unfinished", "tickets");
-    cluster.administer("grant admin on tickets to cert:host");
-    assertThat(cluster.runAs("host", "erase guests 7 --yes").output()).contains("erased rows");
-    assertThat(sql.rows("SELECT id FROM seats")).containsExactly("8");
+        .contains("erased rows", "empty");
+    assertThat(sql.rows("SELECT last_value FROM tickets")).containsExactly("8");
+    assertThat(sql.rows("SELECT ispopulated FROM pg_matviews WHERE matviewname = 'seats'"))
+        .containsExactly("f");
   }
 
   @Test

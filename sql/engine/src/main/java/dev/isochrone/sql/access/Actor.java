@@ -2,7 +2,9 @@ package dev.isochrone.sql.access;
 
 import com.google.common.collect.Lists;
 import com.google.common.graph.Traverser;
+import dev.isochrone.model.Region;
 import dev.isochrone.model.access.Action;
+import dev.isochrone.model.access.Identity;
 import dev.isochrone.model.access.Rights;
 import dev.isochrone.model.access.Target;
 import dev.isochrone.sql.error.SqlException;
@@ -146,14 +148,31 @@ public final class Actor {
             .findFirst();
   }
 
-  /** A nominal owner may pass on what its own grants permit in all homes of its table. */
+  /**
+   * A nominal owner may pass on what its own grants permit without conditions on homes or callers.
+   */
   private boolean passesOnGrant(Guarded object, Privilege privilege) {
     return inherited.contains(object.owner())
         && (object.kind() == Securable.TABLE || object.kind() == Securable.SEQUENCE)
         && !object.protection().has(Flag.ROW_SECURITY)
         && roles.schema().dependencies().queryOf(object.holder().orElseThrow()).isEmpty()
         && Stream.of(Action.SCHEMA, actionOf(object, privilege))
-            .allMatch(action -> isGrantedInAllHomes(object.holder().orElseThrow(), action));
+            .allMatch(
+                action -> isGrantedFrom(Optional.empty(), object.holder().orElseThrow(), action));
+  }
+
+  /** Whether its own grants would cover all rows if it called from this region. */
+  public boolean isGrantedFrom(Optional<Region> region, SqlObject object, Action action) {
+    return access.policy().isEnabled()
+        && Roles.principal(name)
+            .map(Identity::of)
+            .map(
+                plain ->
+                    access
+                        .policy()
+                        .rightsOf(new Identity(plain.principal(), plain.groups(), region)))
+            .filter(own -> access.coverage(own, action, object.spec()) == Coverage.ALL)
+            .isPresent();
   }
 
   private boolean isGrantedInAllHomes(SqlObject object, Action action) {

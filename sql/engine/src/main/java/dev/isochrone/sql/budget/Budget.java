@@ -1,5 +1,6 @@
 package dev.isochrone.sql.budget;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.isochrone.hlc.TimeLimit;
@@ -196,6 +197,10 @@ public final class Budget implements AutoCloseable {
       sum += keeper.getAsLong();
     }
     return sum;
+  }
+
+  public boolean limitsStatements() {
+    return Iterables.any(groups, group -> group.max(Limit.STATEMENTS) < Long.MAX_VALUE);
   }
 
   /** Waits until the role and the database may run a further statement. */

@@ -273,6 +273,10 @@ public final class SessionLocks {
         .anyMatch(lock -> lock.name().isTable() && lock.mode().excludesWriters());
   }
 
+  public boolean hasAdvisoryLocks() {
+    return hasSessionLocks() || Iterables.any(inOrder, lock -> !lock.name().isTable());
+  }
+
   /** Whether a lock would outlast a rollback. */
   public boolean hasSessionLocks() {
     return !ofSession.isEmpty();

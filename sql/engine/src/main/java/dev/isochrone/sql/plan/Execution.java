@@ -3,6 +3,8 @@ package dev.isochrone.sql.plan;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Json;
+import dev.isochrone.sql.type.SqlArray;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Supplier;
@@ -10,11 +12,21 @@ import org.jspecify.annotations.Nullable;
 
 /** One run of a plan. Not thread-safe. */
 public final class Execution {
+  private static final int UNCOUNTED_BYTES_MAX = 1 << 20;
+
   private final Environment environment;
   private final @Nullable Object[] parameters;
   private final @Nullable Object[] slots;
   private final IdentityHashMap<Object, Object> kept = new IdentityHashMap<>(2);
   private final Memory memory;
+
+  /**
+   * The size of the values that the running calls of {@link #evaluate} hold, and of the last call's
+   * result.
+   */
+  private long enclosingBytes;
+
+  private long lastBytes;
 
   public Execution(Context context, @Nullable Object[] parameters, int slotCount) {
     this(context, context.memory(), parameters, slotCount);
@@ -69,17 +81,44 @@ public final class Execution {
     targets.forEach(slot -> set(slot, null));
   }
 
+  /**
+   * Computes a row, or the operands of a call. It limits their size, also with that of the
+   * enclosing ones.
+   */
   public @Nullable Object[] evaluate(List<? extends Scalar> scalars) {
     Object[] row = new Object[scalars.size()];
+    long outer = enclosingBytes;
     long bytes = 0;
-    for (int i = 0; i < row.length; i++) {
-      row[i] = scalars.get(i).evaluate(this);
-      bytes += (row[i] instanceof String || row[i] instanceof Bytes) ? Memory.sizeOf(row[i]) : 0;
-      if (bytes > Memory.BYTES_MAX) {
-        throw Memory.tooMuch("compute one row");
+    try {
+      for (int i = 0; i < row.length; i++) {
+        enclosingBytes = outer + bytes;
+        lastBytes = 0;
+        row[i] = scalars.get(i).evaluate(this);
+        bytes += sizeOfLast(row[i]);
+        if (bytes > Memory.BYTES_MAX || outer + bytes > 2 * Memory.BYTES_MAX) {
+          throw Memory.tooMuch("compute one row");
+        } else if (outer + bytes > UNCOUNTED_BYTES_MAX) {
+          memory.holdValues(outer + bytes);
+        }
       }
+    } finally {
+      enclosingBytes = outer;
     }
+    lastBytes = bytes;
     return row;
+  }
+
+  /**
+   * Measuring an array would read all its elements, so it counts as the operands from which it was
+   * made.
+   */
+  private long sizeOfLast(@Nullable Object value) {
+    if (value instanceof String || value instanceof Bytes) {
+      return Memory.sizeOf(value);
+    }
+    return (value instanceof SqlArray || value instanceof List || value instanceof Json)
+        ? lastBytes
+        : 0;
   }
 
   /** Whether all conditions are true. */

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
@@ -53,7 +54,8 @@ public final class Arrivals {
   /**
    * New ids follow from the salt, so an interrupted restore finds the same ones again.
    *
-   * @param savedAt roles that were created later get nothing of their saved namesakes
+   * @param savedAt roles that were dropped or created since then get no saved rights; MAX if roles
+   *     go by name
    */
   public Arrivals(Schema saved, Schema live, long salt, HlcTimestamp savedAt) {
     this.savedAt = savedAt;
@@ -200,6 +202,29 @@ public final class Arrivals {
     return new Fitting(objects, begun).result();
   }
 
+  /** The names that have meant other roles than now, or roles that are gone. */
+  private Set<String> findFormerRoles(Collection<SqlObject> arriving) {
+    Set<String> names = new TreeSet<>();
+    live.roles().stream()
+        .filter(role -> bodyOf(role).createdAt().isAfter(savedAt))
+        .forEach(role -> names.add(role.name()));
+    for (SqlObject role : savedAt.equals(HlcTimestamp.MAX) ? List.<SqlObject>of() : saved.roles()) {
+      boolean isSame =
+          live.role(role.name())
+              .map(Arrivals::bodyOf)
+              .filter(now -> now.isDeclared() && now.createdAt().equals(bodyOf(role).createdAt()))
+              .isPresent();
+      if (bodyOf(role).isDeclared() && !isSame && !arriving.contains(role)) {
+        names.add(role.name());
+      }
+    }
+    return names;
+  }
+
+  private static RoleDefinition bodyOf(SqlObject role) {
+    return (RoleDefinition) role.definition().body();
+  }
+
   private final class Fitting {
     private final List<SqlObject> objects;
     private final Map<Integer, TableSpec> begun;
@@ -212,9 +237,11 @@ public final class Arrivals {
     private final Set<List<String>> names = new HashSet<>();
     private final Set<TableName> storedNames = new HashSet<>();
     private final List<String> notes = new ArrayList<>();
+    private final Set<String> formerRoles;
 
     Fitting(Collection<SqlObject> arriving, Map<Integer, TableSpec> begun) {
       this.begun = begun;
+      this.formerRoles = findFormerRoles(arriving);
       this.begunSchema = Schema.of(new StoredTables(0, List.copyOf(begun.values())));
       begun.values().forEach(table -> storedNames.add(table.name()));
       // Objects that can't be renamed choose their names first.
@@ -352,10 +379,8 @@ public final class Arrivals {
       } else if (definition.body() instanceof TypeDefinition type) {
         definition = definition.withShape(fitTexts(object, type.shape()));
       }
-      for (SqlObject role : live.roles()) {
-        if (((RoleDefinition) role.definition().body()).createdAt().isAfter(savedAt)) {
-          definition = withoutRole(definition, role.name());
-        }
+      for (String role : formerRoles) {
+        definition = withoutRole(definition, role);
       }
       if (saved.databaseOf(object.spec().name()).object().isEmpty()) {
         definition = live.in(Database.DEFAULT).admit(definition);
@@ -388,8 +413,8 @@ public final class Arrivals {
       }
       if (!next.equals(before)) {
         notes.add(
-            "the role %s is newer than %s, and gets no rights of its former namesake"
-                .formatted(role, before.name()));
+            "%s gives the role %s nothing, because the role of that name was dropped"
+                .formatted(before.name(), role));
       }
       return next;
     }

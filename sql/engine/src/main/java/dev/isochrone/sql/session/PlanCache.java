@@ -53,24 +53,21 @@ final class PlanCache {
           .concurrencyLevel(1)
           .softValues()
           .maximumWeight(Runtime.getRuntime().maxMemory() / 32)
-          .weigher(PlanCache::weigh)
+          .weigher(PlanCache::estimateBytes)
           .build();
 
   PlanCache(Ticker ticker) {
     this.ticker = ticker;
   }
 
-  /** The size of the plan of a text with so many characters. */
-  static long estimateBytes(int characters) {
-    return PLAN_BYTES_MIN + (long) BYTES_PER_CHARACTER * characters;
-  }
-
-  private static int weigh(Key key, Entry entry) {
+  private static int estimateBytes(Key key, Entry entry) {
     int characters = key.shape().length() + key.parameterOids().size();
     return PLAN_BYTES_MIN
         + 2 * characters
         + entry.plans().stream()
-            .mapToInt(plan -> (int) estimateBytes(characters) + 4 * plan.text().length())
+            .mapToInt(
+                plan ->
+                    PLAN_BYTES_MIN + BYTES_PER_CHARACTER * characters + 4 * plan.text().length())
             .sum();
   }
 

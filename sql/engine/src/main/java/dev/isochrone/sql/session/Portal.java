@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A statement with its parameters, from which a client takes rows. A cursor is a portal, too. */
 public final class Portal {
+  private static final int PORTAL_BYTES = 4 << 10;
+  private static final int PLAN_BYTES_PER_CHARACTER = 20;
+
   private final Prepared prepared;
   private final @Nullable Object[] parameters;
   private final Formats formats;
@@ -76,13 +79,20 @@ public final class Portal {
     return output != null;
   }
 
+  /** Whether it still reads from a plan. */
+  boolean isAttached() {
+    return isStarted() && !isDetached;
+  }
+
   boolean hasEnded() {
     return hasEnded;
   }
 
   /** An estimate for its plan, rows and pages. */
   long bytes() {
-    return PlanCache.estimateBytes(prepared.text().length())
+    long characters = prepared.findParsed().map(parsed -> parsed.text().length()).orElse(0);
+    return PORTAL_BYTES
+        + PLAN_BYTES_PER_CHARACTER * characters
         + (memory == null ? 0 : memory.allBytes());
   }
 
@@ -149,7 +159,7 @@ public final class Portal {
    * the client arrives at that row.
    */
   void drain() {
-    if (!isStarted() || isDetached) {
+    if (!isAttached()) {
       return;
     }
     Memory kept = requireNonNull(memory).sibling();

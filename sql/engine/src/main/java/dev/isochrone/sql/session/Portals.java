@@ -2,6 +2,7 @@ package dev.isochrone.sql.session;
 
 import dev.isochrone.sql.budget.Budget;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.spill.Memory;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -127,6 +128,14 @@ final class Portals {
   /** Reads the remaining rows of all started portals, so that they need their snapshots no more. */
   void drain() {
     byName.values().forEach(open -> open.portal().drain());
+  }
+
+  /** The same before a statement, whose memory then counts the pages again. */
+  void drain(Memory ofStatement) {
+    if (byName.values().stream().anyMatch(open -> open.portal().isAttached())) {
+      drain();
+      ofStatement.countPages();
+    }
   }
 
   /** The same for those that lock rows. */

@@ -39,6 +39,9 @@ final class PreparedStatements {
   private static final int STATEMENT_BYTES = 512;
   private static final int COLUMN_BYTES = 64;
 
+  /** A session without room must still be able to roll back, and to free memory. */
+  private static final int FREE_CHARACTERS_MAX = 1_024;
+
   /**
    * A statement whose plan the collector may take, because a plan is far larger than its text.
    *
@@ -274,7 +277,9 @@ final class PreparedStatements {
               COUNT_MAX, CHARACTERS_MAX)
           .withHint("DEALLOCATE those that are no longer needed.");
     }
-    context.budget().keep(kept.bytes(name));
+    if (!name.isEmpty() || source.length() > FREE_CHARACTERS_MAX) {
+      context.budget().keep(kept.bytes(name));
+    }
     before.putIfAbsent(name, Optional.empty());
     put(name, Optional.of(kept));
   }

@@ -155,17 +155,20 @@ record Runner(
                 context.schema().database().name(),
                 prepared.parsed().shape());
     boolean isTransactional = Definitions.isTransactional(context.library(), context, definition);
+    boolean writesOnlyRows =
+        definition instanceof Definition.Truncate || definition instanceof Definition.Refresh;
     String tag;
     try {
       tag = work.get();
     } catch (SqlException e) {
       if (e.state() == SqlState.INSUFFICIENT_PRIVILEGE) {
         context.store().access().recordCommand(detail, CommandState.REFUSED);
+      } else if (!isTransactional) { // Its first steps may have taken effect.
+        context.store().access().recordCommand(detail, CommandState.UNKNOWN);
       }
       throw e;
     }
-    if (context.workspace().needsStages()
-        || (definition instanceof Definition.Truncate && transactions.hasBegun())) {
+    if (context.workspace().needsStages() || (writesOnlyRows && transactions.hasBegun())) {
       context.workspace().commands().add(detail);
     } else if (!isTransactional) {
       context.store().access().recordCommand(detail, CommandState.COMMITTED);
@@ -404,8 +407,14 @@ record Runner(
     long bytes = prepared.text().length() + Memory.sizeOf(Arrays.asList(parameters));
     // The first row fixes the snapshot.
     cursor.start(context.renewMemory(), () -> run(prepared, parameters, 1));
-    portals.add(
-        declare.name(), new Portals.Open(cursor, transactions.mark(), declare.isWithHold(), bytes));
+    try {
+      portals.add(
+          declare.name(),
+          new Portals.Open(cursor, transactions.mark(), declare.isWithHold(), bytes));
+    } catch (SqlException e) {
+      cursor.close();
+      throw e;
+    }
     return Output.of("DECLARE CURSOR");
   }
 

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
-import dev.isochrone.sql.access.Authority;
 import dev.isochrone.sql.access.Roles;
 import dev.isochrone.sql.activity.LocalStatements;
 import dev.isochrone.sql.activity.NodeActivity;
@@ -128,12 +127,15 @@ public final class Session implements AutoCloseable {
 
   /** Counts the session as a connection, or throws if its role or database has too many. */
   public void countConnection() {
-    Authority authority = context.authority();
-    if (authority.roles().isSuperuser(authority.roles().login())) {
+    if (isSuperuser()) {
       context.budget().add(Limit.CONNECTIONS, 1);
     } else {
-      authority.auditLogin(() -> context.budget().take(Limit.CONNECTIONS, 1));
+      context.authority().auditLogin(() -> context.budget().take(Limit.CONNECTIONS, 1));
     }
+  }
+
+  private boolean isSuperuser() {
+    return context.authority().actor(context.authority().roles().login()).isSuperuser();
   }
 
   @SuppressWarnings("ReferenceEquality") // A store returns the same object until a table changes.
@@ -378,7 +380,10 @@ public final class Session implements AutoCloseable {
     }
     OptionalLong rows = OptionalLong.empty();
     try {
-      if (!isExit(parsed.statement())) {
+      if (context.budget().limitsStatements()
+          && !isExit(parsed.statement())
+          && !context.mayBeAwaited()
+          && !isSuperuser()) {
         context.budget().awaitSlot(context::checkCancelled);
       }
       Optional<String> tag = run(portal, rowsMax, isLast);

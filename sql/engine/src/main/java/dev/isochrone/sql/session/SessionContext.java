@@ -333,9 +333,19 @@ class SessionContext implements Context {
   public void checkCancelled() {
     checkInterrupted();
     if (budget.isLookDue()) {
-      budget.giveWay(
-          () -> workspace.needsStages() || locks.excludesWriters(), this::checkInterrupted);
+      budget.giveWay(this::mayBeAwaited, this::checkInterrupted);
     }
+  }
+
+  /**
+   * Whether it holds locks for which ordinary statements wait. Such a session must not wait for
+   * them in turn.
+   */
+  boolean mayBeAwaited() {
+    return workspace.needsStages()
+        || locks.excludesWriters()
+        || locks.hasAdvisoryLocks()
+        || (runner.isPresent() && runner.get().transactions().holdsRows());
   }
 
   private void checkInterrupted() {

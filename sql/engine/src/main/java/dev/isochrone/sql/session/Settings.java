@@ -230,7 +230,11 @@ final class Settings {
   void set(String name, String text, boolean isLocal) {
     String key = key(name);
     String value = check(key, text);
-    keep.accept((long) ENTRY_BYTES + key.length() + value.length());
+    int growth = value.length() - find(key).map(String::length).orElse(-ENTRY_BYTES - key.length());
+    if (growth > 0
+        && !Setting.MODES.contains(key)) { // COMMIT AND CHAIN sets the modes after its commit.
+      keep.accept(growth);
+    }
     if (key.equals(Database.SURVIVE)) {
       throw LoginSettings.onlyOfDatabases();
     } else if (key.equals("datestyle")) {

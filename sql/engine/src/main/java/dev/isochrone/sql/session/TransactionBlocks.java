@@ -158,7 +158,8 @@ final class TransactionBlocks {
   /** Announces that the statement may use tables. */
   void onQuery(boolean isWrite, boolean isOneRead) {
     if (isWrite || isReadCommitted() || level(isWrite).equals(ReadLevel.EVENTUAL)) {
-      portals.drain(); // They must see neither this statement's writes nor its snapshot.
+      portals.drain(
+          context.memory()); // They must see neither this statement's writes nor its snapshot.
     }
     this.isWrite = isWrite;
     this.isOneRead = isOneRead;
@@ -192,6 +193,11 @@ final class TransactionBlocks {
   /** Whether the store's transaction is open. */
   boolean hasBegun() {
     return store != null;
+  }
+
+  /** Whether other transactions may be waiting for rows that it has written or locked. */
+  boolean holdsRows() {
+    return store != null && store.stored().size().rows() > 0;
   }
 
   /** Whether the announced statement has used the store's transaction. */

@@ -37,6 +37,7 @@ public final class Memory {
   /** The estimate for the largest {@code jsonb}. */
   private static final long ROW_BYTES_MAX = 64 << 20;
 
+  private static final int NO_TABLE = -1;
   private static final int REFERENCE_BYTES = 8;
   private static final int OBJECT_BYTES = 24;
 
@@ -98,7 +99,7 @@ public final class Memory {
 
   /** Also with what no spill frees. */
   public long allBytes() {
-    return total + pageBytes + (file == null ? 0 : FILE_BYTES);
+    return Math.max(total + pageBytes, takenBlocks * BLOCK_BYTES) + (file == null ? 0 : FILE_BYTES);
   }
 
   /** Counts the pages that the store reads for the session, until another memory does. */
@@ -111,6 +112,16 @@ public final class Memory {
     if (isReading) {
       pageBytes += bytes - Objects.requireNonNullElse(pages.put(tableId, bytes), 0L);
       take();
+    }
+  }
+
+  /**
+   * Counts the values of the row that is being computed. The largest such row counts until the
+   * release.
+   */
+  public void holdValues(long bytes) {
+    if (isReading && bytes > pages.getOrDefault(NO_TABLE, 0L)) {
+      onPage(NO_TABLE, bytes);
     }
   }
 

@@ -90,7 +90,11 @@ public final class Refresh {
     // connected.
     boolean isKnown =
         roles.definition(owner).isDeclared() || roles.access().policy().users().containsKey(owner);
-    if (isKnown && !context.authority().actor(owner).permits(newest, Privilege.SELECT)) {
+    Actor actor = context.authority().actor(owner);
+    if (isKnown
+        && !actor.permits(newest, Privilege.SELECT)
+        && !actor.isGrantedFrom(
+            Optional.of(context.store().region()), source.object(), Action.READ)) {
       throw SqlState.INSUFFICIENT_PRIVILEGE.error(
           "the owner of \"%s\" may not read all of \"%s\"", view.name(), source.name());
     }

@@ -40,8 +40,8 @@ final class MessageReader {
   private int keptBytes;
   private boolean isRequestKept = true;
 
-  /** Whether it has taken {@link #KEPT_BYTES_MAX} from the budget, for many small messages. */
-  private boolean hasAllowance;
+  /** What it has taken from the budget to keep many small messages. */
+  private int allowance;
 
   /**
    * Creates a reader.
@@ -67,21 +67,22 @@ final class MessageReader {
   private boolean canKeep() {
     if (!isRequestKept || keptBytes > KEPT_BYTES_MAX || kept.size() > KEPT_MESSAGES_MAX) {
       return false;
-    } else if (keptBytes + MESSAGE_BYTES_MIN * kept.size() <= SMALL_BYTES_MAX) {
-      return true;
     }
-    // A repeat only saves the client an error, so it must leave room for the largest message.
-    hasAllowance =
-        hasAllowance
-            || (budget.availablePermits() >= MESSAGE_BYTES_MAX + KEPT_BYTES_MAX
-                && budget.tryAcquire(KEPT_BYTES_MAX));
-    return hasAllowance;
+    while (keptBytes + MESSAGE_BYTES_MIN * kept.size() > SMALL_BYTES_MAX + allowance) {
+      // A repeat only saves the client an error, so it must leave room for the largest message.
+      if (budget.availablePermits() < MESSAGE_BYTES_MAX + SMALL_BYTES_MAX
+          || !budget.tryAcquire(SMALL_BYTES_MAX)) {
+        return false;
+      }
+      allowance += SMALL_BYTES_MAX;
+    }
+    return true;
   }
 
   private void releaseAllowance() {
-    if (hasAllowance) {
-      budget.release(KEPT_BYTES_MAX);
-      hasAllowance = false;
+    if (allowance > 0) {
+      budget.release(allowance);
+      allowance = 0;
     }
   }
 

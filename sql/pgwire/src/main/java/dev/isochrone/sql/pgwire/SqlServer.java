@@ -84,7 +84,7 @@ public final class SqlServer implements AutoCloseable {
       Node node) {
     long messageBytes =
         Math.max(
-            MessageReader.MESSAGE_BYTES_MAX,
+            MessageReader.MESSAGE_BYTES_MAX + MessageReader.MESSAGE_BYTES_MAX / 4,
             Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_MESSAGE_BYTE);
     this.listener = listener;
     this.node = node;

@@ -12,6 +12,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +71,16 @@ class BudgetTest {
     await().until(() -> Answer.of(admin, "SELECT FROM pg_stat_activity").lines().size() == 3);
 
     assertThat(fill(connect("app"), form)).isCloseTo(kept, withinPercentage(10));
+  }
+
+  @Test
+  void row_ofNestedLargeValues_isRefusedBeforeItFillsTheHeap() {
+    String large = "ARRAY[repeat(g::text, 16000000)]";
+    String query =
+        "SELECT %s FROM generate_series(1, 1) g"
+            .formatted(String.join(", ", Collections.nCopies(500, large)));
+
+    assertThat(stateOf(admin, query)).isEqualTo(NO_MEMORY);
   }
 
   /** Returns how many statements succeed before the refusal. */

@@ -21,6 +21,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
 import dev.isochrone.sql.plan.Context;
+import dev.isochrone.sql.schema.Compatibility;
 import dev.isochrone.sql.session.Engine;
 import dev.isochrone.sql.store.LockName;
 import dev.isochrone.sql.store.NamedLock;
@@ -179,7 +180,7 @@ final class DocumentStatement {
   private void atomically(TableSpec table, Runnable writes) {
     locks.lockTable(table, LockMode.ROW_EXCLUSIVE);
     SqlErrors.throwIfRefused(transaction.savepoint(SAVEPOINT));
-    transaction.dependOn(table);
+    transaction.dependOnForWrites(table, Compatibility::keepsWrites);
     boolean isDone = false;
     try {
       writes.run();

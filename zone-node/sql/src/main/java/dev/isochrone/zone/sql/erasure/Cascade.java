@@ -162,6 +162,7 @@ public record Cascade(
   @CanIgnoreReturnValue
   public List<ErasureEffect> replaceViews() {
     List<ErasureEffect> effects = new ArrayList<>();
+    reach.emptyViews().forEach(this::hidePast);
     for (Table planned : reach.views()) {
       boolean isRefreshed = tryRefresh(planned);
       if (!isRefreshed) { // Without locks, because the view's owner could hold them.
@@ -174,13 +175,17 @@ public record Cascade(
               transaction.commit();
             });
       }
-      calls.record(current(planned), List.of(ANY_ROW), calls.now());
-      calls.markDropped(current(planned).spec());
+      hidePast(current(planned));
       effects.add(
           new ErasureEffect(
               nameOf(planned), isRefreshed ? ErasureEffect.REFRESH : ErasureEffect.EMPTY, 0));
     }
     return effects;
+  }
+
+  private void hidePast(Table view) {
+    calls.record(view, List.of(ANY_ROW), calls.now());
+    calls.markDropped(view.spec());
   }
 
   /** Returns false if the view itself is the obstacle. An outage is no reason to empty it. */

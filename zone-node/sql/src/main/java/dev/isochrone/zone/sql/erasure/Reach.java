@@ -70,14 +70,24 @@ public record Reach(Schema schema, Table root, Predicate<TableSpec> isInDomain) 
 
   /** The populated materialized views over these tables, each after the views that it reads. */
   public List<Table> views() {
+    return allViews().stream().filter(Reach::isPopulated).toList();
+  }
+
+  /** An earlier run of the erasure may have emptied them, and then failed. */
+  List<Table> emptyViews() {
+    return allViews().stream().filter(view -> !isPopulated(view)).toList();
+  }
+
+  private static boolean isPopulated(Table view) {
+    return view.materialization().orElseThrow().definition().isPopulated();
+  }
+
+  private List<Table> allViews() {
     Set<Table> stale = changed();
     List<Table> views = new ArrayList<>();
     for (Table table : Traverser.forGraph(this::sourcesOf).depthFirstPostOrder(schema.tables())) {
       boolean isOfOtherDomain = Border.divides(root.spec()) && !isInDomain.test(table.spec());
-      if (!isOfOtherDomain
-          && !Collections.disjoint(sourcesOf(table), stale)
-          && stale.add(table)
-          && table.materialization().orElseThrow().definition().isPopulated()) {
+      if (!isOfOtherDomain && !Collections.disjoint(sourcesOf(table), stale) && stale.add(table)) {
         views.add(table);
       }
     }
