@@ -262,14 +262,15 @@ class TableIdentityTest {
         "CREATE TABLE guests (id int PRIMARY KEY)",
         "INSERT INTO guests VALUES (7), (8)",
         "CREATE SEQUENCE tickets",
-        "CREATE MATERIALIZED VIEW seats AS SELECT id, setval('tickets', id) FROM guests");
+        "CREATE MATERIALIZED VIEW seats AS SELECT id, setval('tickets', id) FROM guests",
+        "SELECT setval('tickets', 1)");
     var unused = cluster.issue("host", Optional.empty());
     cluster.administer("grant admin on guests to cert:host");
     cluster.administer("grant admin on seats to cert:host");
 
     assertThat(cluster.runAs("host", "erase guests 7 --yes").output())
         .contains("erased rows", "empty");
-    assertThat(sql.rows("SELECT last_value FROM tickets")).containsExactly("8");
+    assertThat(sql.rows("SELECT last_value FROM tickets")).containsExactly("1");
     assertThat(sql.rows("SELECT ispopulated FROM pg_matviews WHERE matviewname = 'seats'"))
         .containsExactly("f");
   }
