@@ -155,13 +155,19 @@ measure_idle() {
 }
 
 measure_splits() {
-  local before after partition
+  local before after partition began skipped slice=$((seconds / 3))
   found_for_puts 1
-  before=$(puts --warm $((3 * warm / 2))s --seconds $((seconds / 3)))
+  # One client sends throughout, so that both figures are of a warm JVM. It prints a rate for each slice of time.
+  puts --warm ${warm}s --seconds $slice --repeat 20 --each >rates &
+  began=$((SECONDS + warm))
+  sleep $((warm + 4 * slice))
   for partition in 0 0 1 0 1 2 3; do
     "$isochrone" partition split region-1 $partition --timeout 60 >>log 2>&1
   done
-  after=$(puts --no-preload --warm $((warm / 2))s --seconds $((seconds / 3)))
+  skipped=$(((SECONDS - began + warm / 2) / slice))
+  wait $!
+  before=$(head -3 rates | sort -n | sed -n 2p)
+  after=$(tail -n +$((skipped + 1)) rates | head -3 | sort -n | sed -n 2p)
   figure 'puts after seven splits' "$after" /s 'one partition' "$before" '>=' 0.8
 }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -176,6 +177,48 @@ class AdministratorTest {
               "reader_1.copy empty 0");
 
       assertThat(reader.state("TABLE copy")).isEqualTo("55000");
+    }
+  }
+
+  @Test
+  void erasure_readersRowsThatCannotBeDetached_areErased() throws Exception {
+    try (Sql reader = create("reader_2", "")) {
+      root.run(
+          "CREATE SCHEMA AUTHORIZATION reader_2; CREATE TABLE stars (id int PRIMARY KEY); INSERT INTO stars VALUES (7), (8)",
+          "GRANT REFERENCES ON stars TO reader_2");
+      reader.run(
+          "CREATE TABLE posters (id int PRIMARY KEY, star int REFERENCES stars CHECK (star IS NOT NULL))",
+          "CREATE TABLE frames (poster int REFERENCES posters)",
+          "INSERT INTO posters VALUES (1, 7), (2, 8); INSERT INTO frames VALUES (1)");
+
+      assertThat(root.rows("SELECT * FROM erase('stars', 7)"))
+          .containsExactlyInAnyOrder(
+              "stars erase 1", "reader_2.posters erase 1", "reader_2.frames erase 1");
+
+      assertThat(reader.rows("TABLE posters")).containsExactly("2 8");
+    }
+  }
+
+  @Test
+  void erasure_thatFailsAfterItsDeletion_isInTheStatusUntilItIsRepeated() throws Exception {
+    try (Sql eraser = connect("root");
+        Sql holder = connect("root")) {
+      root.run(
+          "CREATE TABLE pupils (id int PRIMARY KEY); INSERT INTO pupils VALUES (7)",
+          "CREATE MATERIALIZED VIEW roll AS TABLE pupils");
+      String pid = eraser.rows("SELECT pg_backend_pid()").get(0);
+      holder.run("BEGIN", "REFRESH MATERIALIZED VIEW roll");
+      CompletableFuture<String> erasure =
+          CompletableFuture.supplyAsync(() -> eraser.state("SELECT * FROM erase('pupils', 7)"));
+      await().atMost(DEADLINE).until(() -> root.rows("TABLE pupils").isEmpty());
+
+      root.run("SELECT pg_cancel_backend(%s)".formatted(pid));
+
+      assertThat(erasure.get()).isEqualTo("40003");
+      holder.run("ROLLBACK");
+      assertThat(cluster.administer("status")).contains("an erasure in pupils");
+      root.run("SELECT * FROM erase('pupils', 7)");
+      assertThat(cluster.administer("status")).doesNotContain("an erasure in pupils");
     }
   }
 

@@ -278,7 +278,7 @@ final class ErasurePlan {
    * table counts as another person.
    */
   private static Action actionOf(Reference reference) {
-    return reference.onErase(/* isPeer= */ reference.child().oid() == reference.parent().oid());
+    return reference.onErase(reference.parent());
   }
 
   /** Returns whether it has found further rows. */

@@ -58,10 +58,9 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
    * What an erasure of the parent does to a child. The key's comment decides first, because ORMs
    * declare no actions. NO_ACTION stops the erasure.
    *
-   * @param isPeer whether the child is in the table that the erasure names, and so is another
-   *     person
+   * @param root the table that the erasure names. A child in that table is another person
    */
-  public Action onErase(boolean isPeer) {
+  public Action onErase(Table root) {
     String comment = child.comment(key).orElse("");
     if (comment.contains("@erase cascade")) {
       return Action.CASCADE;
@@ -69,16 +68,19 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
       return Action.SET_NULL;
     } else if (key.onDelete() != Action.NO_ACTION && key.onDelete() != Action.RESTRICT) {
       return key.onDelete();
-    } else if (isPeer) {
+    } else if (child.oid() == root.oid()) {
       return isMandatory() ? Action.NO_ACTION : Action.SET_NULL;
     } else if (isMandatory()) {
       return Action.CASCADE;
     }
-    // The parent's owner can't comment on the key of another role, which must not stop it either.
+    // The root's owner can't comment on the key of another role, which must not stop it either.
+    return hasOtherOwnerThan(root) ? Action.SET_NULL : Action.NO_ACTION;
+  }
+
+  public boolean hasOtherOwnerThan(Table table) {
     Protection own = child.object().protection();
-    boolean isOfOtherRole =
-        own.has(Protection.Flag.OWNED) && !own.owner().equals(parent.object().protection().owner());
-    return isOfOtherRole ? Action.SET_NULL : Action.NO_ACTION;
+    return own.has(Protection.Flag.OWNED)
+        && !own.owner().equals(table.object().protection().owner());
   }
 
   /** The child columns that can be null. Of a key (tenant, author), that is usually the author. */

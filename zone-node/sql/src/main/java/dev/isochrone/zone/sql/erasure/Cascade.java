@@ -65,6 +65,10 @@ public record Cascade(
   /** A restore asks only when a view was erased, so its record needs no real key. */
   private static final Key ANY_ROW = Key.of(0);
 
+  public Cascade with(Reach other) {
+    return new Cascade(engine, store, viewStore, calls, other, checkCancelled);
+  }
+
   @CanIgnoreReturnValue
   public List<ErasureEffect> run(NamedRows rows, boolean isPreview) {
     Table root = rows.table();
@@ -226,7 +230,8 @@ public record Cascade(
    * A new index or a rewrite may have copied the rows, and a new foreign key leads to other tables.
    */
   private void checkUnchanged() {
-    Reach now = new Reach(schema(), current(reach.root()), reach.isInDomain());
+    Reach now =
+        new Reach(schema(), current(reach.root()), reach.isInDomain(), reach.erasesOthers());
     if (!Lists.transform(now.specs(), TableSpec::id)
             .equals(Lists.transform(reach.specs(), TableSpec::id))
         || !Lists.transform(reach.views(), Table::id)

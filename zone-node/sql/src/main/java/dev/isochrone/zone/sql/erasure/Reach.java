@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
 import com.google.common.graph.Traverser;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Schema;
@@ -16,17 +17,44 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * The tables and views that an erasure in one table can change. Pure.
  *
  * @param isInDomain whether this region may hold rows of a table
+ * @param erasesOthers whether the children in tables of other owners are erased, whatever their
+ *     keys say
  */
-public record Reach(Schema schema, Table root, Predicate<TableSpec> isInDomain) {
+public record Reach(
+    Schema schema, Table root, Predicate<TableSpec> isInDomain, boolean erasesOthers) {
+  /** The classes of SQLSTATE with which a constraint, a default or their functions refuse a row. */
+  private static final Pattern REFUSED_ROW = Pattern.compile("(22|23|25|2F|42|54|P0)...");
+
+  public Reach(Schema schema, Table root, Predicate<TableSpec> isInDomain) {
+    this(schema, root, isInDomain, /* erasesOthers= */ false);
+  }
+
+  /** What to try after an error. Another owner's constraint must not keep an erased key alive. */
+  public Optional<Reach> widenAfter(SqlException error) {
+    boolean detachesOthers =
+        erased().stream()
+            .flatMap(parent -> schema.referencesTo(parent).stream())
+            .anyMatch(each -> each.hasOtherOwnerThan(root) && actionOf(each) != Action.CASCADE);
+    return detachesOthers
+            && error.refusal().isEmpty()
+            && REFUSED_ROW.matcher(error.state().code()).matches()
+        ? Optional.of(new Reach(schema, root, isInDomain, /* erasesOthers= */ true))
+        : Optional.empty();
+  }
+
   Action actionOf(Reference reference) {
-    return reference.onErase(/* isPeer= */ reference.child().oid() == root.oid());
+    return erasesOthers && reference.hasOtherOwnerThan(root)
+        ? Action.CASCADE
+        : reference.onErase(root);
   }
 
   List<Reference> followedFrom(Table parent) {

@@ -1,5 +1,6 @@
 package dev.isochrone.zone.sql.fragment;
 
+import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.server.Threads;
 import dev.isochrone.zone.feature.NodeParts;
@@ -32,6 +33,9 @@ public final class FragmentThreads implements Executor, AutoCloseable {
   /** Even an idle machine causes shorter waits. */
   private static final Duration WAIT_MIN = Duration.ofMillis(1);
 
+  /** Calls end after seconds, so a thread whose queue is this long does not rest. */
+  private static final Duration QUEUE_MAX = Duration.ofMillis(1_500);
+
   /** A node counts as writing for this long after a change of a row. */
   private static final Duration WRITING_FOR = Duration.ofMillis(100);
 
@@ -51,12 +55,13 @@ public final class FragmentThreads implements Executor, AutoCloseable {
 
   @Override
   public void execute(Runnable task) {
+    TimeLimit due = TimeLimit.in(QUEUE_MAX, node.ticker());
     threads.execute(
         () -> {
           long before = notRunningNanos();
           task.run();
           long waited = notRunningNanos() - before;
-          if (waited > WAIT_MIN.toNanos() && isWriting()) {
+          if (waited > WAIT_MIN.toNanos() && !due.isExpired() && isWriting()) {
             LockSupport.parkNanos(Math.min(REST_PER_WAIT * waited, REST_MAX.toNanos()));
           }
         });

@@ -39,6 +39,11 @@ public final class Fragments implements FragmentServer {
   /** Other queries wait for at most a few pages. */
   private static final Duration PAGE_TIME = Duration.ofMillis(25);
 
+  /** A page with so little time left has waited in a long queue. Brief pages shorten that queue. */
+  private static final Duration LATE = Duration.ofMillis(1_500);
+
+  private static final Duration LATE_PAGE_TIME = Duration.ofMillis(3);
+
   private static final Duration KEPT_FOR = Duration.ofSeconds(10);
   private static final int ENTRY_BYTES = 4 << 10;
 
@@ -58,6 +63,9 @@ public final class Fragments implements FragmentServer {
     private final Bytes bytes;
     private @Nullable Fragment decoded;
     private volatile boolean isCancelled;
+
+    /** Whether a page has used up its time. */
+    private volatile boolean isLong;
 
     private Kept(Bytes bytes) {
       this.bytes = bytes;
@@ -89,15 +97,23 @@ public final class Fragments implements FragmentServer {
   private final Calls calls;
   private final SnapshotReads reads;
   private final Executor threads;
+  private final Executor longThreads;
   private final Cache<Call.FragmentId, Kept> kept;
 
-  /** The fragments that it keeps take about {@code bytesMax} of memory at most. */
-  public Fragments(Calls calls, SnapshotReads reads, Executor threads, long bytesMax) {
+  /**
+   * The fragments that it keeps take about {@code bytesMax} of memory at most.
+   *
+   * @param longThreads run the further pages of long fragments, so that short ones don't queue
+   *     behind them
+   */
+  public Fragments(
+      Calls calls, SnapshotReads reads, Executor threads, Executor longThreads, long bytesMax) {
     this.homes = reads.homes();
     this.replicas = reads.replicas();
     this.calls = calls;
     this.reads = reads;
     this.threads = threads;
+    this.longThreads = longThreads;
     this.kept =
         Caffeine.newBuilder()
             .executor(Runnable::run)
@@ -151,17 +167,12 @@ public final class Fragments implements FragmentServer {
 
   private Step<Reply> page(
       PartitionReplica replica, Kept fragment, Call.Compute call, TimeLimit deadline) {
-    Supplier<Optional<Refusal>> checkWanted =
-        () ->
-            fragment.isCancelled
-                ? Optional.of(CANCELLED)
-                : deadline.isExpired() ? Optional.of(TOO_SLOW) : Optional.empty();
     return open(replica, call)
         .then(
             view ->
                 Step.on(
-                    threads,
-                    () -> Step.done(read(replica, view, fragment.decoded(), call, checkWanted))));
+                    fragment.isLong ? longThreads : threads,
+                    () -> Step.done(read(replica, view, fragment, call, deadline))));
   }
 
   private Step<SnapshotReads.View> open(PartitionReplica replica, Call.Compute call) {
@@ -185,20 +196,32 @@ public final class Fragments implements FragmentServer {
   private Reply read(
       PartitionReplica replica,
       SnapshotReads.View view,
-      Fragment fragment,
+      Kept fragment,
       Call.Compute call,
-      Supplier<Optional<Refusal>> checkWanted)
+      TimeLimit deadline)
       throws RefusedException {
+    Supplier<Optional<Refusal>> checkWanted =
+        () ->
+            fragment.isCancelled
+                ? Optional.of(CANCELLED)
+                : deadline.isExpired() ? Optional.of(TOO_SLOW) : Optional.empty();
     Checks.require(checkWanted.get());
+    Fragment decoded = fragment.decoded();
     Call.Job job = call.job();
     SnapshotReads.RangeReader<Reply> reader =
         (stored, atHome) -> {
           var source = new PageRows.Source(stored, view, atHome, homes.self().sealer());
-          PageRows rows = new PageRows(source, call, calls.in(PAGE_TIME), checkWanted);
+          TimeLimit end =
+              calls.in(deadline.remainingNanos() < LATE.toNanos() ? LATE_PAGE_TIME : PAGE_TIME);
+          PageRows rows = new PageRows(source, call, end, checkWanted);
           try {
-            return rows.reply(fragment.run(rows, call.pieces().get(0).skip(), job.rowsMax()));
+            return rows.reply(decoded.run(rows, call.pieces().get(0).skip(), job.rowsMax()));
           } catch (PageRows.Stopped e) {
             throw e.refusal().asException();
+          } finally {
+            if (end.isExpired()) {
+              fragment.isLong = true;
+            }
           }
         };
     return job.readsCopies()

@@ -190,13 +190,22 @@ final class NodeErasures implements AutoCloseable {
           caller,
           pid,
           waiter,
-          cascade ->
-              stores.audited(
-                  caller,
-                  CALL,
-                  demandsOf(cascade.reach(), isPreview),
-                  () ->
-                      effects.addAll(cascade.run(rows.apply(cascade.reach().root()), isPreview))));
+          cascade -> {
+            Consumer<Reach> attempt =
+                reach ->
+                    stores.audited(
+                        caller,
+                        CALL,
+                        demandsOf(reach, isPreview),
+                        () ->
+                            effects.addAll(
+                                cascade.with(reach).run(rows.apply(reach.root()), isPreview)));
+            try {
+              attempt.accept(cascade.reach());
+            } catch (SqlException e) {
+              attempt.accept(cascade.reach().widenAfter(e).orElseThrow(() -> e));
+            }
+          });
       return effects;
     }
 

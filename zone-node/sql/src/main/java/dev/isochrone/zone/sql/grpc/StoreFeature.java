@@ -61,6 +61,7 @@ final class StoreFeature implements NodeFeature {
   private final NotificationFeeds notifications;
   private final NodeErasures erasures;
   private final FragmentThreads fragmentThreads;
+  private final FragmentThreads longFragmentThreads;
   private final Fragments fragments;
   private final CopyIndexes indexes;
 
@@ -119,6 +120,7 @@ final class StoreFeature implements NodeFeature {
     scans.filterBy(indexes);
     this.erasures = new NodeErasures(context, stores, engine, parts, spread);
     this.fragmentThreads = new FragmentThreads(node, parts.replicas());
+    this.longFragmentThreads = new FragmentThreads(node, parts.replicas());
     this.checks = new FailoverChecks(stores, engine, parts.access().callerOfNode());
     node.stalls().addSource(checks::listDamages);
     node.stalls().addSource(new UntiedTables(stores, engine)::list);
@@ -127,7 +129,9 @@ final class StoreFeature implements NodeFeature {
         parts
             .transactions()
             .serveFragments(
-                (calls, reads) -> new Fragments(calls, reads, fragmentThreads, keptBytesMax));
+                (calls, reads) ->
+                    new Fragments(
+                        calls, reads, fragmentThreads, longFragmentThreads, keptBytesMax));
   }
 
   NodeStores nodeStores() {
@@ -187,6 +191,7 @@ final class StoreFeature implements NodeFeature {
     erasures.close();
     statements.close();
     fragmentThreads.close();
+    longFragmentThreads.close();
     indexes.close();
   }
 
