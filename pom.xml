@@ -88,6 +88,8 @@
     <jimfs.version>1.3.2</jimfs.version>
     <caffeine.version>3.3.1</caffeine.version>
     <checker-qual.version>3.55.1</checker-qual.version>
+    <bcrypt.version>0.10.2</bcrypt.version>
+    <commons-codec.version>1.22.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- The last Error Prone compiled for 17; its annotations go with Guava's need. -->
     <error-prone.version>2.42.0</error-prone.version>
@@ -321,6 +323,16 @@
         <groupId>org.apache.lucene</groupId>
         <artifactId>lucene-analysis-common</artifactId>
         <version>${lucene.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.favre.lib</groupId>
+        <artifactId>bcrypt</artifactId>
+        <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>

@@ -158,8 +158,9 @@ measure_splits() {
   local before after partition began skipped slice=$((seconds / 3))
   found_for_puts 1
   # One client sends throughout, so that both figures are of a warm JVM. It prints a rate for each slice of time.
-  puts --warm ${warm}s --seconds $slice --repeat 20 --each >rates &
-  began=$((SECONDS + warm))
+  puts --warm 0s --seconds 1 --repeat 1 >>log
+  puts --no-preload --warm ${warm}s --seconds $slice --repeat 20 --each >rates &
+  began=$((SECONDS + warm + 2))
   sleep $((warm + 4 * slice))
   for partition in 0 0 1 0 1 2 3; do
     "$isochrone" partition split region-1 $partition --timeout 60 >>log 2>&1

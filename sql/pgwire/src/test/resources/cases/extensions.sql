@@ -75,7 +75,6 @@ SELECT tools.gen_random_bytes(1025);
 SELECT length(tools.gen_salt('bf'));
 --> length int4
 --> 29
---! ERROR 0A000
 SET search_path = public, tools;
 --> SET
 CREATE TABLE tokens (id uuid PRIMARY KEY DEFAULT public.uuid_generate_v4(), secret text DEFAULT encode(gen_random_bytes(8), 'hex'));

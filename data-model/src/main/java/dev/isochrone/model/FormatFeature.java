@@ -237,6 +237,12 @@ public enum FormatFeature {
    */
   WIDER_RIGHTS(5),
 
+  /**
+   * Definitions can have exclusion constraints, indexes of trigrams or without effect, further
+   * extensions, and further built-in functions.
+   */
+  MORE_EXTENSIONS(5),
+
   /** Leaders tell their followers where scans skip many tombstones. */
   DEAD_RANGE_HINTS(5);
 

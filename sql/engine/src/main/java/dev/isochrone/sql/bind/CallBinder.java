@@ -1,5 +1,6 @@
 package dev.isochrone.sql.bind;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.bind.SelectCalls.Kind;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -13,6 +14,7 @@ import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.plan.Variables;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
@@ -28,6 +30,10 @@ import java.util.stream.Stream;
 
 /** Binds calls of functions and aggregates. */
 record CallBinder(ExprBinder exprs) {
+  /** Older nodes could not compute these in a fragment, an index or a check. */
+  private static final Set<String> SINCE_MORE_EXTENSIONS =
+      Set.of("normalize", "is_normalized", "pgcrypto.crypt", "pgcrypto.gen_salt");
+
   private static final Set<String> SCHEMAS = Set.of("pg_catalog", "information_schema");
   private static final Map<String, Form> CHOICES =
       Map.of("coalesce", Form.COALESCE, "greatest", Form.GREATEST, "least", Form.LEAST);
@@ -91,6 +97,12 @@ record CallBinder(ExprBinder exprs) {
       throw SqlState.WRONG_OBJECT_TYPE.error("window function %s requires an OVER clause", name);
     } else if (exprs.binding().routines().isAggregate(name)) {
       return aggregate(call);
+    }
+    if (SINCE_MORE_EXTENSIONS.contains(name)) {
+      FormatChecks.require(
+          exprs.binding().resolver().context().store(),
+          FormatFeature.MORE_EXTENSIONS,
+          "the function " + name);
     }
     Scalar scalar = function(name, exprs.bind(new Arguments(call.arguments()).forBuiltIn(name)));
     requirePlain(call);

@@ -239,6 +239,8 @@ public final class Coercions {
   }
 
   Scalar.Call operator(String symbol, List<Scalar> operands) {
-    return call(resolver.library().routines().operator(symbol, types(operands)), operands);
+    return TrigramOperators.bind(resolver, this, symbol, operands)
+        .orElseGet(
+            () -> call(resolver.library().routines().operator(symbol, types(operands)), operands));
   }
 }

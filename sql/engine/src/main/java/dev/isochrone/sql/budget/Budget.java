@@ -131,7 +131,8 @@ public final class Budget implements AutoCloseable {
 
   /** Whether the node, the role and the database all have so much memory left. */
   public boolean hasRoomFor(long bytes) {
-    return node.running.freeBytes() >= bytes && findExceeded(Limit.MEMORY, bytes).isEmpty();
+    return node.running.freeBytes() - node.reserveBytes >= bytes
+        && findExceeded(Limit.MEMORY, bytes).isEmpty();
   }
 
   /** Sets what counts the pages that the store reads. */

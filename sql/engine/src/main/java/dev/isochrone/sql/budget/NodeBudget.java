@@ -23,6 +23,12 @@ public final class NodeBudget {
   final SharedMemory running;
   final SharedMemory kept;
   final long keptBytesMax;
+
+  /**
+   * Rows spill before they use this, so that running statements can get their pages and buffers.
+   */
+  final long reserveBytes;
+
   final Ticker ticker;
 
   private final Map<String, Usage> usages = new HashMap<>();
@@ -39,6 +45,7 @@ public final class NodeBudget {
   public NodeBudget(long bytes, Ticker ticker) {
     this.running = new SharedMemory(bytes, BLOCK_BYTES);
     this.keptBytesMax = bytes / 2;
+    this.reserveBytes = bytes / 4;
     this.kept = new SharedMemory(keptBytesMax, KEPT_BLOCK_BYTES);
     this.ticker = ticker;
     this.busyUntilNanos = ticker.nanos();

@@ -22,8 +22,8 @@ public final class Catalog {
           .put("pg_attrdef", RelationRows::defaults)
           .put("pg_sequence", RelationRows::sequences)
           .put("pg_sequences", StatisticRows::sequences)
-          .put("pg_stat_all_tables", StatisticRows::tables)
-          .put("pg_stat_user_tables", StatisticRows::tables)
+          .put("pg_stat_all_tables", StatisticRows::tablesWithCounts)
+          .put("pg_stat_user_tables", StatisticRows::tablesWithCounts)
           .put("pg_statio_all_tables", StatisticRows::tables)
           .put("pg_statio_user_tables", StatisticRows::tables)
           .put("pg_stat_all_indexes", StatisticRows::indexes)
@@ -94,6 +94,7 @@ public final class Catalog {
             .with(AccessFunctions::define)
             .with(RightsReport::define)
             .with(ObjectFunctions::define)
+            .with(Sizes::define)
             .with(FunctionTexts::define)
             .with(ActivityRows::define)
             .with(SignalFunctions::define);

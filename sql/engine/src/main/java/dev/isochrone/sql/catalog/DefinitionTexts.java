@@ -11,9 +11,11 @@ import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.StoredContext;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.Materialization;
+import dev.isochrone.sql.schema.OperatorClasses;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Schema;
@@ -129,7 +131,9 @@ final class DefinitionTexts {
       return "CHECK (true)" + dump.commentOf(table);
     }
     for (Index key : PartRows.keys(table)) {
-      if (key.oid() == oid) {
+      if (key.oid() == oid && key.kind() == Index.Kind.EXCLUSION) {
+        return exclusion(visible, key, isPretty);
+      } else if (key.oid() == oid) {
         return (key.kind() == Index.Kind.PRIMARY ? "PRIMARY KEY " : "UNIQUE ")
             + (key.shape().areNullsEqual() ? "NULLS NOT DISTINCT " : "")
             + columns(table, key.definition().columns())
@@ -214,7 +218,7 @@ final class DefinitionTexts {
     List<String> keys = Lists.transform(index.keyTexts(isPretty), names::respell);
     return "CREATE %sINDEX %s ON %s USING %s (%s)%s%s"
         .formatted(
-            index.isUnique() ? "UNIQUE " : "",
+            index.isUnique() && index.kind() != Index.Kind.EXCLUSION ? "UNIQUE " : "",
             Names.quote(index.name()),
             isPretty
                 ? new ObjectNames(visible).relationName(table.schema(), table.name())
@@ -224,7 +228,12 @@ final class DefinitionTexts {
                 .mapToObj(
                     i ->
                         keys.get(i)
-                            + shape.keys().get(i).operatorClass().map(name -> " " + name).orElse("")
+                            + shape
+                                .keys()
+                                .get(i)
+                                .operatorClass()
+                                .map(name -> " " + operatorClass(visible, name))
+                                .orElse("")
                             + order(index.definition().orders().get(i)))
                 .collect(joining(", ")),
             (shape.included().isEmpty() ? "" : " INCLUDE " + columns(table, shape.included()))
@@ -233,6 +242,30 @@ final class DefinitionTexts {
                 .predicate()
                 .map(predicate -> " WHERE " + names.respell(predicate.text(isPretty)))
                 .orElse(""));
+  }
+
+  private static String operatorClass(Visible visible, String name) {
+    return visible
+        .schema()
+        .extension(Extension.PG_TRGM)
+        .filter(
+            owner ->
+                OperatorClasses.isOfTrigrams(Optional.of(name))
+                    && !visible.path(/* withImplicit= */ true).contains(owner.schema()))
+        .map(owner -> ObjectNames.qualified(owner.schema(), name))
+        .orElse(name);
+  }
+
+  private static String exclusion(Visible visible, Index index, boolean isPretty) {
+    ObjectNames names = new ObjectNames(visible);
+    return "EXCLUDE USING btree "
+        + index.keyTexts(isPretty).stream()
+            .map(key -> names.respell(key) + " WITH =")
+            .collect(joining(", ", "(", ")"))
+        + index
+            .predicate()
+            .map(predicate -> " WHERE (" + names.respell(predicate.text(isPretty)) + ")")
+            .orElse("");
   }
 
   private static String order(int option) {

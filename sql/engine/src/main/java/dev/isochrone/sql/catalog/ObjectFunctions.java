@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The functions that find and describe objects by their names and OIDs. */
 final class ObjectFunctions {
-  /** These get NULL: we have no such objects, and the schema knows no sizes. */
+  /** These get NULL: we have no such objects. */
   private static final ImmutableList<String> UNKNOWN =
       ImmutableList.of(
           "pg_get_function_sqlbody(oid) text",
@@ -34,12 +34,7 @@ final class ObjectFunctions {
           "pg_get_ruledef(oid) text",
           "pg_get_ruledef(oid, bool) text",
           "pg_get_statisticsobjdef_columns(oid) text",
-          "shobj_description(oid, name) text",
-          "pg_database_size(name) int8",
-          "pg_indexes_size(regclass) int8",
-          "pg_relation_size(regclass) int8",
-          "pg_table_size(regclass) int8",
-          "pg_total_relation_size(regclass) int8");
+          "shobj_description(oid, name) text");
 
   private static final ImmutableList<String> SIZE_UNITS =
       ImmutableList.of("bytes", "kB", "MB", "GB", "TB", "PB");

@@ -39,7 +39,8 @@ final class PartRows {
           .set("indrelid", index.table().oid())
           .set("indnatts", columns.size())
           .set("indnkeyatts", types.size())
-          .set("indisunique", index.isUnique())
+          .set("indisunique", index.isUnique() && index.kind() != Index.Kind.EXCLUSION)
+          .set("indisexclusion", index.kind() == Index.Kind.EXCLUSION)
           .set("indnullsnotdistinct", index.shape().areNullsEqual())
           .set("indisprimary", index.kind() == Index.Kind.PRIMARY)
           .set("indimmediate", !index.isDeferrable())
@@ -81,9 +82,7 @@ final class PartRows {
       }
       for (Index index : keys(table)) {
         add(visible, rows, table, index.definition())
-            .set(
-                "contype",
-                dump.isInline(index) ? 'c' : index.kind() == Index.Kind.PRIMARY ? 'p' : 'u')
+            .set("contype", dump.isInline(index) ? 'c' : letter(index.kind()))
             .set("conindid", index.oid());
       }
       for (Part.Trigger trigger : table.triggers()) {
@@ -116,7 +115,7 @@ final class PartRows {
     }
   }
 
-  /** The indexes of {@code PRIMARY KEY} and {@code UNIQUE} constraints. */
+  /** The indexes of constraints. */
   static List<Index> keys(Table table) {
     return table.allIndexes().stream().filter(Index::isConstraint).toList();
   }
@@ -132,6 +131,10 @@ final class PartRows {
         .set("convalidated", part.isValid())
         .set("connoinherit", true)
         .set("conkey", Optional.of(part.columns()).filter(columns -> !columns.isEmpty()));
+  }
+
+  private static char letter(Index.Kind kind) {
+    return kind == Index.Kind.PRIMARY ? 'p' : kind == Index.Kind.EXCLUSION ? 'x' : 'u';
   }
 
   private static char letter(Constraint.Action action) {

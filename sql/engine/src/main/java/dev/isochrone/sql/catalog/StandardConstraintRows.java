@@ -17,7 +17,7 @@ final class StandardConstraintRows {
 
   static void constraints(Visible visible, Rows rows) {
     for (Table table : visible.relations(Table.class)) {
-      for (Index key : PartRows.keys(table)) {
+      for (Index key : standardKeys(table)) {
         boolean isPrimary = key.kind() == Index.Kind.PRIMARY;
         addDeferral(rows, table, key.definition())
             .set("constraint_type", isPrimary ? "PRIMARY KEY" : "UNIQUE")
@@ -72,7 +72,7 @@ final class StandardConstraintRows {
 
   static void keyColumns(Visible visible, Rows rows) {
     for (Table table : visible.relations(Table.class)) {
-      for (Index key : PartRows.keys(table)) {
+      for (Index key : standardKeys(table)) {
         for (int i = 0; i < key.columns().size(); i++) {
           addKeyColumn(rows, table, key.definition(), i);
         }
@@ -100,7 +100,7 @@ final class StandardConstraintRows {
   static void usedColumns(Visible visible, Rows rows) {
     for (Table table : visible.relations(Table.class)) {
       List<Part> parts = new ArrayList<>(table.parts(Part.Check.class));
-      PartRows.keys(table).forEach(key -> parts.add(key.definition()));
+      standardKeys(table).forEach(key -> parts.add(key.definition()));
       parts.forEach(part -> addUsed(rows, table, part, table, part.columns()));
       for (Reference reference : visible.schema().referencesFrom(table)) {
         addUsed(rows, table, reference.key(), reference.parent(), reference.key().parentColumns());
@@ -139,5 +139,9 @@ final class StandardConstraintRows {
         .set("constraint_name", constraint)
         .set("table_schema", about.schema())
         .set("table_name", about.name());
+  }
+
+  private static List<Index> standardKeys(Table table) {
+    return table.allIndexes().stream().filter(Index::isStandardKey).toList();
   }
 }

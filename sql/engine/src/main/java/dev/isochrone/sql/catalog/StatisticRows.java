@@ -10,12 +10,18 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.write.Sequences;
 import java.util.Optional;
 
-/** The rows of {@code pg_sequences}, and of the views of statistics, whose counters are null. */
+/** The rows of {@code pg_sequences}, and of the views of statistics, whose counters are zero. */
 final class StatisticRows {
   private StatisticRows() {}
 
   static void tables(Visible visible, Rows rows) {
     visible.relations(Table.class).forEach(table -> add(rows, table));
+  }
+
+  static void tablesWithCounts(Visible visible, Rows rows) {
+    visible
+        .relations(Table.class)
+        .forEach(table -> add(rows, table).set("n_live_tup", Sizes.rowsOf(visible, table)));
   }
 
   static void indexes(Visible visible, Rows rows) {

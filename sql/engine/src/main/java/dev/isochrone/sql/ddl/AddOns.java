@@ -48,6 +48,7 @@ final class AddOns {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "extension \"%s\" has only the version %s", name, extension.version());
     }
+    FormatChecks.require(edit.store(), extension.feature(), "the extension \"" + name + "\"");
     String schema = edit.namespaceFor(create.name()).name();
     if (extension == Extension.CITEXT) {
       UserTypes.checkFree(edit, schema, name);

@@ -14,6 +14,7 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.syntax.Alteration;
 import dev.isochrone.sql.syntax.Constraint;
+import dev.isochrone.sql.syntax.Deferral;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Definition.Kind;
 import dev.isochrone.sql.syntax.Mention;
@@ -81,6 +82,13 @@ final class Alterations {
       RoleSpec owner =
           ((Alteration.SetOwner) alter.actions().get(alter.actions().size() - 1)).role();
       editor.run(edit -> find(edit, alter).ifPresent(object -> Owners.set(edit, object, owner)));
+    } else if (alter.kind() == Kind.INDEX
+        && alter.actions().get(0) instanceof Alteration.Tune tune) {
+      EditRights.requireAlterable(
+          view, ((Index) view.relation(Kind.INDEX, alter.name())).table().object());
+      editor
+          .context()
+          .notice(SqlState.SUCCESSFUL_COMPLETION.error("%s has no effect", tune.what()));
     } else if (alter.kind() == Kind.VIEW
         && alter.actions().get(0) instanceof Alteration.SetOptions set) {
       editor.run(
@@ -232,13 +240,20 @@ final class Alterations {
     } else if (action instanceof Alteration.AddConstraint add) {
       return addConstraint(add.constraint(), add.isValid());
     } else if (action instanceof Alteration.AdoptIndex adopt) {
-      return List.of(step((edit, current) -> Constraints.adoptIndex(edit, current, adopt)));
+      return adopt.isPrimary()
+          ? makePrimary(now, adopt)
+          : List.of(step((edit, current) -> Constraints.adoptIndex(edit, current, adopt)));
     } else if (action instanceof Alteration.DropConstraint drop) {
       return dropConstraint(view, now, drop);
     } else if (action instanceof Alteration.AlterConstraint alter) {
       return List.of(step((edit, current) -> Constraints.alter(edit, current, alter)));
-    } else if (action instanceof Alteration.TuneStatistics tune) {
-      return List.of(step((edit, current) -> Columns.get(current, tune.column())));
+    } else if (action instanceof Alteration.Tune tune) {
+      return List.of(
+          step(
+              (edit, current) -> {
+                tune.column().ifPresent(name -> Columns.get(current, name));
+                edit.notice(tune.what() + " has no effect");
+              }));
     } else if (action instanceof Alteration.SetTriggers set) {
       return List.of(step((edit, current) -> TriggerDefinitions.setMode(edit, current, set)));
     } else if (action instanceof Alteration.SetDefault set) {
@@ -305,6 +320,8 @@ final class Alterations {
   private List<Consumer<Edit>> addConstraint(Constraint constraint, boolean isValid) {
     if (constraint instanceof Constraint.Check check) {
       return List.of(step((edit, current) -> Constraints.addCheck(edit, current, check, isValid)));
+    } else if (constraint instanceof Constraint.Exclusion exclusion) {
+      return List.of(step((edit, current) -> Indexes.addExclusion(edit, current, exclusion)));
     } else if (constraint instanceof Constraint.ForeignKey key) {
       return List.of(
           step(
@@ -327,6 +344,27 @@ final class Alterations {
         step(
             (edit, current) ->
                 Indexes.addKey(edit, current, key, 0, /* allowsPlainKeys= */ false)));
+    return steps;
+  }
+
+  /** Rows are stored by their primary key, so the index gives way to a rewrite. */
+  private List<Consumer<Edit>> makePrimary(Table now, Alteration.AdoptIndex adopt) {
+    Index index = Constraints.adoptable(now, adopt.index());
+    List<String> columns =
+        now.positions(index.definition().columns()).stream()
+            .map(at -> now.columns().get(at).name())
+            .toList();
+    var key =
+        new Constraint.Key(
+            0,
+            adopt.name().or(() -> Optional.of(index.name())),
+            /* isPrimary= */ true,
+            columns,
+            Deferral.NOT_DEFERRABLE,
+            /* areNullsEqual= */ false);
+    List<Consumer<Edit>> steps = new ArrayList<>();
+    steps.add(edit -> new Removal(edit, /* isCascade= */ false).dropRelation(index.oid()));
+    steps.addAll(addConstraint(key, /* isValid= */ true));
     return steps;
   }
 

@@ -100,15 +100,14 @@ final class Constraints {
     return reference;
   }
 
-  /** Turns a unique index into a constraint, without work on its entries. */
-  static void adoptIndex(Edit edit, Table table, Alteration.AdoptIndex adopt) {
+  /** Finds an index that can become a constraint. */
+  static Index adoptable(Table table, String name) {
     Index index =
         table.allIndexes().stream()
-            .filter(each -> each.name().equals(adopt.index()))
+            .filter(each -> each.name().equals(name))
             .findAny()
             .orElseThrow(
-                () ->
-                    SqlState.UNDEFINED_OBJECT.error("index \"%s\" does not exist", adopt.index()));
+                () -> SqlState.UNDEFINED_OBJECT.error("index \"%s\" does not exist", name));
     Part.Indexed part = index.definition();
     IndexShape plain = IndexShape.of(part.columns());
     if (index.isConstraint() || !index.isValid()) {
@@ -120,13 +119,20 @@ final class Constraints {
       throw SqlState.WRONG_OBJECT_TYPE.error(
           "\"%s\" is not a unique index of only columns in their default order", index.name());
     }
+    return index;
+  }
+
+  /** Turns a unique index into a constraint, without work on its entries. */
+  static void adoptIndex(Edit edit, Table table, Alteration.AdoptIndex adopt) {
+    Index index = adoptable(table, adopt.index());
     String name = adopt.name().orElse(index.name());
     if (!name.equals(index.name())) {
       edit.checkFreeAmongRelations(table.schema(), name);
     }
     checkFree(table, name);
     edit.change(
-        table, each -> each.with(part.asUniqueConstraint().with(name, /* isValid= */ true)));
+        table,
+        each -> each.with(index.definition().asUniqueConstraint().with(name, /* isValid= */ true)));
   }
 
   static void alter(Edit edit, Table table, Alteration.AlterConstraint alter) {

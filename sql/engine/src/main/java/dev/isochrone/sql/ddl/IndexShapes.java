@@ -13,6 +13,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.IndexMethod;
 import dev.isochrone.sql.schema.IndexShape;
@@ -96,6 +97,18 @@ final class IndexShapes {
         .toList();
   }
 
+  /** Whether an index has an operator class of an extension. */
+  static boolean needs(Index index, Extension extension) {
+    return index.isInverted()
+        && Streams.zip(
+                index.keys().stream(),
+                index.shape().keys().stream(),
+                (key, term) ->
+                    OperatorClasses.checkInverted(
+                        index.shape().method(), key.type(), term.operatorClass()))
+            .anyMatch(Optional.of(extension)::equals);
+  }
+
   /** Binds and checks the indexes of a column that has a new type. */
   static void rebind(Edit edit, Table table, SqlColumn column) {
     for (Index index : table.allIndexes()) {
@@ -143,7 +156,12 @@ final class IndexShapes {
     return new IndexShape.Term(
         expression.isPresent() ? 0 : table.columns().get(bound.columns().first()).number(),
         expression,
-        key.operatorClass().filter(name -> !name.equals(OperatorClasses.defaultOf(bound.type()))));
+        // GiST has no default for addresses, unless btree_gist gives it another one.
+        key.operatorClass()
+            .filter(
+                name ->
+                    !name.equals(OperatorClasses.defaultOf(bound.type()))
+                        || (method == IndexMethod.GIST && name.equals("inet_ops"))));
   }
 
   private static String predicate(Edit edit, Table table, Expr expr) {
@@ -155,7 +173,19 @@ final class IndexShapes {
   private static void checkKey(
       Edit edit, IndexMethod method, Type type, Optional<String> operatorClass) {
     if (method.isInverted()) {
-      OperatorClasses.checkInverted(method, type, operatorClass);
+      Optional<Extension> needed = OperatorClasses.checkInverted(method, type, operatorClass);
+      if (needed.isPresent() && edit.schema().extension(needed.get()).isEmpty()) {
+        throw OperatorClasses.undefined(method, type, operatorClass)
+            .withHint("Run CREATE EXTENSION " + needed.get().sqlName() + ".");
+      } else if (!OperatorClasses.hasTokens(type, operatorClass)) {
+        FormatChecks.require(
+            edit.store(),
+            FormatFeature.MORE_EXTENSIONS,
+            "a key of type " + type + " in this index");
+        edit.notice(
+            "a key of type %s has no effect in a %s index; a B-tree can search it"
+                .formatted(type, method));
+      }
       return;
     }
     operatorClass.ifPresent(name -> OperatorClasses.check(name, type));

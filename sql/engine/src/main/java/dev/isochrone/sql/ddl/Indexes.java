@@ -12,6 +12,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.EntryCodec;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.IndexMethod;
 import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.KeyValues;
 import dev.isochrone.sql.schema.ObjectDefinition;
@@ -20,6 +21,7 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.TableDefinition;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Names;
@@ -38,19 +40,31 @@ final class Indexes {
   private Indexes() {}
 
   static void create(Edit edit, Definition.CreateIndex create) {
-    create(edit, tableOrView(edit, create.table()), create.name(), create);
+    create(
+        edit,
+        tableOrView(edit, create.table()),
+        create.name(),
+        create,
+        create.isUnique() ? Index.Kind.UNIQUE : Index.Kind.PLAIN);
   }
 
-  /** The same with this table and name in place of the statement's. */
+  /** The same with this table, name and kind in place of the statement's. */
   static void create(
-      Edit edit, Table table, Optional<String> givenName, Definition.CreateIndex create) {
+      Edit edit,
+      Table table,
+      Optional<String> givenName,
+      Definition.CreateIndex create,
+      Index.Kind kind) {
     boolean allowsPlainKeys =
         TableOptions.ofIndex(create.options(), edit.context()).allowsPlainKeys();
     IndexShape shape = IndexShapes.of(edit, table, create);
     checkWidth(shape.keys().size() + shape.included().size());
     List<String> names = ColumnNames.ofIndex(table, shape);
     String name =
-        givenName.orElseGet(() -> DefaultNames.ofRelation(edit.schema(), table, names, "idx"));
+        givenName.orElseGet(
+            () ->
+                DefaultNames.ofRelation(
+                    edit.schema(), table, names, kind == Index.Kind.EXCLUSION ? "excl" : "idx"));
     if (edit.isFreeAmongRelations(table.schema(), name, create.ifNotExists())) {
       List<Integer> orders =
           create.keys().stream()
@@ -62,15 +76,29 @@ final class Indexes {
       add(
           edit,
           table,
-          part(
-                  table,
-                  name,
-                  IndexShapes.columnsOf(edit, table, shape),
-                  create.isUnique() ? Index.Kind.UNIQUE : Index.Kind.PLAIN,
-                  orders)
+          part(table, name, IndexShapes.columnsOf(edit, table, shape), kind, orders)
               .withEntries(0, Optional.of(shape)),
           allowsPlainKeys);
     }
+  }
+
+  static void addExclusion(Edit edit, Table table, Constraint.Exclusion written) {
+    FormatChecks.require(edit.store(), FormatFeature.MORE_EXTENSIONS, "an exclusion constraint");
+    written.name().ifPresent(name -> Constraints.checkFree(table, name));
+    var index =
+        new Definition.CreateIndex(
+            written.name(),
+            /* ifNotExists= */ false,
+            /* isUnique= */ true,
+            /* isConcurrent= */ false,
+            new QualifiedName(written.at(), Optional.of(table.schema()), table.name()),
+            IndexMethod.BTREE.toString(),
+            written.keys(),
+            List.of(),
+            /* areNullsEqual= */ false,
+            List.of(),
+            written.predicate());
+    create(edit, table, written.name(), index, Index.Kind.EXCLUSION);
   }
 
   /** A table or materialized view. */

@@ -58,7 +58,7 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
 
   Stream<Constraint.Key> keys() {
     return indexes()
-        .filter(Index::isConstraint)
+        .filter(Index::isStandardKey)
         .map(
             index ->
                 new Constraint.Key(
@@ -120,7 +120,7 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
         .flatMap(table -> table.parts(Part.Check.class).stream())
         .forEach(check -> addCheck(edit.current(target), check));
     indexes()
-        .filter(index -> !index.isConstraint())
+        .filter(index -> !index.isStandardKey())
         .forEach(index -> addIndex(edit.current(target), index));
   }
 
@@ -141,7 +141,7 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
   private void addIndex(Table target, Index index) {
     var create =
         (Definition.CreateIndex) Parser.parse(Catalog.definitionOf(edit.context(), index)).get(0);
-    Indexes.create(edit, target, Optional.empty(), create);
+    Indexes.create(edit, target, Optional.empty(), create, index.kind());
     copyComment(target, -index.definition().number(), -target.definition().freePartNumber());
   }
 

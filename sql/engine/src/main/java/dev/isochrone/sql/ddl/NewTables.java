@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.table.TableAttributes;
@@ -108,6 +109,8 @@ final class NewTables {
         each ->
             Indexes.addKey(
                 edit, edit.current(table), each, partitionKeyColumns, options.allowsPlainKeys()));
+    Iterables.filter(create.constraints(), Constraint.Exclusion.class)
+        .forEach(each -> Indexes.addExclusion(edit, edit.current(table), each));
     likes.forEach(like -> like.addParts(table));
     MultiMasterTables.declare(edit, table, options);
     for (Constraint constraint : create.constraints()) {

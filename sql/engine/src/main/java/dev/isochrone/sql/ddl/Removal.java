@@ -167,7 +167,16 @@ final class Removal {
             .ifPresent(user -> dropUse(user, edge, cause));
       }
     }
-    TableSpec dropped = edit.schema().objectWithOid(oid).orElseThrow().spec();
+    SqlObject object = edit.schema().objectWithOid(oid).orElseThrow();
+    if (object.definition().body() instanceof Extension extension) {
+      edit.schema().tables().stream()
+          .filter(table -> !doomed.contains(table.oid()))
+          .flatMap(table -> table.allIndexes().stream())
+          .filter(index -> IndexShapes.needs(index, extension))
+          .toList()
+          .forEach(index -> dropDependent(index, cause));
+    }
+    TableSpec dropped = object.spec();
     keepUnseenRows(dropped);
     edit.draft().drop(dropped);
     // A materialized view stays linked to its former sources as long as they exist.

@@ -44,7 +44,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** The options in {@code WITH (...)} and {@code SET (...)}. */
 final class TableOptions {
@@ -71,11 +70,6 @@ final class TableOptions {
 
   private static final Set<String> OF_MERGING = Set.of("counters", "sets");
 
-  /** PostgreSQL's options for its files, which have no effect here. */
-  private static final Pattern IGNORED =
-      Pattern.compile(
-          "fillfactor|(toast\\.)?(autovacuum|log_autovacuum|vacuum)_\\w+|toast_tuple_target|parallel_workers|deduplicate_items|fastupdate|gin_pending_list_limit|pages_per_range|autosummarize|buffering|user_catalog_table|oids");
-
   private final Map<String, String> values = new HashMap<>();
   private final Environment environment;
 
@@ -88,7 +82,7 @@ final class TableOptions {
       } else if (option.name().equals("oids")
           && (Boolean) Types.BOOL.parse(option.value(), environment)) {
         throw SqlException.notSupported("tables WITH OIDS");
-      } else if (!isKnown.test(option.name()) && !IGNORED.matcher(option.name()).matches()) {
+      } else if (!isKnown.test(option.name()) && !option.isForSpeed()) {
         throw SqlState.INVALID_PARAMETER_VALUE.error(
             "unrecognized parameter \"%s\"", option.name());
       } else if (values.put(option.name(), option.value()) != null) {

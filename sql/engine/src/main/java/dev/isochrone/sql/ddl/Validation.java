@@ -226,7 +226,7 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
       fill(editor.context(), index, keys, Guard.VALIDATE);
     } catch (SqlException e) {
       // A duplicate may have been changed since it was read.
-      if (!canDivide(e, keys) && e.state() != SqlState.UNIQUE_VIOLATION) {
+      if (!canDivide(e, keys) && !e.state().isDuplicateKey()) {
         throw e;
       }
       fillLocked(editor, keys, 1);

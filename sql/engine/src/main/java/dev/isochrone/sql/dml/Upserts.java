@@ -185,7 +185,7 @@ final class Upserts {
     try {
       remember(writer.insert(table, newRows));
     } catch (SqlException e) {
-      if (e.state() == SqlState.UNIQUE_VIOLATION
+      if (e.state().isDuplicateKey()
           && clause.arbiters().stream()
               .filter(index -> index.claims().filter(IndexWriter::mayLeaveBehind).isPresent())
               .anyMatch(

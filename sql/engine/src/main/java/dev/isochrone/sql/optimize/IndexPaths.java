@@ -3,6 +3,9 @@ package dev.isochrone.sql.optimize;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
 import dev.isochrone.sql.fragment.Portable;
+import dev.isochrone.sql.function.Routine;
+import dev.isochrone.sql.function.Routines;
+import dev.isochrone.sql.function.TrigramFunctions;
 import dev.isochrone.sql.operator.Cursors;
 import dev.isochrone.sql.operator.IndexPath;
 import dev.isochrone.sql.operator.IndexPath.Equality;
@@ -20,6 +23,7 @@ import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.IndexTokens;
 import dev.isochrone.sql.schema.KeyValues;
+import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds what the conditions of a scan say about each index of its table. */
@@ -125,6 +130,7 @@ final class IndexPaths {
       if (sides.size() == 2 && !call.isVolatile() && Portable.is(call.routine())) {
         String operator = call.routine().name();
         searches.add(new IndexPath.Search(position(keys, sides.get(0)), operator, sides.get(1)));
+        searches.addAll(similarities(keys, call));
         searches.add(
             new IndexPath.Search(
                 position(keys, sides.get(1)),
@@ -145,9 +151,43 @@ final class IndexPaths {
                 index, keys, List.of(), List.of(), List.of(), /* isCovered= */ false, searches));
   }
 
+  /**
+   * The searches for {@code similarity(a, b) >= threshold}. For the similarity of words, only
+   * {@code b} can be the key.
+   */
+  private static List<IndexPath.Search> similarities(List<Scalar> keys, Scalar.Call comparison) {
+    Scalar threshold = comparison.operands().get(1);
+    if (!Set.of(">", ">=").contains(comparison.routine().name())
+        || !threshold.type().is(Types.FLOAT8)
+        || !(withoutWidening(comparison.operands().get(0)) instanceof Scalar.Call call)
+        || !call.routine().name().matches("pg_trgm\\..*similarity")) {
+      return List.of();
+    }
+    Routine needed =
+        Routines.BUILT_IN.function(TrigramFunctions.NEEDED, List.of(Types.TEXT, Types.FLOAT8));
+    List<Scalar> texts = call.operands();
+    return IntStream.range(call.routine().name().contains("word") ? 1 : 0, 2)
+        .mapToObj(
+            at ->
+                new IndexPath.Search(
+                    position(keys, texts.get(at)),
+                    IndexTokens.SIMILAR,
+                    new Scalar.Call(needed, List.of(texts.get(1 - at), threshold))))
+        .toList();
+  }
+
+  private static Scalar withoutWidening(Scalar value) {
+    return value instanceof Scalar.Conversion cast && cast.type().is(Types.FLOAT8)
+        ? cast.operand()
+        : value;
+  }
+
   private static int position(List<Scalar> keys, Scalar value) {
     return Iterables.indexOf(
-        keys, key -> value.type().is(key.type()) && Comparison.isKey(value, key));
+        keys,
+        key ->
+            (value.type().is(key.type()) || key.type().category() == 'S')
+                && Comparison.isKey(value, key));
   }
 
   /** Whether a key is a column that is {@code NOT NULL}. */

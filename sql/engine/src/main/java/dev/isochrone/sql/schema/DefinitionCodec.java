@@ -89,7 +89,11 @@ final class DefinitionCodec {
           SqlColumn.Identity.STORED);
   private static final List<Index.Kind> KINDS =
       List.of(
-          Index.Kind.PRIMARY, Index.Kind.UNIQUE_CONSTRAINT, Index.Kind.UNIQUE, Index.Kind.PLAIN);
+          Index.Kind.PRIMARY,
+          Index.Kind.UNIQUE_CONSTRAINT,
+          Index.Kind.UNIQUE,
+          Index.Kind.PLAIN,
+          Index.Kind.EXCLUSION);
   private static final List<Constraint.Action> ACTIONS =
       List.of(
           Constraint.Action.NO_ACTION,

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.schema;
 
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.syntax.QualifiedName;
 import java.util.Optional;
@@ -10,8 +11,13 @@ import java.util.stream.Stream;
 public enum Extension implements AddOn {
   /** Every database has it, without a stored object. */
   PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language"),
+  BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN"),
+  BTREE_GIST("btree_gist", "1.7", "support for indexing common datatypes in GiST"),
   CITEXT("citext", "1.6", "data type for case-insensitive character strings"),
+  FUZZYSTRMATCH("fuzzystrmatch", "1.1", "determine similarities and distance between strings"),
+  PG_TRGM("pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams"),
   PGCRYPTO("pgcrypto", "1.3", "cryptographic functions"),
+  UNACCENT("unaccent", "1.1", "text search dictionary that removes accents"),
   UUID_OSSP("uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)");
 
   private static final Pattern OF_CITEXT =
@@ -38,11 +44,18 @@ public enum Extension implements AddOn {
         switch (this) {
           case PGCRYPTO -> name.equals("gen_random_uuid");
           case CITEXT -> OF_CITEXT.matcher(name).matches();
-          case PLPGSQL, UUID_OSSP -> false;
+          default -> false;
         };
     return isAlsoInCatalog
         ? function.schema().map(any -> name)
         : Optional.of(sqlName + "." + name).filter(Routines::isBuiltIn);
+  }
+
+  /** What a cluster needs to store it. */
+  public FormatFeature feature() {
+    return this == CITEXT || this == PGCRYPTO || this == UUID_OSSP
+        ? FormatFeature.SQL_OBJECTS
+        : FormatFeature.MORE_EXTENSIONS;
   }
 
   public String sqlName() {

@@ -33,10 +33,12 @@ public final class Index implements Relation {
     PRIMARY,
     UNIQUE_CONSTRAINT,
     UNIQUE,
-    PLAIN;
+    PLAIN,
+    /** By equality alone. It is a unique constraint that can be partial and have expressions. */
+    EXCLUSION;
 
     public boolean isConstraint() {
-      return this == PRIMARY || this == UNIQUE_CONSTRAINT;
+      return this == PRIMARY || this == UNIQUE_CONSTRAINT || this == EXCLUSION;
     }
   }
 
@@ -248,6 +250,11 @@ public final class Index implements Relation {
 
   public boolean isUnique() {
     return kind() != Kind.PLAIN;
+  }
+
+  /** Whether it is a primary key or a unique constraint. */
+  public boolean isStandardKey() {
+    return isConstraint() && kind() != Kind.EXCLUSION;
   }
 
   public boolean isConstraint() {

@@ -1,7 +1,6 @@
 package dev.isochrone.sql.schema;
 
 import com.google.common.base.Ascii;
-import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.util.stream.Stream;
 
@@ -12,8 +11,10 @@ public enum IndexMethod {
   HASH(405),
   BRIN(3580),
   GIN(2742),
-  /** Only for {@code tsvector}, and stored as {@link #GIN}. */
-  GIST(783);
+  /** Stored as {@link #GIN}. */
+  GIST(783),
+  /** It has no entries. */
+  SPGIST(4000);
 
   private final int oid;
 
@@ -26,10 +27,7 @@ public enum IndexMethod {
         .filter(method -> method.toString().equals(name))
         .findAny()
         .orElseThrow(
-            () ->
-                name.equals("spgist")
-                    ? SqlException.notSupported("the index method spgist")
-                    : SqlState.UNDEFINED_OBJECT.error("access method \"%s\" does not exist", name));
+            () -> SqlState.UNDEFINED_OBJECT.error("access method \"%s\" does not exist", name));
   }
 
   public int oid() {
@@ -38,7 +36,7 @@ public enum IndexMethod {
 
   /** Whether a row has an entry for each of its {@link IndexTokens}. */
   public boolean isInverted() {
-    return this == GIN || this == GIST;
+    return this == GIN || this == GIST || this == SPGIST;
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.isochrone.model.bytes.Murmur3;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Trigrams;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.TsQuery;
@@ -18,8 +19,11 @@ import dev.isochrone.sql.type.Type;
 import java.math.MathContext;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * @param key its position in the index
  */
 public record IndexTokens(Index index, int key) {
+  /** Stands for an operator whose operand is the result of {@link TrigramFunctions#NEEDED}. */
+  public static final String SIMILAR = "has any of";
+
   /** The entries of one row must fit into an ordinary transaction. */
   private static final int PER_ROW_MAX = 100_000;
 
@@ -60,7 +67,9 @@ public record IndexTokens(Index index, int key) {
   }
 
   private Stream<Bytes> of(@Nullable Object value) {
-    if (value instanceof SqlArray array) {
+    if (value instanceof String text && hasTrigrams()) {
+      return trigrams(text, Trigrams::ofText);
+    } else if (value instanceof SqlArray array) {
       return array.size() == 0 ? Stream.of(emptyArray()) : elements(array);
     } else if (value instanceof Json json) {
       return Stream.concat(
@@ -73,12 +82,16 @@ public record IndexTokens(Index index, int key) {
 
   /** Whether {@link #query} knows an operator that has the key on its left. */
   public boolean serves(String operator) {
-    return switch (operator) {
-      case "@>", "&&", "@@" -> true;
-      case "<@" -> type().element().isPresent();
-      case "?", "?|", "?&" -> hasNames();
-      default -> false;
-    };
+    if (hasTrigrams()) {
+      return Set.of("~~", "~~*", SIMILAR).contains(operator);
+    }
+    return OperatorClasses.hasTokens(type(), Optional.empty())
+        && switch (operator) {
+          case "@>", "&&", "@@" -> true;
+          case "<@" -> type().element().isPresent();
+          case "?", "?|", "?&" -> hasNames();
+          default -> false;
+        };
   }
 
   /** What a row needs, so that the operator can hold between its key and a value. */
@@ -97,6 +110,12 @@ public record IndexTokens(Index index, int key) {
       case "?|" -> TokenQuery.anyOf(withoutNulls((SqlArray) value).map(this::name));
       case "?&" -> TokenQuery.allOf(withoutNulls((SqlArray) value).map(this::name));
       case "@@" -> query((TsQuery) value);
+      case "~~", "~~*" -> TokenQuery.allOf(trigrams((String) value, Trigrams::ofPattern));
+
+      case SIMILAR ->
+          ((SqlArray) value).size() == 0
+              ? TokenQuery.ALL
+              : TokenQuery.anyOf(withoutNulls((SqlArray) value).map(this::trigram));
       default -> throw new IllegalArgumentException(operator);
     };
   }
@@ -111,6 +130,21 @@ public record IndexTokens(Index index, int key) {
       return pair.operator() == TsQuery.Operator.OR ? left.or(right) : left.and(right);
     }
     return query.isEmpty() ? TokenQuery.NONE : TokenQuery.ALL;
+  }
+
+  public boolean hasTrigrams() {
+    return OperatorClasses.isOfTrigrams(index.shape().keys().get(key).operatorClass());
+  }
+
+  private Stream<Bytes> trigrams(String text, BiConsumer<String, LongConsumer> reader) {
+    return Stream.of(text)
+        .mapMulti(
+            (same, tokens) ->
+                reader.accept(text, each -> tokens.accept(trigram(Trigrams.toText(each)))));
+  }
+
+  private Bytes trigram(Object text) {
+    return lexeme(Trigrams.fold((String) text));
   }
 
   private Bytes lexeme(String word) {

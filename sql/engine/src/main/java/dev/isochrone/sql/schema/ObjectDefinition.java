@@ -338,7 +338,9 @@ public record ObjectDefinition(
 
   /** The lowest format level at which a cluster may store it. */
   public int formatLevel() {
-    if (!protection.equals(Protection.NONE)
+    if (hasMoreExtensions()) {
+      return FormatFeature.MORE_EXTENSIONS.level();
+    } else if (!protection.equals(Protection.NONE)
         || body instanceof RoleDefinition
         || !policies().isEmpty()) {
       return FormatFeature.SQL_OBJECTS.level();
@@ -372,6 +374,18 @@ public record ObjectDefinition(
     return namedIds.isEmpty() && severed.isEmpty()
         ? FormatFeature.DEFINITIONS.level()
         : FormatFeature.REFERENCES_BY_ID.level();
+  }
+
+  private boolean hasMoreExtensions() {
+    return (body instanceof Extension extension
+            && extension.feature() == FormatFeature.MORE_EXTENSIONS)
+        || shape().stream()
+            .flatMap(table -> table.parts().stream())
+            .anyMatch(
+                part ->
+                    part instanceof Part.Indexed index
+                        && (index.kind() == Index.Kind.EXCLUSION
+                            || OperatorClasses.needsMoreExtensions(index.shape())));
   }
 
   /** The id of the table with which this object is dropped. */

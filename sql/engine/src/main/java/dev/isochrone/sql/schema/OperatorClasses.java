@@ -1,16 +1,25 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.collect.ImmutableSetMultimap;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The operator classes of indexes. */
 public final class OperatorClasses {
   private static final String SUFFIX = "_ops";
+  private static final String TRIGRAMS = "_trgm_ops";
+
+  /** The classes of the inverted methods that need no extension. */
+  private static final ImmutableSetMultimap<IndexMethod, String> BUILT_IN =
+      ImmutableSetMultimap.<IndexMethod, String>builder()
+          .putAll(IndexMethod.GIN, "array_ops", "jsonb_ops", "tsvector_ops")
+          .putAll(IndexMethod.GIST, "tsvector_ops", "inet_ops")
+          .putAll(IndexMethod.SPGIST, "text_ops", "inet_ops")
+          .build();
 
   /** The classes that are no default, each with the default of the types that it accepts. */
   private static final Map<String, String> ALTERNATIVES =
@@ -52,27 +61,66 @@ public final class OperatorClasses {
     }
   }
 
-  /** Refuses a key that an inverted index can't divide into tokens. */
-  public static void checkInverted(IndexMethod method, Type type, Optional<String> name) {
+  /**
+   * Refuses a key that the method does not take.
+   *
+   * @return the extension that has its class, if any
+   */
+  public static Optional<Extension> checkInverted(
+      IndexMethod method, Type type, Optional<String> name) {
     String standard = defaultOf(type);
-    Set<String> known =
-        method == IndexMethod.GIN
-            ? Set.of("array_ops", "jsonb_ops", "tsvector_ops")
-            : Set.of("tsvector_ops");
     String wanted =
-        name.map(each -> each.equals("jsonb_path_ops") ? "jsonb_ops" : each).orElse(standard);
-    if (!known.contains(wanted)) {
-      throw name.isPresent()
-          ? SqlState.UNDEFINED_OBJECT.error(
-              "operator class \"%s\" does not exist for access method \"%s\"", name.get(), method)
-          : SqlState.UNDEFINED_OBJECT.error(
-              "data type %s has no default operator class for access method \"%s\"", type, method);
-    } else if (!wanted.equals(standard)) {
+        name.map(
+                each ->
+                    each.equals("jsonb_path_ops") && method == IndexMethod.GIN ? "jsonb_ops" : each)
+            .orElse(standard);
+    boolean isOfTrigrams = wanted.equals(method + TRIGRAMS) && method != IndexMethod.SPGIST;
+    boolean isBuiltIn =
+        BUILT_IN.containsEntry(method, wanted)
+            && (name.isPresent() || method != IndexMethod.GIST || !wanted.equals("inet_ops"));
+    if (name.isEmpty()
+        && !isBuiltIn
+        && method != IndexMethod.SPGIST
+        && KeyValues.canIndex(type)
+        && !KeyValues.isContainer(type)) {
+      return Optional.of(method == IndexMethod.GIN ? Extension.BTREE_GIN : Extension.BTREE_GIST);
+    } else if (!isBuiltIn && !isOfTrigrams) {
+      throw undefined(method, type, name);
+    } else if (isOfTrigrams
+        ? !standard.equals("text_ops") && !type.is(Types.CITEXT)
+        : !wanted.equals(standard)) {
       throw SqlState.DATATYPE_MISMATCH.error(
           "operator class \"%s\" does not accept data type %s", name.orElseThrow(), type);
     } else if (type.element().isPresent() && !KeyValues.isContainer(type)) {
       throw SqlException.notSupported("indexes on columns of type " + type);
     }
+    return isOfTrigrams ? Optional.of(Extension.PG_TRGM) : Optional.empty();
+  }
+
+  public static SqlException undefined(IndexMethod method, Type type, Optional<String> name) {
+    return name.isPresent()
+        ? SqlState.UNDEFINED_OBJECT.error(
+            "operator class \"%s\" does not exist for access method \"%s\"", name.get(), method)
+        : SqlState.UNDEFINED_OBJECT.error(
+            "data type %s has no default operator class for access method \"%s\"", type, method);
+  }
+
+  public static boolean isOfTrigrams(Optional<String> name) {
+    return name.orElse("").endsWith(TRIGRAMS);
+  }
+
+  /**
+   * Whether an inverted index divides such a key into {@link IndexTokens}. Other keys have no
+   * effect.
+   */
+  public static boolean hasTokens(Type type, Optional<String> name) {
+    return isOfTrigrams(name) || BUILT_IN.containsEntry(IndexMethod.GIN, defaultOf(type));
+  }
+
+  /** Whether its method or one of its classes is too new for release 0.4.0. */
+  static boolean needsMoreExtensions(IndexShape shape) {
+    return shape.method() == IndexMethod.SPGIST
+        || shape.keys().stream().anyMatch(key -> isOfTrigrams(key.operatorClass()));
   }
 
   private static boolean isDefault(String name) {

@@ -228,6 +228,7 @@ public final class Table implements Relation {
   public Optional<Index> uniqueIndex(List<Integer> numbers) {
     return indexes.stream()
         .filter(index -> index.isUnique() && index.isPlain() && !index.isDeferrable())
+        .filter(index -> index.kind() != Index.Kind.EXCLUSION)
         .filter(index -> index.columns().size() == numbers.size())
         .filter(index -> numbers.containsAll(index.shape().plainKeys()))
         .findFirst();

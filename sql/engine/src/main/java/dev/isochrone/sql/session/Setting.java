@@ -70,6 +70,9 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
           List.of(
               new Setting("application_name", "", SettingValues::applicationName),
               only("array_nulls", "on"),
+              new Setting("pg_trgm.similarity_threshold", "0.3", SettingValues::share),
+              new Setting("pg_trgm.strict_word_similarity_threshold", "0.5", SettingValues::share),
+              new Setting("pg_trgm.word_similarity_threshold", "0.6", SettingValues::share),
               choice("bytea_output", "hex", "escape"),
               flag("check_function_bodies", "on"),
               new Setting("client_encoding", "UTF8", value -> Encoding.named(value).name()),

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
+import com.google.common.base.Preconditions;
 import dev.isochrone.model.request.ReadLevel;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.FixedContext;
@@ -15,6 +16,7 @@ import dev.isochrone.sql.type.SearchConfigs;
 import dev.isochrone.sql.type.Times;
 import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.type.Zones;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -61,6 +63,13 @@ final class SettingValues {
       case "off", "false", "f", "no", "n", "0" -> false;
       default -> throw new IllegalArgumentException("Write on or off.");
     };
+  }
+
+  /** A number from 0 to 1. */
+  static String share(String value) {
+    double number = Double.parseDouble(value);
+    Preconditions.checkArgument(number >= 0 && number <= 1, "Use a number from 0 to 1.");
+    return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
   }
 
   static String applicationName(String value) {

@@ -67,8 +67,11 @@ public final class Violations {
     return in(
             index.table(),
             index.definition(),
-            SqlState.UNIQUE_VIOLATION.error(
-                "duplicate key value violates unique constraint \"%s\"", index.name()))
+            index.kind() == Index.Kind.EXCLUSION
+                ? SqlState.EXCLUSION_VIOLATION.error(
+                    "conflicting key value violates exclusion constraint \"%s\"", index.name())
+                : SqlState.UNIQUE_VIOLATION.error(
+                    "duplicate key value violates unique constraint \"%s\"", index.name()))
         .withDetail(key(index, row, environment) + " already exists.");
   }
 
@@ -77,7 +80,11 @@ public final class Violations {
     return in(
             index.table(),
             index.definition(),
-            SqlState.UNIQUE_VIOLATION.error("could not create unique index \"%s\"", index.name()))
+            index.kind() == Index.Kind.EXCLUSION
+                ? SqlState.EXCLUSION_VIOLATION.error(
+                    "could not create exclusion constraint \"%s\"", index.name())
+                : SqlState.UNIQUE_VIOLATION.error(
+                    "could not create unique index \"%s\"", index.name()))
         .withDetail(key(index, row, environment) + " is duplicated.");
   }
 

@@ -188,7 +188,7 @@ CREATE TABLE pg_catalog.pg_am (
   oid oid NOT NULL, amname name NOT NULL, amhandler regproc NOT NULL, amtype "char" NOT NULL
 ) WITH (oid = 2601);
 INSERT INTO pg_am (oid, amname, amtype) VALUES (2, 'heap', 't'), (403, 'btree', 'i'),
-  (405, 'hash', 'i'), (783, 'gist', 'i'), (2742, 'gin', 'i'), (3580, 'brin', 'i');
+  (405, 'hash', 'i'), (783, 'gist', 'i'), (2742, 'gin', 'i'), (3580, 'brin', 'i'), (4000, 'spgist', 'i');
 
 CREATE TABLE pg_catalog.pg_collation (
   oid oid NOT NULL, collname name NOT NULL, collnamespace oid DEFAULT 11, collowner oid DEFAULT 10,
@@ -223,7 +223,8 @@ INSERT INTO pg_opclass (oid, opcname, opcfamily, opcintype, opcdefault) VALUES
 INSERT INTO pg_opclass (oid, opcmethod, opcname, opcfamily, opcintype, opcdefault) VALUES
   (10064, 2742, 'array_ops', 2745, 2277, true), (10090, 2742, 'jsonb_ops', 4036, 3802, true),
   (10091, 2742, 'jsonb_path_ops', 4037, 3802, false), (10073, 2742, 'tsvector_ops', 3659, 3614, true),
-  (10072, 783, 'tsvector_ops', 3655, 3614, true);
+  (10072, 783, 'tsvector_ops', 3655, 3614, true), (10016, 783, 'inet_ops', 3550, 869, false),
+  (16004, 2742, 'gin_trgm_ops', 16005, 25, false), (16006, 783, 'gist_trgm_ops', 16007, 25, false);
 
 CREATE TABLE pg_catalog.pg_tablespace (
   oid oid NOT NULL, spcname name NOT NULL, spcowner oid DEFAULT 10, spcacl aclitem[],
@@ -449,43 +450,47 @@ CREATE TABLE pg_catalog.pg_shseclabel (
 ) WITH (oid = 3592);
 
 CREATE TABLE pg_catalog.pg_stat_all_indexes (
-  relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8,
-  idx_tup_read int8, idx_tup_fetch int8
+  relid oid, indexrelid oid, schemaname name, relname name, indexrelname name,
+  idx_scan int8 NOT NULL, idx_tup_read int8 NOT NULL, idx_tup_fetch int8 NOT NULL
 ) WITH (oid = 12183, view);
 
 CREATE TABLE pg_catalog.pg_stat_all_tables (
-  relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8,
-  idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8,
-  n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, n_ins_since_vacuum int8,
-  last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz,
-  last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count int8,
-  autoanalyze_count int8
-) WITH (oid = 12142, view);
+  relid oid, schemaname name, relname name, seq_scan int8 NOT NULL, seq_tup_read int8 NOT NULL,
+  idx_scan int8 NOT NULL, idx_tup_fetch int8 NOT NULL, n_tup_ins int8 NOT NULL,
+  n_tup_upd int8 NOT NULL, n_tup_del int8 NOT NULL, n_tup_hot_upd int8 NOT NULL,
+  n_live_tup int8 NOT NULL, n_dead_tup int8 NOT NULL, n_mod_since_analyze int8 NOT NULL,
+  n_ins_since_vacuum int8 NOT NULL, last_vacuum timestamptz, last_autovacuum timestamptz,
+  last_analyze timestamptz, last_autoanalyze timestamptz, vacuum_count int8 NOT NULL,
+  autovacuum_count int8 NOT NULL, analyze_count int8 NOT NULL, autoanalyze_count int8 NOT NULL
+) WITH (oid = 12142, view, key = relid, key = relname);
 
 CREATE TABLE pg_catalog.pg_stat_user_indexes (
-  relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8,
-  idx_tup_read int8, idx_tup_fetch int8
+  relid oid, indexrelid oid, schemaname name, relname name, indexrelname name,
+  idx_scan int8 NOT NULL, idx_tup_read int8 NOT NULL, idx_tup_fetch int8 NOT NULL
 ) WITH (oid = 12192, view, key = relname, key = indexrelid);
 
 CREATE TABLE pg_catalog.pg_stat_user_tables (
-  relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8,
-  idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8,
-  n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, n_ins_since_vacuum int8,
-  last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz,
-  last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count int8,
-  autoanalyze_count int8
-) WITH (oid = 12161, view);
+  relid oid, schemaname name, relname name, seq_scan int8 NOT NULL, seq_tup_read int8 NOT NULL,
+  idx_scan int8 NOT NULL, idx_tup_fetch int8 NOT NULL, n_tup_ins int8 NOT NULL,
+  n_tup_upd int8 NOT NULL, n_tup_del int8 NOT NULL, n_tup_hot_upd int8 NOT NULL,
+  n_live_tup int8 NOT NULL, n_dead_tup int8 NOT NULL, n_mod_since_analyze int8 NOT NULL,
+  n_ins_since_vacuum int8 NOT NULL, last_vacuum timestamptz, last_autovacuum timestamptz,
+  last_analyze timestamptz, last_autoanalyze timestamptz, vacuum_count int8 NOT NULL,
+  autovacuum_count int8 NOT NULL, analyze_count int8 NOT NULL, autoanalyze_count int8 NOT NULL
+) WITH (oid = 12161, view, key = relid, key = relname);
 
 CREATE TABLE pg_catalog.pg_statio_all_tables (
-  relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8,
-  idx_blks_read int8, idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8,
-  tidx_blks_read int8, tidx_blks_hit int8
+  relid oid, schemaname name, relname name, heap_blks_read int8 NOT NULL,
+  heap_blks_hit int8 NOT NULL, idx_blks_read int8 NOT NULL, idx_blks_hit int8 NOT NULL,
+  toast_blks_read int8 NOT NULL, toast_blks_hit int8 NOT NULL, tidx_blks_read int8 NOT NULL,
+  tidx_blks_hit int8 NOT NULL
 ) WITH (oid = 12170, view, key = relid, key = relname);
 
 CREATE TABLE pg_catalog.pg_statio_user_tables (
-  relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8,
-  idx_blks_read int8, idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8,
-  tidx_blks_read int8, tidx_blks_hit int8
+  relid oid, schemaname name, relname name, heap_blks_read int8 NOT NULL,
+  heap_blks_hit int8 NOT NULL, idx_blks_read int8 NOT NULL, idx_blks_hit int8 NOT NULL,
+  toast_blks_read int8 NOT NULL, toast_blks_hit int8 NOT NULL, tidx_blks_read int8 NOT NULL,
+  tidx_blks_hit int8 NOT NULL
 ) WITH (oid = 12179, view);
 
 CREATE TABLE pg_catalog.pg_subscription (

@@ -151,6 +151,10 @@ public enum SqlState {
     this.code = code;
   }
 
+  public boolean isDuplicateKey() {
+    return this == UNIQUE_VIOLATION || this == EXCLUSION_VIOLATION;
+  }
+
   public String code() {
     return code;
   }

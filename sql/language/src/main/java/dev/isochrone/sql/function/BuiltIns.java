@@ -23,6 +23,9 @@ final class BuiltIns {
     ByteaFunctions.define(overloads);
     LikeFunctions.define(overloads);
     ExtensionFunctions.define(overloads);
+    PasswordFunctions.define(overloads);
+    SpellingFunctions.define(overloads);
+    TrigramFunctions.define(overloads);
     RegexFunctions.define(overloads);
     SearchFunctions.define(overloads);
     ArrayFunctions.define(overloads);

@@ -46,8 +46,6 @@ final class ExtensionFunctions {
     }
     o.scalar("pgcrypto.gen_random_bytes(int4) bytea volatile", ExtensionFunctions::randomBytes);
     Stream.of(
-            "crypt",
-            "gen_salt",
             "encrypt",
             "decrypt",
             "encrypt_iv",

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Parses {@code ALTER}. */
 final class AlterParser {
@@ -56,6 +57,9 @@ final class AlterParser {
             && in.is("set")
             && in.peek(1).is("("))) {
       return new Definition.Alter(kind, name, ifExists, List.of(action(in)));
+    }
+    if (kind == Definition.Kind.INDEX) {
+      return new Definition.Alter(kind, name, ifExists, List.of(indexAction(in)));
     }
     if (kind == Definition.Kind.DOMAIN) {
       return new Definition.AlterDomain(name, domainAction(in));
@@ -159,19 +163,50 @@ final class AlterParser {
     if (in.peek(1).is("(") && in.accept("set")) {
       return new Alteration.SetOptions(in.listInParentheses(TableParser::option));
     }
-    throw otherAction(in, "ALTER TABLE");
+    return tuning(in).orElseThrow(() -> otherAction(in, "ALTER TABLE"));
+  }
+
+  /** The actions on a table or index that concern only PostgreSQL's files or its planner. */
+  private static Optional<Alteration> tuning(Tokens in) {
+    if (in.accept("cluster", "on")) {
+      in.name();
+    } else if (in.peek(1).is("(") && (in.accept("reset") || in.accept("set"))) {
+      for (Option option : in.listInParentheses(TableParser::option)) {
+        if (!option.isForSpeed()) {
+          throw SqlException.notSupported("this change of the option " + option.name())
+              .at(option.at());
+        }
+      }
+    } else if (!in.accept("set", "without", "cluster")
+        && !in.accept("set", "tablespace", "pg_default")) {
+      return Optional.empty();
+    }
+    return Optional.of(new Alteration.Tune(Optional.empty(), "an option for storage"));
+  }
+
+  private static Alteration indexAction(Tokens in) {
+    if (!in.accept("alter")) {
+      return tuning(in).orElseThrow(() -> otherAction(in, "ALTER INDEX"));
+    }
+    in.accept("column");
+    in.integer();
+    in.require(acceptStatistics(in));
+    return new Alteration.Tune(Optional.empty(), "an option for statistics");
   }
 
   private static Alteration add(Tokens in) {
     int skipped = in.is("constraint") ? 2 : 0;
-    if (in.peek(skipped).is("unique") && in.peek(skipped + 1).is("using")) {
+    boolean isPrimary = in.peek(skipped).is("primary");
+    if ((isPrimary || in.peek(skipped).is("unique"))
+        && in.peek(skipped + (isPrimary ? 2 : 1)).is("using")) {
       Optional<String> name = in.after("constraint", Tokens::name);
-      in.expect("unique", "using", "index");
+      in.require(in.accept("primary", "key") || in.accept("unique"));
+      in.expect("using", "index");
       String index = in.name();
       if (TableParser.deferral(in).isDeferrable()) {
         throw in.notSupported("a deferrable constraint with USING INDEX");
       }
-      return new Alteration.AdoptIndex(name, index);
+      return new Alteration.AdoptIndex(name, index, isPrimary);
     }
     if (!in.accept("column") && TableParser.isConstraint(in)) {
       return TableParser.constraint(in);
@@ -210,7 +245,12 @@ final class AlterParser {
       return new Alteration.DropExpression(column, in.accept("if", "exists"));
     }
     if (acceptStatistics(in)) {
-      return new Alteration.TuneStatistics(column);
+      return new Alteration.Tune(Optional.of(column), "an option for statistics");
+    } else if (in.accept("set", "storage") || in.accept("set", "compression")) {
+      in.require(
+          Stream.of("plain", "external", "extended", "main", "pglz", "lz4", "default")
+              .anyMatch(in::accept));
+      return new Alteration.Tune(Optional.of(column), "an option for storage");
     }
     boolean isSet = in.is("set");
     if (in.accept(isSet ? "set" : "drop", "not", "null")) {

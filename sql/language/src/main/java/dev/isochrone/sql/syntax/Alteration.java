@@ -29,8 +29,8 @@ public sealed interface Alteration {
 
   record SetNotNull(String column, boolean isNotNull) implements Alteration {}
 
-  /** Advice for PostgreSQL's {@code ANALYZE}. Our planner takes samples instead. */
-  record TuneStatistics(String column) implements Alteration {}
+  /** Advice for PostgreSQL's planner or files. It has no effect here. */
+  record Tune(Optional<String> column, String what) implements Alteration {}
 
   record SetType(String column, TypeName type, Optional<Definition.Source> using)
       implements Alteration {}
@@ -40,8 +40,8 @@ public sealed interface Alteration {
 
   record AlterConstraint(String name, Deferral deferral) implements Alteration {}
 
-  /** {@code ADD UNIQUE USING INDEX}. */
-  record AdoptIndex(Optional<String> name, String index) implements Alteration {}
+  /** {@code ADD UNIQUE} or {@code ADD PRIMARY KEY}, with {@code USING INDEX}. */
+  record AdoptIndex(Optional<String> name, String index, boolean isPrimary) implements Alteration {}
 
   record DropConstraint(String name, boolean ifExists, boolean isCascade) implements Alteration {}
 

@@ -112,8 +112,13 @@ final class CallParser {
           case "position" -> rest -> call(at, name, position(rest));
           case "substring" -> rest -> call(at, name, substring(rest));
           case "overlay" -> rest -> call(at, name, overlay(rest));
+          case "normalize" ->
+              rest ->
+                  call(
+                      at,
+                      name,
+                      List.of(ExprParser.expression(rest), normalForm(rest, rest.accept(","))));
           case "grouping",
-              "normalize",
               "treat",
               "xmlconcat",
               "xmlelement",
@@ -143,6 +148,17 @@ final class CallParser {
     Expr operand = ExprParser.expression(in);
     in.expect("as");
     return new Expr.Cast(at, operand, TypeParser.type(in));
+  }
+
+  /** Reads a word such as {@code NFKC} if one is expected. The default is {@code NFC}. */
+  static Expr normalForm(Tokens in, boolean isGiven) {
+    int at = in.at();
+    in.require(!isGiven || isNormalForm(in));
+    return new Expr.Literal(at, Expr.Literal.Kind.STRING, isGiven ? in.next().key() : "nfc");
+  }
+
+  static boolean isNormalForm(Tokens in) {
+    return in.is("nfc") || in.is("nfd") || in.is("nfkc") || in.is("nfkd");
   }
 
   private static List<Expr> pair(Tokens in) {

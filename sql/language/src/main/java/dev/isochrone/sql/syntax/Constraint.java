@@ -19,6 +19,11 @@ public sealed interface Constraint {
       boolean areNullsEqual)
       implements Constraint {}
 
+  /** {@code EXCLUDE}, with {@code =} as its only operator. */
+  record Exclusion(
+      int at, Optional<String> name, List<Definition.IndexKey> keys, Optional<Expr> predicate)
+      implements Constraint {}
+
   record Check(int at, Optional<String> name, Definition.Source condition) implements Constraint {}
 
   /** Without {@code parentColumns}, a foreign key refers to the primary key. */

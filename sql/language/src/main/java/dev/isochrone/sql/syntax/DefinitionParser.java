@@ -165,11 +165,14 @@ final class DefinitionParser {
     if (in.is("collate")) {
       expr = new Expr.Collate(in.next().at(), expr, in.qualifiedName());
     }
-    in.accept("pg_catalog", ".");
+    if (in.peek(1).is(".")) { // The names of operator classes are unique among all schemas.
+      in.next();
+      in.next();
+    }
     Optional<String> operatorClass =
         (in.peek().isName() && !in.is("nulls")) ? Optional.of(in.name()) : Optional.empty();
     if (operatorClass.isPresent()) {
-      in.refuse("operator classes of extensions or users", ".");
+      var unusedOptions = in.optionalList(TableParser::option);
     }
     Query.SortKey key = QueryParser.direction(in, expr);
     return new Definition.IndexKey(expr, operatorClass, key.isDescending(), key.areNullsFirst());

@@ -132,7 +132,7 @@ final class ExprParser {
       return in.expect(Kind.OPERATOR);
     }
     if (in.peek(1).is(".")) {
-      // Dumps give the operators of citext a schema. Their operands identify them.
+      // Dumps give the operators of extensions a schema. Their operands identify them.
       var unused = in.name();
       in.expect(".");
     }
@@ -180,6 +180,12 @@ final class ExprParser {
       return new Expr.Is(at, left, Expr.Is.Test.NULL, first.is("notnull"));
     }
     boolean isNegated = in.accept("not");
+    if (in.is("normalized") || CallParser.isNormalForm(in)) {
+      Expr form = CallParser.normalForm(in, !in.is("normalized"));
+      in.expect("normalized");
+      Expr test = CallParser.call(at, "is_normalized", List.of(left, form));
+      return isNegated ? new Expr.Not(at, test) : test;
+    }
     Token word = in.next();
     return switch (word.key()) {
       case "null", "true", "false", "unknown" ->
@@ -189,8 +195,7 @@ final class ExprParser {
         Expr distinct = new Expr.Distinct(at, left, rightOperand(in, Level.IS, isRestricted));
         yield isNegated ? new Expr.Not(at, distinct) : distinct;
       }
-      case "document", "normalized", "nfc", "nfd", "nfkc", "nfkd" ->
-          throw SqlException.notSupported("IS " + Ascii.toUpperCase(word.text())).at(at);
+      case "document" -> throw SqlException.notSupported("IS DOCUMENT").at(at);
       default -> throw in.unexpected(word);
     };
   }

@@ -209,8 +209,9 @@ final class TableParser {
     /** Reads the next clause, unless it is a constraint. */
     boolean accept(Tokens in) {
       int at = in.at();
-      in.refuse("COMPRESSION", "compression");
-      if (in.is("not") || in.is("null")) {
+      if (in.accept("compression")) {
+        in.require(Stream.of("pglz", "lz4", "default").anyMatch(in::accept));
+      } else if (in.is("not") || in.is("null")) {
         setNotNull(at, in.accept("not"));
         in.expect("null");
       } else if (in.accept("default")) {
@@ -288,9 +289,10 @@ final class TableParser {
 
   private static Constraint constraint(Tokens in, Optional<String> name, Optional<String> column) {
     int at = in.at();
-    in.refuse("exclusion constraints", "exclude");
     Constraint constraint;
-    if (in.accept("check")) {
+    if (in.accept("exclude")) {
+      constraint = exclusion(in, at, name);
+    } else if (in.accept("check")) {
       constraint =
           new Constraint.Check(
               at, name, in.inParentheses(rest -> source(rest, ExprParser::expression)));
@@ -304,12 +306,9 @@ final class TableParser {
       boolean isPrimary = in.next().is("primary");
       in.require(!isPrimary || in.accept("key"));
       boolean areNullsEqual = !isPrimary && areNullsEqual(in);
-      in.refuse("USING INDEX", "using");
-      constraint =
-          new Constraint.Key(at, name, isPrimary, columns(in, column), deferral(in), areNullsEqual);
-      in.refuse("INCLUDE", "include");
-      in.refuse("options of a constraint's index", "with");
-      in.refuse("USING INDEX", "using");
+      List<String> columns = columns(in, column);
+      skipIndexOptions(in);
+      constraint = new Constraint.Key(at, name, isPrimary, columns, deferral(in), areNullsEqual);
     } else {
       if (column.isEmpty()) {
         in.expect("foreign", "key");
@@ -318,6 +317,37 @@ final class TableParser {
     }
 
     return constraint;
+  }
+
+  private static Constraint exclusion(Tokens in, int at, Optional<String> name) {
+    var unusedMethod = in.after("using", Tokens::name);
+    List<Definition.IndexKey> keys = in.listInParentheses(TableParser::excludedKey);
+    skipIndexOptions(in);
+    Optional<Expr> predicate =
+        in.after("where", rest -> rest.inParentheses(ExprParser::expression));
+    if (deferral(in).isDeferrable()) {
+      throw SqlException.notSupported("a deferrable exclusion constraint").at(at);
+    }
+    return new Constraint.Exclusion(at, name, keys, predicate);
+  }
+
+  private static Definition.IndexKey excludedKey(Tokens in) {
+    Definition.IndexKey key = DefinitionParser.indexKey(in);
+    in.expect("with");
+    if (!in.accept("=")) {
+      throw in.notSupported("an exclusion constraint with another operator than =");
+    }
+    return key;
+  }
+
+  /** Those of a constraint's index affect only PostgreSQL's files. */
+  private static void skipIndexOptions(Tokens in) {
+    in.refuse("INCLUDE", "include");
+    if (in.accept("with")) {
+      var unused = in.listInParentheses(TableParser::option);
+    }
+    in.accept("using", "index", "tablespace", "pg_default");
+    in.refuse("USING INDEX", "using");
   }
 
   /** Reads {@code DEFERRABLE} and {@code INITIALLY}, which are optional, in either order. */
