@@ -120,3 +120,6 @@ SELECT pg_relation_size('users') > 0, pg_total_relation_size('users') = pg_table
   pg_database_size(current_database()) >= pg_total_relation_size('users'), pg_relation_size(0);
 --> ?column? bool | ?column? bool | ?column? bool | ?column? bool | pg_relation_size int8
 --> t | t | t | t | NULL
+SELECT numbackends > 0, xact_commit >= 0, xact_rollback >= 0 FROM pg_stat_database WHERE datname = current_database() AND pg_relation_is_updatable('users', true) = 28;
+--> ?column? bool | ?column? bool | ?column? bool
+--> t | t | t

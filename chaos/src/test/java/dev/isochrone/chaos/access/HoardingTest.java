@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import dev.isochrone.cli.Main;
 import dev.isochrone.sql.pgwire.SqlServer;
 import java.nio.file.Files;
@@ -82,7 +81,9 @@ class HoardingTest {
       while (sessions.size() < SqlServer.SESSIONS_MAX) {
         sessions.add(DriverManager.getConnection(url));
         refused +=
-            hoard(Iterables.getLast(sessions), HOARDS.get(sessions.size() % HOARDS.size())) ? 0 : 1;
+            hoard(sessions.get(sessions.size() - 1), HOARDS.get(sessions.size() % HOARDS.size()))
+                ? 0
+                : 1;
       }
 
       assertThat(refused).isPositive();

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,33 +30,34 @@ class ReturningRightsTest {
   private SecuredCluster cluster;
   private Sql root;
 
+  @BeforeEach
+  void start(@TempDir Path dir) throws Exception {
+    Files.writeString(dir.resolve("password"), PASSWORD);
+    cluster = new SecuredCluster(dir.resolve("cluster"), security -> security);
+    cluster.administer(
+        "user create root --password-file " + dir.resolve("password"),
+        "grant admin to root",
+        "grant admin to cert:local",
+        "auth enable");
+    root = cluster.connectSql(EU, "root", PASSWORD);
+  }
+
+  @AfterEach
+  void stop() throws SQLException {
+    root.close();
+    cluster.close();
+  }
+
   @Test
   void tablesThatReturn_showNoRoleMoreThanBefore(@TempDir Path dir) throws Exception {
-    Files.writeString(dir.resolve("password"), PASSWORD);
-    try (SecuredCluster started =
-        new SecuredCluster(dir.resolve("cluster"), security -> security)) {
-      cluster = started;
-      cluster.administer(
-          "user create root --password-file " + dir.resolve("password"),
-          "grant admin to root",
-          "grant admin to cert:local",
-          "auth enable");
-      try (Sql connected = cluster.connectSql(EU, "root", PASSWORD)) {
-        root = connected;
-        run("CREATE ROLE a; CREATE ROLE b; CREATE ROLE c; CREATE ROLE stranger");
-        for (String table : TABLES) {
-          run("CREATE TABLE %s (id int PRIMARY KEY)".formatted(table));
-          run(
-              "INSERT INTO %s SELECT generate_series(1, %s)"
-                  .formatted(table, table.equals("t") ? 4 : 2));
-        }
-        int seen = 0;
-        for (int round = 0; round < ROUNDS; round++) {
-          seen += play(dir.resolve("backup-" + round));
-        }
-        assertThat(seen).isGreaterThan(ROUNDS);
-      }
+    run("CREATE ROLE a; CREATE ROLE b; CREATE ROLE c; CREATE ROLE stranger");
+    run("CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE u (LIKE t INCLUDING ALL)");
+    run("INSERT INTO t VALUES (1), (2), (3), (4); INSERT INTO u VALUES (1), (2)");
+    int seen = 0;
+    for (int round = 0; round < ROUNDS; round++) {
+      seen += play(dir.resolve("backup-" + round));
     }
+    assertThat(seen).isGreaterThan(ROUNDS);
   }
 
   /** Returns how many rows the roles read afterwards. */

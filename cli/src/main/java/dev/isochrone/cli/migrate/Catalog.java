@@ -9,9 +9,15 @@ import java.util.List;
 
 /** Small queries about a database, which run on both sides. */
 final class Catalog {
+  /** A setting of the source's sessions: an array of the schemas that the user leaves out. */
+  static final String LEFT_OUT = "isochrone_migrate.left_out";
+
   /** Holds if the schema {@code n} is the application's. */
   static final String IS_USER_SCHEMA =
-      "n.nspname !~ '^pg_' AND n.nspname NOT IN ('information_schema', 'isochrone_migrate')";
+      "n.nspname !~ '^pg_' AND n.nspname NOT IN ('information_schema', 'isochrone_migrate')"
+          + " AND n.nspname::text <> ALL (coalesce(current_setting('"
+          + LEFT_OUT
+          + "', true), '{}')::text[])";
 
   /** A subquery for the application's part of {@code pg_class}, with a quoted {@code name}. */
   static final String RELATIONS =

@@ -7,6 +7,8 @@ import dev.isochrone.cli.sql.SqlPortCommand;
 import dev.isochrone.hlc.Ticker;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,13 +49,20 @@ public final class MigrateCommand extends SqlPortCommand {
           "The source, as postgresql://USER@HOST/DATABASE. Put its password in PGPASSWORD or ~/.pgpass.")
   private String from = "";
 
+  @Option(
+      names = "--exclude-schema",
+      paramLabel = "NAME",
+      description =
+          "Leave out a schema, such as that of a managed service. Repeat it for several, and in each run.")
+  private List<String> leftOut = new ArrayList<>();
+
   @ArgGroup private Action action = new Action();
 
   @Override
   protected ExitCode run() throws InputException, IOException, InterruptedException {
     Migration migration =
         new Migration(
-            new SourceUrl(from, System.getenv()),
+            new SourceUrl(from, System.getenv(), leftOut),
             () -> connect("isochrone migrate"),
             new Progress(this::print, Ticker.system()),
             goal());

@@ -67,7 +67,7 @@ final class Migration {
   boolean check() throws SQLException, InputException, IOException {
     try (Connection source = url.connect();
         Connection target = connector.open()) {
-      List<Finding> findings = Preflight.run(source, target, url.libpq());
+      List<Finding> findings = Preflight.run(source, target, url.libpq(), url.leftOut());
       for (Finding finding : findings) {
         progress.print(
             finding.isBlocking() ? "blocked" : "note",
@@ -98,7 +98,7 @@ final class Migration {
         source.endPause();
         return goal == Goal.ABANDON ? abandon(source) : attempt(source);
       } catch (SQLException e) {
-        if (!hasConnected || !Jdbc.isTransient(e)) {
+        if (!hasConnected || !progress.mayPass(e)) {
           if (hasSeenMigration) {
             progress.print(
                 "stopped",
@@ -283,7 +283,7 @@ final class Migration {
     long rows = results.stream().mapToLong(Comparison.Result::sourceRows).sum();
     progress.print("compared", "all %s rows are equal".formatted(rows), Map.of("rows", rows));
     try (Connection target = connector.open()) {
-      SchemaDump.refreshViews(source.connection(), target);
+      ViewRefresh.run(source.connection(), target);
     }
     return true;
   }
@@ -319,7 +319,7 @@ final class Migration {
 
   private SchemaDump dump(Source source) throws SQLException, IOException {
     try {
-      return SchemaDump.read(url.libpq());
+      return SchemaDump.read(url.libpq(), url.leftOut());
     } catch (IOException e) {
       Jdbc.execute(source.connection(), "SELECT 1"); // An outage is worth a retry.
       throw e;

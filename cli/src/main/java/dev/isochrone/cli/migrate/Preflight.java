@@ -1,6 +1,7 @@
 package dev.isochrone.cli.migrate;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,6 +26,24 @@ final class Preflight {
       FROM (SELECT to_jsonb(p) AS d FROM pg_database p WHERE datname = current_database()) own
       """;
 
+  /**
+   * The built-in functions that each PL/pgSQL function names outside its strings and comments, with
+   * a call for each number of arguments. Keywords, types and tables can stand before a parenthesis,
+   * too.
+   */
+  private static final String CALLS =
+      """
+      SELECT p.oid::regprocedure, p.prorettype = 'trigger'::regtype, f.proname, string_agg(DISTINCT format('%s.%I(%s)',
+        f.pronamespace::regnamespace, f.proname, array_to_string(array_fill('NULL'::text, ARRAY[f.pronargs]), ',')), ' ')
+      FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace JOIN pg_language l ON l.oid = p.prolang,
+        regexp_matches(regexp_replace(p.prosrc, $$'[^']*'|--[^\\n]*|/\\*([^*]|\\*+[^*/])*\\*+/$$, '', 'g'), '(\\w+)\\s*\\(', 'g') m
+        JOIN pg_proc f ON f.proname = lower(m[1]) JOIN pg_language fl ON fl.oid = f.prolang
+      WHERE l.lanname = 'plpgsql' AND fl.lanname IN ('internal', 'c') AND f.prokind = 'f'
+        AND f.proname NOT IN (SELECT word FROM pg_get_keywords() UNION ALL SELECT typname FROM pg_type) AND
+      """
+          + Catalog.IS_USER_SCHEMA
+          + " GROUP BY 1, 2, 3 ORDER BY 1, 3";
+
   private final Connection source;
   private final Connection target;
   private final List<Finding> findings = new ArrayList<>();
@@ -35,7 +54,8 @@ final class Preflight {
   }
 
   /** Takes new connections, which the caller closes afterwards. */
-  static List<Finding> run(Connection source, Connection target, Map<String, String> libpq)
+  static List<Finding> run(
+      Connection source, Connection target, Map<String, String> libpq, List<String> leftOut)
       throws SQLException {
     if (source.getMetaData().getDatabaseMajorVersion() < VERSION_MIN) {
       return List.of(
@@ -44,17 +64,18 @@ final class Preflight {
               "It is older than PostgreSQL " + VERSION_MIN + ".",
               "Upgrade it, or move it with a dump: see docs/sql-dumps.md."));
     }
-    return new Preflight(source, target).findAll(libpq);
+    return new Preflight(source, target).findAll(libpq, leftOut);
   }
 
-  private List<Finding> findAll(Map<String, String> libpq) throws SQLException {
+  private List<Finding> findAll(Map<String, String> libpq, List<String> leftOut)
+      throws SQLException {
     Jdbc.execute(
         source, "SET default_transaction_read_only = on; SET statement_timeout = 0; SET jit = off");
     Jdbc.execute(target, "SET idle_session_timeout = 0"); // It waits while all tables are read.
     findings.addAll(SourceChecks.run(source));
     findings.addAll(ValueChecks.run(source));
     try {
-      SchemaDump dump = SchemaDump.read(libpq);
+      SchemaDump dump = SchemaDump.read(libpq, leftOut);
       target.setAutoCommit(false);
       Optional<Finding> obstacle = checkTarget();
       obstacle.ifPresent(findings::add);
@@ -64,6 +85,7 @@ final class Preflight {
         findings.addAll(SchemaRestore.run(dump.steps(), target));
         checkRowSecurity();
         checkFunctionBodies(dump);
+        checkCalls();
         target.rollback();
       }
     } catch (IOException e) {
@@ -154,6 +176,30 @@ final class Preflight {
                             step.subject(),
                             SchemaRestore.describe(answer),
                             "It is copied, but its calls can fail. Rewrite it: see docs/sql-functions.md.")));
+      }
+    }
+  }
+
+  /**
+   * PL/pgSQL binds a statement only when it runs. A trigger that fails would stop all writes of its
+   * table.
+   */
+  private void checkCalls() throws SQLException {
+    for (List<String> row : Catalog.rows(source, CALLS)) {
+      boolean isLacking = true;
+      for (String call : Splitter.on(' ').split(row.get(3))) {
+        isLacking &=
+            SchemaRestore.attempt(target, "EXPLAIN SELECT " + call)
+                .filter(answer -> Set.of("0A000", "42883").contains(answer.getSQLState()))
+                .isPresent();
+      }
+      if (isLacking) {
+        findings.add(
+            new Finding(
+                /* isBlocking= */ row.get(1).equals("t"),
+                "function " + row.get(0),
+                "It calls " + row.get(2) + ", which Isochrone lacks.",
+                "Rewrite it at the source: see docs/sql-functions.md."));
       }
     }
   }

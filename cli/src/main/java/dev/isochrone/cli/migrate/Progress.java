@@ -1,13 +1,17 @@
 package dev.isochrone.cli.migrate;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.output.CommandOutput;
+import dev.isochrone.cli.sql.SqlConnections;
 import dev.isochrone.hlc.Ticker;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -20,6 +24,12 @@ final class Progress {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final long WAL_WARNING_BYTES = 1L << 30;
 
+  /** A lack of memory, or an object in the wrong state, can pass or stay. */
+  private static final Set<String> DOUBTFUL_STATES = Set.of("53200", "55000");
+
+  private static final int DOUBTFUL_RETRIES_MAX = 3;
+
+  private final Multiset<String> doubtfulFailures = HashMultiset.create();
   private final Consumer<CommandOutput> printer;
   private final Ticker ticker;
   private final long startNanos;
@@ -134,6 +144,14 @@ final class Progress {
     }
     print("retrying", String.valueOf(failure.getMessage()));
     sleep(INTERVAL);
+  }
+
+  /** Counts a failure, and returns whether another attempt may succeed. */
+  boolean mayPass(SQLException failure) {
+    return Jdbc.isTransient(failure)
+        && (!DOUBTFUL_STATES.contains(SqlConnections.stateOf(failure))
+            || doubtfulFailures.add(String.valueOf(failure.getMessage()), 1)
+                < DOUBTFUL_RETRIES_MAX);
   }
 
   static void sleep(Duration pause) throws InterruptedException {

@@ -56,11 +56,12 @@ record SchemaDump(List<Step> steps) {
    *
    * @param libpq the variables that name the source. Unlike arguments, other users can't read them
    */
-  static SchemaDump read(Map<String, String> libpq) throws IOException {
-    return read("pg_dump", libpq);
+  static SchemaDump read(Map<String, String> libpq, List<String> leftOut) throws IOException {
+    return read("pg_dump", libpq, leftOut);
   }
 
-  static SchemaDump read(String program, Map<String, String> libpq) throws IOException {
+  static SchemaDump read(String program, Map<String, String> libpq, List<String> leftOut)
+      throws IOException {
     ProcessBuilder command =
         new ProcessBuilder(
             program,
@@ -74,6 +75,8 @@ record SchemaDump(List<Step> steps) {
             "--no-toast-compression",
             "--exclude-schema=isochrone_migrate");
 
+    leftOut.forEach(
+        schema -> command.command().add("--exclude-schema=" + PublishedTable.quote(schema)));
     Map<String, String> environment = command.environment();
     // The inherited variables describe the target.
     environment.keySet().removeIf(name -> name.startsWith("PG") && !name.equals("PGPASSFILE"));
@@ -167,22 +170,5 @@ record SchemaDump(List<Step> steps) {
       throw new SQLException(findings.get(0).toString(), "0A000");
     }
     return findings;
-  }
-
-  /** Fills the materialized views that have rows at the source, each after those that it reads. */
-  static void refreshViews(Connection source, Connection target) throws SQLException {
-    String views =
-        """
-        WITH RECURSIVE reads(view, relation) AS (
-          SELECT oid, oid FROM pg_class WHERE relkind = 'm' AND relispopulated
-          UNION
-          SELECT view, refobjid FROM reads JOIN pg_rewrite r ON ev_class = relation
-          JOIN pg_depend ON (classid, objid, refclassid) = (r.tableoid, r.oid, 'pg_class'::regclass))
-        SELECT name FROM reads JOIN %s c ON c.oid = view GROUP BY name ORDER BY count(*)
-        """
-            .formatted(Catalog.RELATIONS);
-    for (String view : Jdbc.texts(source, views)) {
-      Jdbc.execute(target, "REFRESH MATERIALIZED VIEW " + view);
-    }
   }
 }

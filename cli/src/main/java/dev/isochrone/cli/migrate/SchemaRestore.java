@@ -24,7 +24,7 @@ import org.postgresql.util.ServerErrorMessage;
 final class SchemaRestore {
   private static final Pattern OPTIONAL =
       Pattern.compile(
-          "CREATE (INDEX|STATISTICS|EXTENSION) |COMMENT |GRANT |ALTER (INDEX|STATISTICS) |ALTER TABLE .* (CLUSTER ON|SET STORAGE) \\S+$");
+          "CREATE (INDEX|STATISTICS|EXTENSION|EVENT TRIGGER) |CREATE FUNCTION .* RETURNS event_trigger|COMMENT |GRANT |ALTER (INDEX|STATISTICS|EVENT TRIGGER) ");
   private static final Pattern OWNER = Pattern.compile("ALTER .* OWNER TO (\\w+|\".*\")");
   private static final Pattern MISSING_ROLE = Pattern.compile("(role \".*\") does not exist");
 
@@ -32,6 +32,9 @@ final class SchemaRestore {
   private static final Pattern MAINTAIN =
       Pattern.compile(
           "^((?:ALTER DEFAULT PRIVILEGES .* )?(?:GRANT|REVOKE) [A-Z,]*?)(?:,MAINTAIN|MAINTAIN,)");
+
+  /** Begins the notices about options that concern only PostgreSQL's speed. */
+  private static final String FOR_SPEED = "an option for ";
 
   private SchemaRestore() {}
 
@@ -78,7 +81,9 @@ final class SchemaRestore {
     try (Statement statement = target.createStatement()) {
       statement.setEscapeProcessing(false);
       statement.execute(sql);
-      answer = Optional.ofNullable(statement.getWarnings());
+      answer =
+          Optional.<SQLException>ofNullable(statement.getWarnings())
+              .filter(notice -> !String.valueOf(notice.getMessage()).startsWith(FOR_SPEED));
     } catch (SQLException e) {
       if (Jdbc.isTransient(e)) {
         throw e;
@@ -112,7 +117,9 @@ final class SchemaRestore {
           "First run CREATE ROLE in Isochrone. Roles, their members and their passwords are not copied.");
     } else if (answer instanceof SQLWarning) {
       return Finding.warning(step.subject(), describe(answer), "Check this object after the copy.");
-    } else if (OPTIONAL.matcher(step.sql()).lookingAt()) {
+    } else if (OPTIONAL.matcher(step.sql()).lookingAt()
+        || (step.sql().startsWith("REVOKE ")
+            && Set.of("42P01", "42883").contains(answer.getSQLState()))) {
       return Finding.warning(
           step.subject(),
           describe(answer),

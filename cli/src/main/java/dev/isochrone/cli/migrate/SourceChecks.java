@@ -68,7 +68,7 @@ final class SourceChecks {
     error(
         relationsWhere("relkind = 'r' AND NOT pg_has_role(relowner, 'USAGE')"),
         "Only its owner may publish a table.",
-        "Connect to the source as the owner, or as a member of that role.");
+        "Connect to the source as the owner, or as a member of that role. --exclude-schema leaves a provider's tables out.");
     error(
         relationsWhere(
             "relkind IN ('r', 'S') AND NOT (has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'))"),

@@ -14,7 +14,9 @@ import java.net.URLEncoder;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +43,16 @@ final class SourceUrl {
 
   private final Map<String, String> libpq = new HashMap<>();
 
+  private final List<String> leftOut;
+
   SourceUrl(String url, Map<String, String> environment) throws InputException {
+    this(url, environment, List.of());
+  }
+
+  /** The same for a database of which some schemas are left out. */
+  SourceUrl(String url, Map<String, String> environment, List<String> leftOut)
+      throws InputException {
+    this.leftOut = List.copyOf(leftOut);
     libpq.putAll(Maps.filterKeys(environment, Set.of("PGPASSWORD", "PGPASSFILE")::contains));
     try {
       parse(new URI(url));
@@ -101,6 +112,10 @@ final class SourceUrl {
     return Map.copyOf(libpq);
   }
 
+  List<String> leftOut() {
+    return leftOut;
+  }
+
   Connection connect() throws SQLException {
     return connect(new Properties());
   }
@@ -123,6 +138,12 @@ final class SourceUrl {
             properties);
     try {
       Jdbc.execute(connection, SETTINGS);
+      Jdbc.execute(
+          connection,
+          "SELECT set_config('%s', ARRAY[%s]::text[]::text, false)"
+              .formatted(
+                  Catalog.LEFT_OUT, String.join(",", Collections.nCopies(leftOut.size(), "?"))),
+          leftOut.toArray());
       return connection;
     } catch (SQLException e) {
       connection.close();

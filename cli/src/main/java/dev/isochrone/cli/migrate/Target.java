@@ -44,7 +44,8 @@ final class Target implements AutoCloseable {
     Jdbc.execute(
         opened,
         """
-        SET TIME ZONE 'UTC'; SET session_replication_role = replica; SET row_security = off; SET isochrone.consistency = strong;
+        SET TIME ZONE 'UTC'; SET intervalstyle = postgres; SET bytea_output = hex;
+        SET session_replication_role = replica; SET row_security = off; SET isochrone.consistency = strong;
         SET default_transaction_isolation = 'read committed'; SET idle_in_transaction_session_timeout = '5min'; SET idle_session_timeout = 0""");
     opened.setAutoCommit(false);
     return opened;

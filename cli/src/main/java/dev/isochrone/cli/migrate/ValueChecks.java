@@ -40,6 +40,8 @@ final class ValueChecks {
         ('array_in', 'array_ndims(%s) > 1', 'an array of several dimensions'),
         ('array_in', 'array_lower(%s, 1) <> 1', 'an array whose first subscript is not 1'),
         ('array_in', 'cardinality(%s) > 1048576', 'an array of more than 1,048,576 elements'),
+        ('interval_in', 'NOT isfinite(%s)', 'an infinite interval'),
+        ('jsonb_in', $$%s @? 'strict $.**{200} ? (@.type() == "array" || @.type() == "object")'$$, 'JSON of more than 200 levels'),
         ('timestamp(tz)?_in', $$nullif(%s, 'infinity') >= '294247-01-10'$$, 'a timestamp after the year 294246')
       ) tests(input, test, problem) ON typinput::text ~ ('^' || input)
       UNION ALL
@@ -48,9 +50,9 @@ final class ValueChecks {
       SELECT string_agg('coalesce(' || size || ', 0)::bigint', ' + ') || ' > 31457280', 'a row of more than 30 MiB'
       FROM field WHERE varies HAVING count(*) > 1
       UNION ALL
-      SELECT format('octet_length(%s) = 0', name), 'an empty text as a primary key'
+      SELECT format($$%s = ''$$, name), 'an empty text as a primary key'
       FROM field JOIN pg_constraint ON conrelid = $1 AND contype = 'p' AND conkey = ARRAY[attnum]
-      WHERE name IN (SELECT value FROM part WHERE type = ANY ('{text,varchar,bytea}'::regtype[]))
+      WHERE name IN (SELECT value FROM part WHERE type = ANY ('{text,varchar,bpchar,bytea}'::regtype[]))
       UNION ALL
       SELECT format('CASE WHEN %s THEN octet_length(concat(%s)) > 4096 END', coalesce(pg_get_expr(indpred, indrelid), 'true'),
                (SELECT string_agg(pg_get_indexdef(indexrelid, k, true), ', ') FROM generate_series(1, indnkeyatts) k)),
@@ -58,8 +60,9 @@ final class ValueChecks {
       FROM pg_index JOIN pg_class c ON c.oid = indexrelid JOIN pg_am am ON am.oid = relam
       WHERE indrelid = $1 AND indisvalid AND amname IN ('btree', 'hash')
       UNION ALL
-      SELECT 'NOT ' || pg_get_expr(conbin, conrelid), format('a row that violates the NOT VALID check %I', conname)
-      FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND NOT convalidated
+      SELECT 'NOT ' || pg_get_expr(conbin, conrelid), format('a row that violates the %scheck %I', CASE WHEN NOT convalidated THEN 'NOT VALID ' END, conname)
+      FROM pg_constraint WHERE conrelid = $1 AND contype = 'c'
+        AND (NOT convalidated OR pg_get_expr(conbin, conrelid) ~* 'now\\(|current_|localtime|_timestamp\\(|age\\(')
       UNION ALL
       SELECT format('%s(SELECT NOT %s FROM (SELECT %s AS value) d)%s', prefix, pg_get_expr(conbin, 0), value, suffix),
              format('a value that violates the NOT VALID check %I', conname)

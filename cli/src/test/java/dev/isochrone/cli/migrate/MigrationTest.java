@@ -134,6 +134,46 @@ class MigrationTest {
   }
 
   @Test
+  void cutOver_withStoredStylesAndAProvidersSchema_hasAllRows() throws Exception {
+    write("CREATE TABLE spans (n int, span interval); INSERT INTO spans VALUES (1, '1 day')");
+    write(
+        """
+        RESET ROLE; CREATE SCHEMA "Provider*"; CREATE TABLE "Provider*".beats (at money);
+        CREATE FUNCTION "Provider*".watch() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END';
+        CREATE EVENT TRIGGER watch ON ddl_command_end EXECUTE FUNCTION "Provider*".watch()""");
+    Jdbc.execute(target, "ALTER DATABASE isochrone SET intervalstyle = iso_8601");
+    assertThat(command("--check").code()).isOne();
+    AtomicBoolean isUpdated = new AtomicBoolean();
+    Observer updater =
+        phase -> {
+          if (phase.equals("copied") && !isUpdated.getAndSet(true)) {
+            write("UPDATE spans SET n = 2");
+          }
+        };
+
+    ExitCode code =
+        new Migration(
+                new SourceUrl(from, Map.of(), List.of("Provider*")),
+                server::connect,
+                observed(updater),
+                Migration.Goal.CUT_OVER)
+            .run();
+
+    assertThat(code).isEqualTo(ExitCode.DONE);
+    assertThat(Jdbc.texts(target, "SELECT n FROM spans")).containsExactly("2");
+    assertThat(Jdbc.texts(target, "SELECT nspname FROM pg_namespace")).doesNotContain("Provider*");
+  }
+
+  @Test
+  @Tag("full")
+  void cutOver_viewThatNeverFitsInMemory_endsWithTheCause() throws Exception {
+    write(
+        "CREATE MATERIALIZED VIEW huge AS SELECT count(*) FROM (SELECT generate_series(1, 900000) EXCEPT SELECT generate_series(2, 900000)) n");
+
+    assertThatThrownBy(() -> cutOver(phase -> {})).hasMessageContainingAll("public.huge", "MiB");
+  }
+
+  @Test
   @Tag("full")
   void copy_killedOrUnansweredWithinTables_writesEachRowOnce() throws Exception {
     write("INSERT INTO keyless (t) VALUES ('a'), ('a')");

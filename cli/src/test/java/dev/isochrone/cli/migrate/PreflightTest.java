@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,11 +49,13 @@ class PreflightTest extends TwoDatabases {
     Jdbc.execute(
         source,
         """
+        CREATE EXTENSION seg;
         CREATE EXTENSION pg_trgm;
         CREATE TABLE cash (id serial PRIMARY KEY, a money);
         CREATE TABLE parts (a int) PARTITION BY RANGE (a);
         CREATE UNLOGGED TABLE cache (a text);
         CREATE INDEX fuzzy ON cache USING gin (a gin_trgm_ops);
+        CREATE INDEX spans ON cache (seg_size('1'::seg));
         CREATE RULE twice AS ON DELETE TO cache DO (NOTIFY a; NOTIFY b);
         CREATE TRIGGER always BEFORE UPDATE ON cache FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();
         ALTER TABLE cache ENABLE ALWAYS TRIGGER always;
@@ -78,17 +81,15 @@ class PreflightTest extends TwoDatabases {
             "error: large objects",
             "SET LOGGED",
             "an empty text",
-            "warning: table tuned",
-            "warning: constraint tuned",
             "ENABLE ALWAYS",
-            "warning: extension pg_trgm",
-            "warning: index fuzzy",
+            "warning: extension seg",
+            "warning: index spans",
             "warning: public.kept",
             "warning: function cubes()",
             "warning: publication news",
             "setting app.key",
             "warning: collation")
-        .doesNotContain("secret", "syntax error", "warning: table cash");
+        .doesNotContain("secret", "syntax error", "warning: table cash", "fuzzy", "table tuned");
   }
 
   @ParameterizedTest
@@ -103,6 +104,8 @@ class PreflightTest extends TwoDatabases {
       int[]            | '{}'                    | '{{1}}'
       int[]            | '{1}'                   | '[0:0]={1}'
       timestamptz      | 'infinity'              | '294270-01-01'
+      char(2) PRIMARY KEY | 'a'                  | ''
+      jsonb            | concat(repeat('[', 200), repeat(']', 200))::jsonb | concat(repeat('[', 201), repeat(']', 201))::jsonb
       text UNIQUE      | repeat('a', 4000)       | repeat('a', 4097)
       text             | 'a'                     | repeat('a', 16777217)
       """)
@@ -179,13 +182,31 @@ class PreflightTest extends TwoDatabases {
   }
 
   @Test
+  void run_functionsCallWhatIsochroneLacks_blocksForTriggers() throws Exception {
+    Jdbc.execute(
+        source,
+        """
+        CREATE TABLE area (tx bigint, name varchar(9));
+        CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN NEW.tx := txid_current(); RETURN NEW; END$$;
+        CREATE FUNCTION report() RETURNS text LANGUAGE plpgsql AS $$BEGIN RETURN pg_current_wal_lsn(); END$$;
+        CREATE FUNCTION fine() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN -- Not txid_current().
+          INSERT INTO area (name) VALUES (left(format('pg_ls_dir(%s)', to_jsonb(NEW)), 9)::varchar(9)), (concat(now(), nextval('s'), pg_typeof(1)));
+          PERFORM pg_notify('a', row_to_json(NEW)::text), jsonb_set(jsonb_build_object('a', 1), '{a}', '2'), unnest(ARRAY[1]); RETURN NEW; END$$
+        """);
+
+    assertThat(check())
+        .contains("error: function stamp()", "txid_current", "warning: function report()")
+        .doesNotContain("fine");
+  }
+
+  @Test
   void run_policyBindsTheTargetsUser_blocks() throws Exception {
     Jdbc.execute(
         source,
         "CREATE TABLE t (a int); ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
     Jdbc.execute(target, "CREATE ROLE app; GRANT CREATE ON SCHEMA public TO app; SET ROLE app");
 
-    assertThat(Preflight.run(source, target, libpq()).toString())
+    assertThat(Preflight.run(source, target, libpq(), List.of()).toString())
         .contains("Isochrone as a role with BYPASSRLS");
   }
 
@@ -195,7 +216,8 @@ class PreflightTest extends TwoDatabases {
     assertThat(check()).contains("error: the target", "not empty");
 
     try (Connection other = DriverManager.getConnection(sourceUrl)) {
-      assertThat(Preflight.run(source, other, libpq()).toString()).contains("not Isochrone");
+      assertThat(Preflight.run(source, other, libpq(), List.of()).toString())
+          .contains("not Isochrone");
     }
   }
 
@@ -203,7 +225,7 @@ class PreflightTest extends TwoDatabases {
   private String check() throws Exception {
     try (Connection from = DriverManager.getConnection(sourceUrl);
         Connection to = server.connect()) {
-      return Preflight.run(from, to, libpq()).stream()
+      return Preflight.run(from, to, libpq(), List.of()).stream()
           .filter(finding -> !finding.subject().matches("max_.*|privilege MAINTAIN"))
           .map(Finding::toString)
           .collect(Collectors.joining("\n"));

@@ -81,20 +81,39 @@ class SchemaDumpTest extends TwoDatabases {
         """);
     copySchema();
     copyRows();
-    SchemaDump.refreshViews(source, target);
+    ViewRefresh.run(source, target);
 
     assertThat(Jdbc.texts(target, "TABLE a")).containsExactly("7");
   }
 
   @Test
+  void refreshViews_zoneOfTheDatabaseAndAViewThroughAFunction_giveTheSourcesRows()
+      throws Exception {
+    Jdbc.execute(
+        source,
+        """
+        ALTER DATABASE %s SET timezone = 'Europe/Berlin';
+        CREATE MATERIALIZED VIEW z AS WITH one AS (SELECT '2024-02-29 23:30Z'::timestamptz AS at) SELECT at::date AS day FROM one;
+        CREATE FUNCTION last_day() RETURNS date LANGUAGE sql STABLE AS 'SELECT day FROM public.z';
+        CREATE MATERIALIZED VIEW a AS SELECT last_day()
+        """
+            .formatted(source.getCatalog()));
+    copySchema();
+    ViewRefresh.run(source, target);
+
+    assertThat(Jdbc.texts(target, "TABLE a")).containsExactly("2024-03-01");
+  }
+
+  @Test
   void read_missingOrOldProgram_saysWhatToInstall(@TempDir Path directory) throws Exception {
     Path program = directory.resolve("pg_dump");
-    assertThatThrownBy(() -> SchemaDump.read(program.toString(), Map.of()))
+    assertThatThrownBy(() -> SchemaDump.read(program.toString(), Map.of(), List.of()))
         .hasMessageContainingAll("can't be started", "Install");
 
     Files.writeString(program, "#!/bin/sh\necho server version mismatch \"$@\" >&2; exit 1");
     assertThat(program.toFile().setExecutable(true)).isTrue();
-    assertThatThrownBy(() -> SchemaDump.read(program.toString(), Map.of("PGPASSWORD", "secret")))
+    assertThatThrownBy(
+            () -> SchemaDump.read(program.toString(), Map.of("PGPASSWORD", "secret"), List.of()))
         .hasMessageContainingAll("too old", "Install")
         .hasMessageNotContaining("secret");
   }

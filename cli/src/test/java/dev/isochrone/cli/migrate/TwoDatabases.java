@@ -10,6 +10,7 @@ import java.io.StringWriter;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -68,7 +69,7 @@ abstract class TwoDatabases {
   }
 
   SchemaDump dump() throws Exception {
-    return SchemaDump.read(libpq());
+    return SchemaDump.read(libpq(), List.of());
   }
 
   void copySchema() throws Exception {

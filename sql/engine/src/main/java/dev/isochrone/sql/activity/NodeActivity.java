@@ -1,6 +1,7 @@
 package dev.isochrone.sql.activity;
 
 import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.AtomicLongMap;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -56,6 +57,10 @@ public final class NodeActivity {
   final LongAdder local = new LongAdder();
   final LongAdder remote = new LongAdder();
 
+  // By the OID of the database.
+  final AtomicLongMap<Integer> commits = AtomicLongMap.create();
+  final AtomicLongMap<Integer> rollbacks = AtomicLongMap.create();
+
   volatile Work.Registry work = (what, pid) -> Work.UNLISTED;
 
   /** Sets where statements list their long work. */
@@ -87,6 +92,14 @@ public final class NodeActivity {
   /** The time that they have taken. */
   public long nanos() {
     return nanos.sum();
+  }
+
+  public long commitsIn(int database) {
+    return commits.get(database);
+  }
+
+  public long rollbacksIn(int database) {
+    return rollbacks.get(database);
   }
 
   public void onPlan() {

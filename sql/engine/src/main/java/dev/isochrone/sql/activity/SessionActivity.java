@@ -90,6 +90,10 @@ public final class SessionActivity {
     database = oid;
   }
 
+  public void onTransactionEnd(boolean isCommitted) {
+    (isCommitted ? node.commits : node.rollbacks).incrementAndGet(database);
+  }
+
   public Backend describe(String nodeName) {
     return new Backend(nodeName, pid, "client backend", user, database, start, now, locks.get());
   }

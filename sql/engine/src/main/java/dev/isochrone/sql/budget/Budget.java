@@ -131,7 +131,7 @@ public final class Budget implements AutoCloseable {
 
   /** Whether the node, the role and the database all have so much memory left. */
   public boolean hasRoomFor(long bytes) {
-    return node.running.freeBytes() - node.reserveBytes >= bytes
+    return node.running.freeBytes() >= Math.max(bytes, node.reserveBytes)
         && findExceeded(Limit.MEMORY, bytes).isEmpty();
   }
 

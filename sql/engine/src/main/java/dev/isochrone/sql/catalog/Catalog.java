@@ -28,6 +28,7 @@ public final class Catalog {
           .put("pg_statio_user_tables", StatisticRows::tables)
           .put("pg_stat_all_indexes", StatisticRows::indexes)
           .put("pg_stat_user_indexes", StatisticRows::indexes)
+          .put("pg_stat_database", StatisticRows::databases)
           .put("pg_depend", DependencyRows::dependencies)
           .put("pg_rewrite", DependencyRows::rules)
           .put("check_constraints", StandardConstraintRows::checks)

@@ -39,12 +39,24 @@ final class ObjectFunctions {
   private static final ImmutableList<String> SIZE_UNITS =
       ImmutableList.of("bytes", "kB", "MB", "GB", "TB", "PB");
 
+  /** The bits of {@code UPDATE}, {@code INSERT} and {@code DELETE}. */
+  private static final long ALL_WRITES = 28;
+
   private ObjectFunctions() {}
 
   static void define(Overloads functions) {
     UNKNOWN.forEach(signature -> functions.scalar(signature, call -> null));
     functions.generator("pg_partition_ancestors(regclass) regclass", call -> List.of().iterator());
     functions.add("pg_relation_is_publishable(regclass) bool", (Long oid) -> false);
+    functions.scalar(
+        "pg_relation_is_updatable(regclass, bool) int4",
+        call ->
+            Visible.of(call)
+                    .relation(call.integer(0), Table.class)
+                    .filter(table -> table.materialization().isEmpty())
+                    .isPresent()
+                ? ALL_WRITES
+                : 0L);
     functions.add("pg_collation_is_visible(oid) bool", (Long oid) -> true);
     functions.add("pg_size_pretty(int8) text", ObjectFunctions::prettySize);
     functions.scalar("format_type(oid, int4) text nonstrict", ObjectFunctions::formatType);

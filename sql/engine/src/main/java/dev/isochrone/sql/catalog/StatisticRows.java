@@ -1,8 +1,11 @@
 package dev.isochrone.sql.catalog;
 
+import com.google.common.collect.Iterables;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.sql.activity.NodeActivity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Database;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.SequenceDefinition;
@@ -10,7 +13,10 @@ import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.write.Sequences;
 import java.util.Optional;
 
-/** The rows of {@code pg_sequences}, and of the views of statistics, whose counters are zero. */
+/**
+ * The rows of {@code pg_sequences}, and of the views of statistics, most of whose counters are
+ * zero.
+ */
 final class StatisticRows {
   private StatisticRows() {}
 
@@ -22,6 +28,19 @@ final class StatisticRows {
     visible
         .relations(Table.class)
         .forEach(table -> add(rows, table).set("n_live_tup", Sizes.rowsOf(visible, table)));
+  }
+
+  /** The sessions and transactions of this node. */
+  static void databases(Visible visible, Rows rows) {
+    NodeActivity node = visible.context().activity().node();
+    for (Database database : Iterables.filter(visible.schema().databases(), Database::exists)) {
+      rows.add()
+          .set("datid", database.oid())
+          .set("datname", database.name())
+          .set("numbackends", node.describeIn(database.oid(), "").size())
+          .set("xact_commit", node.commitsIn(database.oid()))
+          .set("xact_rollback", node.rollbacksIn(database.oid()));
+    }
   }
 
   static void indexes(Visible visible, Rows rows) {

@@ -20,7 +20,9 @@ public final class Commands {
       Library library, Context context, Statement statement, List<Type> parameterTypes) {
     return statement instanceof Statement.Explain explain
         ? new Explain(
-            plan(library, context, explain.statement(), parameterTypes), explain.isAnalyze())
+            plan(library, context, explain.statement(), parameterTypes),
+            explain.isAnalyze(),
+            explain.isJson())
         : Binding.bind(
             library,
             context,

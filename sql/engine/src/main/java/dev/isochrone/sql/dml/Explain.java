@@ -25,7 +25,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** {@code EXPLAIN}. It reads no rows, unless it is to run its statement. */
-record Explain(Command command, boolean isAnalyze) implements Command {
+record Explain(Command command, boolean isAnalyze, boolean isJson) implements Command {
   @Override
   public List<Type> parameterTypes() {
     return command.parameterTypes();
@@ -33,7 +33,8 @@ record Explain(Command command, boolean isAnalyze) implements Command {
 
   @Override
   public Optional<List<ResultColumn>> columns() {
-    return Optional.of(List.of(new ResultColumn("QUERY PLAN", Types.TEXT, 0, 0)));
+    return Optional.of(
+        List.of(new ResultColumn("QUERY PLAN", isJson ? Types.JSON : Types.TEXT, 0, 0)));
   }
 
   @Override
@@ -70,7 +71,8 @@ record Explain(Command command, boolean isAnalyze) implements Command {
       lines.addAll(measure(context, parameters));
     }
     return new Result(
-        lines.stream().<@Nullable Object[]>map(line -> new Object[] {line}).iterator(),
+        (isJson ? List.of(PlanJson.of(lines)) : lines)
+            .stream().<@Nullable Object[]>map(line -> new Object[] {line}).iterator(),
         "EXPLAIN",
         OptionalLong.empty());
   }

@@ -84,7 +84,7 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
     Execution run = new Execution(context, parameters, 0);
     OnlyHome only = new OnlyHome(prepared.command(), run);
     if (prepared.parsed().statement() instanceof Statement.Explain explain) {
-      return (explain.isAnalyze() || !isPortable(prepared))
+      return (explain.isAnalyze() || explain.isJson() || !isPortable(prepared))
           ? here.get()
           : explain(only, here.get());
     }

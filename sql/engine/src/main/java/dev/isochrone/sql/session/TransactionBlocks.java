@@ -1,6 +1,5 @@
 package dev.isochrone.sql.session;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.Consistency;
@@ -100,7 +99,7 @@ final class TransactionBlocks {
   }
 
   private long savepointBytes() {
-    return savepoints.isEmpty() ? 0 : Iterables.getLast(savepoints).bytes();
+    return savepoints.isEmpty() ? 0 : lastSavepoint().bytes();
   }
 
   State state() {
@@ -434,7 +433,14 @@ final class TransactionBlocks {
     }
   }
 
+  private Named lastSavepoint() {
+    return savepoints.get(savepoints.size() - 1);
+  }
+
   private void reset(boolean isCommitted) {
+    if (state != State.IDLE) {
+      context.activity().onTransactionEnd(isCommitted);
+    }
     settings.endTransaction(isCommitted);
     context.locks().rollBackTo(0);
     savepoints.clear();
@@ -453,7 +459,7 @@ final class TransactionBlocks {
       rollBack();
     } else if (state == State.BLOCK) {
       state = State.FAILED;
-      portals.abandonSince(savepoints.isEmpty() ? beginMark : Iterables.getLast(savepoints).mark());
+      portals.abandonSince(savepoints.isEmpty() ? beginMark : lastSavepoint().mark());
       if (store != null && savepoints.isEmpty()) {
         store.rollBack(); // Other transactions need not wait for this client's ROLLBACK.
       } else if (store != null) {
@@ -490,8 +496,7 @@ final class TransactionBlocks {
       portals.drainLocking();
     }
     boolean sharesSettings =
-        !savepoints.isEmpty()
-            && Iterables.getLast(savepoints).settings().equals(settings.snapshot());
+        !savepoints.isEmpty() && lastSavepoint().settings().equals(settings.snapshot());
     long bytes = SAVEPOINT_BYTES + (sharesSettings ? 0 : settings.bytes());
     context.budget().keep(bytes);
     Named savepoint =

@@ -493,6 +493,39 @@ CREATE TABLE pg_catalog.pg_statio_user_tables (
   tidx_blks_hit int8 NOT NULL
 ) WITH (oid = 12179, view);
 
+CREATE TABLE pg_catalog.pg_stat_database (
+  datid oid, datname name, numbackends int4, xact_commit int8 NOT NULL, xact_rollback int8 NOT NULL,
+  blks_read int8 NOT NULL, blks_hit int8 NOT NULL, tup_returned int8 NOT NULL,
+  tup_fetched int8 NOT NULL, tup_inserted int8 NOT NULL, tup_updated int8 NOT NULL,
+  tup_deleted int8 NOT NULL, conflicts int8 NOT NULL, temp_files int8 NOT NULL,
+  temp_bytes int8 NOT NULL, deadlocks int8 NOT NULL, checksum_failures int8,
+  checksum_last_failure timestamptz, blk_read_time float8 NOT NULL, blk_write_time float8 NOT NULL,
+  session_time float8 NOT NULL, active_time float8 NOT NULL,
+  idle_in_transaction_time float8 NOT NULL, sessions int8 NOT NULL,
+  sessions_abandoned int8 NOT NULL, sessions_fatal int8 NOT NULL, sessions_killed int8 NOT NULL,
+  stats_reset timestamptz
+) WITH (oid = 12270, view);
+
+-- These describe parts that only PostgreSQL has, so they are empty. Monitoring programs read them.
+CREATE TABLE pg_catalog.pg_stat_database_conflicts (
+  datid oid, datname name, confl_tablespace int8 NOT NULL, confl_lock int8 NOT NULL,
+  confl_snapshot int8 NOT NULL, confl_bufferpin int8 NOT NULL, confl_deadlock int8 NOT NULL
+) WITH (oid = 12275, view);
+
+CREATE TABLE pg_catalog.pg_stat_archiver (
+  archived_count int8 NOT NULL, last_archived_wal text, last_archived_time timestamptz,
+  failed_count int8 NOT NULL, last_failed_wal text, last_failed_time timestamptz,
+  stats_reset timestamptz
+) WITH (oid = 12289, view);
+
+CREATE TABLE pg_catalog.pg_stat_bgwriter (
+  checkpoints_timed int8 NOT NULL, checkpoints_req int8 NOT NULL,
+  checkpoint_write_time float8 NOT NULL, checkpoint_sync_time float8 NOT NULL,
+  buffers_checkpoint int8 NOT NULL, buffers_clean int8 NOT NULL, maxwritten_clean int8 NOT NULL,
+  buffers_backend int8 NOT NULL, buffers_backend_fsync int8 NOT NULL, buffers_alloc int8 NOT NULL,
+  stats_reset timestamptz
+) WITH (oid = 12293, view);
+
 CREATE TABLE pg_catalog.pg_subscription (
   oid oid, subdbid oid, subskiplsn text, subname name, subowner oid, subenabled bool,
   subbinary bool, substream bool, subtwophasestate "char", subdisableonerr bool, subconninfo text,

@@ -90,14 +90,13 @@ final class SpellingFunctions {
   private static String unaccent(String text) {
     StringBuilder out = new StringBuilder();
     text.codePoints()
-        .forEach(
-            c ->
-                Texts.append(
-                    out,
-                    c < 0x80
-                        ? Character.toString(c)
-                        : UNACCENT.get().transliterate(Character.toString(c))));
+        .forEach(c -> Texts.append(out, c < 0x80 ? Character.toString(c) : withoutAccent(c)));
     return out.toString();
+  }
+
+  /** ICU puts a blank before a fraction. */
+  private static String withoutAccent(int c) {
+    return UNACCENT.get().transliterate(Character.toString(c)).replaceFirst("^ (?=\\d)", "");
   }
 
   /** PostgreSQL's variant, in which any other character separates equal sounds. */

@@ -131,14 +131,17 @@ public final class Parser {
   private static Statement explain(Tokens in) {
     in.expect("explain");
     boolean isAnalyze = false;
+    boolean isJson = false;
     if (in.is("(") && !QueryParser.isQuery(in, 1) && !in.peek(1).is("(")) {
       for (Option option : in.listInParentheses(ControlParser::option)) {
         switch (option.name()) {
           case "analyze", "analyse" -> isAnalyze = isTrue(option);
           case "verbose", "costs", "settings", "buffers", "wal", "timing", "summary" -> {}
           case "format" -> {
-            if (!option.value().equals("text")) {
-              throw SqlException.notSupported("EXPLAIN in formats other than text").at(option.at());
+            isJson = option.value().equals("json");
+            if (!isJson && !option.value().equals("text")) {
+              throw SqlException.notSupported("EXPLAIN in formats other than text and JSON")
+                  .at(option.at());
             }
           }
           default ->
@@ -154,7 +157,7 @@ public final class Parser {
     if (in.is("execute") || in.is("declare") || in.is("create")) {
       throw in.notSupported("EXPLAIN " + Ascii.toUpperCase(in.peek().text()));
     }
-    return new Statement.Explain(WriteParser.queryOrWrite(in), isAnalyze);
+    return new Statement.Explain(WriteParser.queryOrWrite(in), isAnalyze, isJson);
   }
 
   private static boolean isTrue(Option option) {

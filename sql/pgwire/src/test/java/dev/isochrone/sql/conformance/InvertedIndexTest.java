@@ -31,6 +31,7 @@ class InvertedIndexTest {
         CREATE TABLE t (id int PRIMARY KEY, owner int, tags varchar(9)[], j jsonb, body varchar);
         CREATE INDEX ON t (owner);
         CREATE INDEX ON t USING gin (tags, j, to_tsvector('english', coalesce(body, '')));
+        CREATE EXTENSION pg_trgm; CREATE INDEX ON t USING gin (body gin_trgm_ops);
         INSERT INTO t SELECT g, 1, ARRAY['all', 't' || g, 'p' || g / 100], jsonb_build_object('k' || g, g), 'cats w' || g
           FROM generate_series(1, 3000) g""");
     String matches = "to_tsvector('english'::regconfig, coalesce(body, '')) @@ ";
@@ -38,6 +39,9 @@ class InvertedIndexTest {
         List.of(
             "WHERE tags @> ARRAY['all', 't7']::varchar(9)[]",
             "WHERE tags @> '{all,p29}'",
+            "WHERE body ILIKE '%W299_'",
+            "WHERE 'w2999' <% body",
+            "WHERE similarity(body, 'w2999') > 0.5",
             "WHERE owner = 1 AND tags && '{t7,t8}'",
             "WHERE j ? 'k7' OR j @> '{\"k8\": 8}'",
             "WHERE j ? 'k2999' ORDER BY id LIMIT 1",
@@ -57,6 +61,13 @@ class InvertedIndexTest {
                 "INSERT INTO t SELECT 1, array_agg(g) FROM generate_series(0, 100000) g"))
         .isEqualTo("54000");
     assertThat(session.stateOf("ALTER TABLE t SET (policy = 'lww')")).isEqualTo("0A000");
+    store.setFormatLevel(4);
+    assertThat(
+            List.of(
+                "CREATE EXTENSION pg_trgm",
+                "ALTER TABLE t ADD EXCLUDE (id WITH =)",
+                "SELECT normalize('a')"))
+        .allSatisfy(each -> assertThat(session.stateOf(each)).isEqualTo("0A000"));
     store.setFormatLevel(3);
     assertThat(session.stateOf("CREATE INDEX ON t USING gin (a)")).isEqualTo("0A000");
     assertThat(session.stateOf("CREATE INDEX ON t (a)")).isEqualTo("0A000");

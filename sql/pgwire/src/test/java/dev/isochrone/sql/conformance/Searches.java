@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 /** Random writes and searches give the same answers with inverted indexes as without any. */
 public record Searches(Choices random, Function<String, List<String>> sql) {
   private static final String COLUMNS =
-      "id int PRIMARY KEY, n int, tags int[], j jsonb, v tsvector";
+      "id int PRIMARY KEY, n int, tags int[], j jsonb, v tsvector, s varchar";
 
   /** Creates the tables {@code plain} and {@code indexed}, the latter with a clause of options. */
   public void create(String options, int rows) {
@@ -20,9 +20,13 @@ public record Searches(Choices random, Function<String, List<String>> sql) {
     compare(
         IntStream.range(0, rows)
             .mapToObj(
-                id -> "(%s, %s, %s, '%s', %s)".formatted(id, id % 3, tags(), json(2), vector()))
+                id ->
+                    "(%s, %s, %s, '%s', %s, %s)"
+                        .formatted(id, id % 3, tags(), json(2), vector(), text()))
             .collect(Collectors.joining(", ", "INSERT INTO @t VALUES ", "")));
     run("CREATE INDEX CONCURRENTLY ON indexed USING gin (j)");
+    run(
+        "CREATE EXTENSION IF NOT EXISTS pg_trgm; CREATE INDEX ON indexed USING gin (s gin_trgm_ops)");
     run("CREATE INDEX ON indexed USING gin ((j -> 'a') jsonb_path_ops) WHERE n = 1");
   }
 
@@ -38,6 +42,7 @@ public record Searches(Choices random, Function<String, List<String>> sql) {
               ? random.of(
                       "DELETE FROM @t",
                       "UPDATE @t SET id = -id, v = " + vector(),
+                      "UPDATE @t SET s = " + text(),
                       "UPDATE @t SET n = 1 - n, tags = %s, j = '%s'".formatted(tags(), json(2)))
                   + few
               : random.of(
@@ -65,6 +70,9 @@ public record Searches(Choices random, Function<String, List<String>> sql) {
         "tags" + random.of(" @> ", " && ", " <@ ") + tags(),
         random.of("j", "j -> 'a'") + " @> '" + json(2) + "'",
         "j " + random.of("? 'a'", "?| '{b,c}'", "?& '{a,b}'", "?& '{}'"),
+        "s %s '%%' || %s || '%s'"
+            .formatted(random.of("LIKE", "ILIKE"), text(), random.of("%", "_", "")),
+        random.of("s %% %s", "%s <%% s", "s %%>> %s", "similarity(%s, s) > 0.2").formatted(text()),
         "v @@ to_tsquery('%s')".formatted(TextSearchTest.query(random, 2)));
   }
 
@@ -73,6 +81,13 @@ public record Searches(Choices random, Function<String, List<String>> sql) {
     return random.oneIn(12)
         ? random.of("NULL", "'{}'", "'{0,NULL}'") + "::int[]"
         : "ARRAY" + random.some(6, () -> random.below(1 << random.below(6)));
+  }
+
+  private String text() {
+    return random
+        .some(7, () -> random.of("a", "B", "ab", "ς", "Σ", "İ", "i", " ", "_", "%"))
+        .stream()
+        .collect(Collectors.joining("", "'", "'"));
   }
 
   private String vector() {
