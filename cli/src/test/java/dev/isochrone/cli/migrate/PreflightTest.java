@@ -62,7 +62,7 @@ class PreflightTest extends TwoDatabases {
         CREATE MATERIALIZED VIEW kept AS SELECT 1 AS a;
         CREATE FUNCTION cubes() RETURNS text LANGUAGE sql AS 'SELECT a FROM cache GROUP BY CUBE (a)';
         CREATE PUBLICATION news;
-        CREATE TABLE tuned (a text PRIMARY KEY);
+        CREATE TABLE tuned (a char(2) PRIMARY KEY);
         INSERT INTO tuned VALUES ('');
         ALTER TABLE tuned ALTER a SET STORAGE EXTERNAL, CLUSTER ON tuned_pkey;
         SELECT lo_create(0);
@@ -104,7 +104,6 @@ class PreflightTest extends TwoDatabases {
       int[]            | '{}'                    | '{{1}}'
       int[]            | '{1}'                   | '[0:0]={1}'
       timestamptz      | 'infinity'              | '294270-01-01'
-      char(2) PRIMARY KEY | 'a'                  | ''
       jsonb            | concat(repeat('[', 200), repeat(']', 200))::jsonb | concat(repeat('[', 201), repeat(']', 201))::jsonb
       text UNIQUE      | repeat('a', 4000)       | repeat('a', 4097)
       text             | 'a'                     | repeat('a', 16777217)

@@ -90,7 +90,7 @@ public final class Queries {
   }
 
   private static PlannedQuery finish(Binding binding, Rows rows) {
-    Node node = binding.planner().plan(rows.node());
+    Node node = binding.planner().planListing(rows.node());
     return new PlannedQuery(
         node,
         Scans.of(node),

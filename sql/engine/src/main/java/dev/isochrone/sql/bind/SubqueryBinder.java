@@ -109,9 +109,11 @@ public record SubqueryBinder(ExprBinder exprs) {
     Rows projected = oneColumn.project(exprs.binding(), "");
     Planner planner = exprs.binding().planner();
     Node plan =
-        kind == Subquery.Kind.EXISTS
-            ? planner.planPresence(projected.node())
-            : planner.plan(projected.node());
+        switch (kind) {
+          case EXISTS -> planner.planPresence(projected.node());
+          case ARRAY -> planner.planListing(projected.node());
+          case SCALAR -> planner.plan(projected.node());
+        };
     return Subquery.of(kind, plan, plan.outputs().get(0));
   }
 }

@@ -237,11 +237,22 @@ final class DefinitionTexts {
                             + order(index.definition().orders().get(i)))
                 .collect(joining(", ")),
             (shape.included().isEmpty() ? "" : " INCLUDE " + columns(table, shape.included()))
-                + (shape.areNullsEqual() ? " NULLS NOT DISTINCT" : ""),
+                + (shape.areNullsEqual() ? " NULLS NOT DISTINCT" : "")
+                + options(index),
             index
                 .predicate()
                 .map(predicate -> " WHERE " + names.respell(predicate.text(isPretty)))
                 .orElse(""));
+  }
+
+  /** PostgreSQL quotes each value that is no identifier. */
+  private static String options(Index index) {
+    List<String> options = index.hints().options();
+    return options.isEmpty()
+        ? ""
+        : options.stream()
+            .map(option -> option.matches(".*=off") ? option : option.replace("=", "='") + "'")
+            .collect(joining(", ", " WITH (", ")"));
   }
 
   private static String operatorClass(Visible visible, String name) {

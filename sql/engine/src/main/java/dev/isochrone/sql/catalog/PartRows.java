@@ -1,6 +1,7 @@
 package dev.isochrone.sql.catalog;
 
 import com.google.common.collect.Streams;
+import dev.isochrone.sql.schema.Hints;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.IndexShape;
 import dev.isochrone.sql.schema.OperatorClasses;
@@ -40,6 +41,7 @@ final class PartRows {
           .set("indnatts", columns.size())
           .set("indnkeyatts", types.size())
           .set("indisunique", index.isUnique() && index.kind() != Index.Kind.EXCLUSION)
+          .set("indisclustered", index.hints().get(Hints.CLUSTERED).isPresent())
           .set("indisexclusion", index.kind() == Index.Kind.EXCLUSION)
           .set("indnullsnotdistinct", index.shape().areNullsEqual())
           .set("indisprimary", index.kind() == Index.Kind.PRIMARY)

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.catalog;
 
+import dev.isochrone.sql.operator.Cursors;
+import dev.isochrone.sql.schema.Hints;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Sequence;
@@ -7,7 +9,9 @@ import dev.isochrone.sql.schema.SequenceDefinition;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.View;
+import dev.isochrone.sql.syntax.Alteration.Tune;
 import dev.isochrone.sql.type.Type;
+import java.util.List;
 import java.util.Optional;
 
 /** The rows of {@code pg_catalog} about relations and their columns. */
@@ -41,6 +45,9 @@ final class RelationRows {
               .set("relhasrules", kind == 'v' || kind == 'm')
               .set("relreplident", entry.as(Table.class).isPresent() ? 'd' : 'n');
       entry.as(Table.class).ifPresent(table -> describe(visible, table, row));
+      entry
+          .as(Index.class)
+          .ifPresent(index -> row.set("reloptions", orNull(index.hints().options())));
     }
   }
 
@@ -62,7 +69,35 @@ final class RelationRows {
         .set(
             "relispopulated",
             table.materialization().stream().allMatch(view -> view.definition().isPopulated()))
-        .set("reloptions", dump.isOn() ? Optional.empty() : PlacementOptions.of(table));
+        .set(
+            "reloptions",
+            orNull(
+                Cursors.concat(
+                    dump.isOn() ? List.of() : PlacementOptions.of(table),
+                    Hints.of(table.object().definition(), 0).options())));
+  }
+
+  private static Optional<List<String>> orNull(List<String> options) {
+    return Optional.of(options).filter(all -> !all.isEmpty());
+  }
+
+  private static void addHints(RelationEntry entry, SqlColumn column, Rows.Row row) {
+    entry
+        .as(Index.class)
+        .flatMap(index -> index.hints().get(Tune.STATISTICS + column.number()))
+        .ifPresent(target -> row.set("attstattarget", Integer.valueOf(target)));
+    entry
+        .as(Table.class)
+        .map(table -> Hints.of(table.object().definition(), column.number()))
+        .ifPresent(
+            hints -> {
+              hints
+                  .get(Tune.STATISTICS)
+                  .ifPresent(target -> row.set("attstattarget", Integer.valueOf(target)));
+              hints.get(Tune.STORAGE).ifPresent(code -> row.set("attstorage", code));
+              hints.get(Tune.COMPRESSION).ifPresent(code -> row.set("attcompression", code));
+              row.set("attoptions", orNull(hints.options()));
+            });
   }
 
   /** PostgreSQL enforces foreign keys by triggers, so clients only look for them if this holds. */
@@ -81,34 +116,36 @@ final class RelationRows {
         }
 
         Type type = column.type();
-        rows.add()
-            .set("attrelid", entry.oid())
-            .set("attname", column.name())
-            .set("attnum", column.number())
-            .set("atttypid", type.catalogOid())
-            .set("atttypmod", TypeRows.modifier(type))
-            .set("attlen", type.length())
-            .set("attndims", entry.kind() == 'r' && type.element().isPresent() ? 1 : 0)
-            .set("attbyval", TypeRows.isByValue(type))
-            .set("attalign", TypeRows.alignment(type))
-            .set("attstorage", TypeRows.storage(type))
-            .set("attcollation", AddOnRows.collationOf(visible, type))
-            .set("attnotnull", column.isNotNull())
-            .set("attgenerated", column.isGenerated() ? "s" : "")
-            .set(
-                "attacl",
-                entry
-                    .as(Table.class)
-                    .map(table -> table.object().protection().columns().get(column.number()))
-                    .map(AccessFunctions::print))
-            .set("atthasdef", defaultOf(column).isPresent())
-            .set(
-                "attidentity",
-                switch (column.identity()) {
-                  case NONE, STORED -> "";
-                  case BY_DEFAULT -> "d";
-                  case ALWAYS -> "a";
-                });
+        Rows.Row row =
+            rows.add()
+                .set("attrelid", entry.oid())
+                .set("attname", column.name())
+                .set("attnum", column.number())
+                .set("atttypid", type.catalogOid())
+                .set("atttypmod", TypeRows.modifier(type))
+                .set("attlen", type.length())
+                .set("attndims", entry.kind() == 'r' && type.element().isPresent() ? 1 : 0)
+                .set("attbyval", TypeRows.isByValue(type))
+                .set("attalign", TypeRows.alignment(type))
+                .set("attstorage", TypeRows.storage(type))
+                .set("attcollation", AddOnRows.collationOf(visible, type))
+                .set("attnotnull", column.isNotNull())
+                .set("attgenerated", column.isGenerated() ? "s" : "")
+                .set(
+                    "attacl",
+                    entry
+                        .as(Table.class)
+                        .map(table -> table.object().protection().columns().get(column.number()))
+                        .map(AccessFunctions::print))
+                .set("atthasdef", defaultOf(column).isPresent())
+                .set(
+                    "attidentity",
+                    switch (column.identity()) {
+                      case NONE, STORED -> "";
+                      case BY_DEFAULT -> "d";
+                      case ALWAYS -> "a";
+                    });
+        addHints(entry, column, row);
       }
     }
   }

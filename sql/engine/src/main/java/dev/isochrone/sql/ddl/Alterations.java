@@ -8,6 +8,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
+import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
@@ -43,7 +44,9 @@ final class Alterations {
   }
 
   static Editor.Mode modeOf(Definition.Alter alter) {
-    if (alter.actions().stream()
+    if (alter.actions().stream().allMatch(Alterations::isTuning)) {
+      return Editor.Mode.BESIDE_WRITERS;
+    } else if (alter.actions().stream()
         .allMatch(
             action ->
                 action instanceof Alteration.ValidateConstraint
@@ -54,6 +57,13 @@ final class Alterations {
             .allMatch(action -> addsForeignKey(action) || action instanceof Alteration.SetTriggers)
         ? Editor.Mode.WITHOUT_WRITERS
         : Editor.Mode.WITHOUT_READERS;
+  }
+
+  private static boolean isTuning(Alteration action) {
+    return action instanceof Alteration.Tune
+        || action instanceof Alteration.Cluster
+        || (action instanceof Alteration.SetOptions set
+            && set.options().stream().allMatch(Option::isForSpeed));
   }
 
   private static boolean addsForeignKey(Alteration action) {
@@ -86,9 +96,8 @@ final class Alterations {
         && alter.actions().get(0) instanceof Alteration.Tune tune) {
       EditRights.requireAlterable(
           view, ((Index) view.relation(Kind.INDEX, alter.name())).table().object());
-      editor
-          .context()
-          .notice(SqlState.SUCCESSFUL_COMPLETION.error("%s has no effect", tune.what()));
+      editor.run(
+          edit -> Tuning.alterIndex(edit, (Index) edit.relation(Kind.INDEX, alter.name()), tune));
     } else if (alter.kind() == Kind.VIEW
         && alter.actions().get(0) instanceof Alteration.SetOptions set) {
       editor.run(
@@ -248,12 +257,9 @@ final class Alterations {
     } else if (action instanceof Alteration.AlterConstraint alter) {
       return List.of(step((edit, current) -> Constraints.alter(edit, current, alter)));
     } else if (action instanceof Alteration.Tune tune) {
-      return List.of(
-          step(
-              (edit, current) -> {
-                tune.column().ifPresent(name -> Columns.get(current, name));
-                edit.notice(tune.what() + " has no effect");
-              }));
+      return List.of(step((edit, current) -> Tuning.alterTable(edit, current, tune)));
+    } else if (action instanceof Alteration.Cluster cluster) {
+      return List.of(step((edit, current) -> Tuning.cluster(edit, current, cluster.index())));
     } else if (action instanceof Alteration.SetTriggers set) {
       return List.of(step((edit, current) -> TriggerDefinitions.setMode(edit, current, set)));
     } else if (action instanceof Alteration.SetDefault set) {
@@ -272,9 +278,7 @@ final class Alterations {
               ? notNull(set.column())
               : step((edit, current) -> Columns.dropNotNull(edit, current, set.column())));
     } else if (action instanceof Alteration.SetType) {
-      // The first change of a type stands for all.
-      return List.of(
-          step((edit, current) -> newTypes.forEach(set -> Columns.setType(edit, current, set))));
+      return setTypes(view, now); // The first change of a type stands for all.
     } else if (action instanceof Alteration.SetOwner set) {
       return List.of(
           step((edit, current) -> Owners.set(edit, Guarded.of(current.object()), set.role())));
@@ -347,6 +351,23 @@ final class Alterations {
     return steps;
   }
 
+  private List<Consumer<Edit>> setTypes(Edit view, Table now) {
+    List<Reference> keys =
+        newTypes.stream()
+            .flatMap(set -> Columns.keysAtRisk(view, now, set).stream())
+            .distinct()
+            .toList();
+    // Only a transaction hides the new values until it has checked the keys again.
+    if (keys.stream().anyMatch(key -> key.givesHome() || editor.transaction().isEmpty())) {
+      throw Columns.inForeignKey();
+    }
+    List<Consumer<Edit>> steps = new ArrayList<>();
+    steps.add(
+        step((edit, current) -> newTypes.forEach(set -> Columns.setType(edit, current, set))));
+    keys.forEach(key -> steps.add(edit -> Constraints.recheck(edit, key)));
+    return steps;
+  }
+
   /** Rows are stored by their primary key, so the index gives way to a rewrite. */
   private List<Consumer<Edit>> makePrimary(Table now, Alteration.AdoptIndex adopt) {
     Index index = Constraints.adoptable(now, adopt.index());
@@ -412,8 +433,7 @@ final class Alterations {
 
   private static void dropKey(Edit edit, Table table) {
     Part key = table.primary().definition();
-    edit.put(
-        table.spec(), table.object().definition().withComment(-key.number(), Optional.empty()));
+    edit.put(table.spec(), table.object().definition().withoutRemarks(-key.number()));
     Rewrite.planKey(
         edit, edit.current(table), table.definition().without(key), table.spec().placement(), 0);
   }
@@ -452,7 +472,7 @@ final class Alterations {
           spec.with(options.applyTo(spec.attributes())),
           edit.schema().object(spec.name()).orElseThrow().definition());
     }
-    options.noteUnlogged(edit, table);
+    options.noteRemarks(edit, table);
     SurviveOption.set(edit, edit.current(table), options);
     options.setPastReaders(edit, edit.current(table));
     options.ttl(table).ifPresent(ttl -> TtlOption.set(edit, edit.adopt(edit.current(table)), ttl));

@@ -10,6 +10,7 @@ import dev.isochrone.sql.plan.RowExpression;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Relation;
+import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.StoredNames;
 import dev.isochrone.sql.schema.StoredValues;
@@ -267,11 +268,7 @@ final class Columns {
             source,
             type,
             "transform expressions");
-    boolean isKept =
-        isSameValue(source, old, edit, type)
-            && cast.isPresent()
-            && (!type.hasDomains() || type.equals(old.type()))
-            && keepsValues(old.type(), type, cast.get());
+    boolean isKept = keepsValues(edit, old, set);
     checkRetypable(edit, table, old, type, isKept);
     SqlColumn column = old.withType(type);
     // An expression of an index may give other results for the same value in another type.
@@ -308,6 +305,29 @@ final class Columns {
             ? cast.operand()
             : source;
     return operand instanceof Expr.Name name && name.parts().equals(List.of(column.name()));
+  }
+
+  /** The foreign keys whose rows may match no more after a change of type. */
+  static List<Reference> keysAtRisk(Edit edit, Table table, Alteration.SetType set) {
+    SqlColumn old = get(table, set.column());
+    return keepsValues(edit, old, set)
+            && Reference.canCompare(old.type(), edit.resolver().type(set.type()))
+        ? List.of()
+        : foreignKeysOf(edit.schema(), table, old);
+  }
+
+  static SqlException inForeignKey() {
+    return SqlException.notSupported("converting the values of a column in this foreign key")
+        .withHint("Drop the foreign key, change the types, and add it again.");
+  }
+
+  private static boolean keepsValues(Edit edit, SqlColumn old, Alteration.SetType set) {
+    Type type = edit.resolver().type(set.type());
+    return set.using().stream().allMatch(using -> isSameValue(using.expr(), old, edit, type))
+        && (!type.hasDomains() || type.equals(old.type()))
+        && Casts.find(old.type(), type, Casts.Use.ASSIGNMENT)
+            .filter(cast -> keepsValues(old.type(), type, cast))
+            .isPresent();
   }
 
   /** Whether every stored value, key and index entry stays as it is. */
@@ -351,14 +371,7 @@ final class Columns {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "cannot alter type of a column used in a trigger definition");
     }
-    boolean isInForeignKey =
-        table.parts(Part.ForeignKey.class).stream().anyMatch(key -> key.columns().contains(number))
-            || edit.schema().referencesTo(table).stream()
-                .anyMatch(each -> each.key().parentColumns().contains(number));
-    if (isInForeignKey && !(isKept && Reference.canCompare(column.type(), type))) {
-      throw SqlException.notSupported("converting the values of a column in a foreign key")
-          .withHint("Drop the foreign key, change the types, and add it again.");
-    } else if (!isKept && table.locality().filter(own -> own.column() == number).isPresent()) {
+    if (!isKept && table.locality().filter(own -> own.column() == number).isPresent()) {
       throw SqlException.notSupported("converting the values of a home column");
     } else if (!isKept && table.spec().mergeTypeOf(column.field()).isPresent()) {
       throw SqlException.notSupported("converting the values of a counter or set");
@@ -374,5 +387,16 @@ final class Columns {
                     && index.shape().plainKeys().contains(number))) {
       Indexes.checkIndexable(edit, type);
     }
+  }
+
+  /** The foreign keys that have a column on either side. */
+  static List<Reference> foreignKeysOf(Schema schema, Table table, SqlColumn column) {
+    return Stream.concat(
+            schema.referencesFrom(table).stream()
+                .filter(each -> each.key().columns().contains(column.number())),
+            schema.referencesTo(table).stream()
+                .filter(each -> each.key().parentColumns().contains(column.number())))
+        .distinct()
+        .toList();
   }
 }

@@ -93,7 +93,7 @@ final class Constraints {
             written.onUpdate(),
             allowed(edit, written.deferral()));
     Reference reference = new Reference(child, key, parent);
-    checkTypes(reference);
+    checkTypes(edit, reference);
     checkRegions(edit, reference);
     checkHomes(edit, reference);
     edit.add(child, key);
@@ -196,11 +196,25 @@ final class Constraints {
     return numbers;
   }
 
-  private static void checkTypes(Reference reference) {
+  /** Checks the rows of a foreign key again, after one of its columns has got another type. */
+  static void recheck(Edit edit, Reference before) {
+    Table child = edit.current(before.child());
+    checkTypes(edit, new Reference(child, before.key(), edit.current(before.parent())));
+    edit.change(before.parent(), TableDefinition::revised);
+    edit.add(child, before.key());
+  }
+
+  private static void checkTypes(Edit edit, Reference reference) {
+    if (reference.mixesPadding()) {
+      FormatChecks.require(
+          edit.store(),
+          FormatFeature.MORE_EXTENSIONS,
+          "a foreign key between char and another type");
+    }
     for (int i = 0; i < reference.childColumns().size(); i++) {
       SqlColumn child = reference.child().columns().get(reference.childColumns().get(i));
       SqlColumn parent = reference.parent().columns().get(reference.parentColumns().get(i));
-      if (Reference.canCompare(child.type(), parent.type())) {
+      if (Reference.canRefer(child.type(), parent.type())) {
         continue;
       } else if (Casts.find(child.type(), parent.type().withoutModifier(), Casts.Use.IMPLICIT)
           .isPresent()) {

@@ -194,8 +194,10 @@ final class IndexShapes {
 
   private static String textOf(RowExpression bound, String role) {
     if (!isImmutable(bound)) {
-      throw SqlState.INVALID_OBJECT_DEFINITION.error(
-          "functions in index %s must be marked IMMUTABLE", role);
+      throw SqlState.INVALID_OBJECT_DEFINITION
+          .error("functions in index %s must be marked IMMUTABLE", role)
+          .withHint(
+              "If a function depends only on its arguments, run ALTER FUNCTION ... IMMUTABLE.");
     } else if (Scalars.parts(bound.scalar())
         .anyMatch(
             part ->

@@ -73,12 +73,11 @@ final class Indexes {
                       (each.isDescending() ? Part.Indexed.DESCENDING : 0)
                           | (each.areNullsFirst() ? Part.Indexed.NULLS_FIRST : 0))
               .toList();
-      add(
-          edit,
-          table,
+      Part.Indexed part =
           part(table, name, IndexShapes.columnsOf(edit, table, shape), kind, orders)
-              .withEntries(0, Optional.of(shape)),
-          allowsPlainKeys);
+              .withEntries(0, Optional.of(shape));
+      add(edit, table, part, allowsPlainKeys);
+      Tuning.ofIndex(edit, table, part, create.options());
     }
   }
 

@@ -107,6 +107,9 @@ record LabelRename(SqlObject type, String label, String newLabel) {
             "renaming a label that a composite value or materialized view may store");
       }
       Table table = edit.current(before);
+      if (!Columns.foreignKeysOf(edit.schema(), table, column).isEmpty()) {
+        throw Columns.inForeignKey();
+      }
       Columns.checkConvertible(edit, table, column, column.type(), /* isKept= */ false);
       String form =
           column.type().element().isPresent()

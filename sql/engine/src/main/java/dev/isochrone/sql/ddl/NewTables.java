@@ -186,7 +186,7 @@ final class NewTables {
         home.isPresent() ? definition.with(home.get().withNotNull(true)) : definition,
         options.placementOf(table),
         0);
-    options.noteUnlogged(edit, table);
+    options.noteRemarks(edit, table);
     options.ttl(table).ifPresent(ttl -> TtlOption.set(edit, edit.current(table), ttl));
     return edit.current(table);
   }

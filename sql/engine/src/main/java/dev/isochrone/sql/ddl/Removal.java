@@ -304,7 +304,7 @@ final class Removal {
         table
             .object()
             .definition()
-            .withComment(-part.number(), Optional.empty())
+            .withoutRemarks(-part.number())
             .with(table.definition().without(part)));
     if (!wasTied && part instanceof Part.ForeignKey) {
       untie(edit, edit.current(table));
@@ -381,7 +381,7 @@ final class Removal {
         table
             .object()
             .definition()
-            .withComment(column.number(), Optional.empty())
+            .withoutRemarks(column.number())
             .with(table.object().protection().withColumn(column.number(), Acl.EMPTY))
             .withDroppedColumns(
                 ColumnUndrop.remember(edit.editor().context(), table, column, lostParts))

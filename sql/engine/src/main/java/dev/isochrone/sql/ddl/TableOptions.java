@@ -71,9 +71,11 @@ final class TableOptions {
   private static final Set<String> OF_MERGING = Set.of("counters", "sets");
 
   private final Map<String, String> values = new HashMap<>();
+  private final List<Option> written;
   private final Environment environment;
 
   private TableOptions(List<Option> options, Predicate<String> isKnown, Environment environment) {
+    this.written = options;
     this.environment = environment;
     for (Option option : options) {
       if (option.name().equals("home_rule")) {
@@ -170,7 +172,9 @@ final class TableOptions {
     }
   }
 
-  void noteUnlogged(Edit edit, Table table) {
+  /** Stores the options that have no effect. */
+  void noteRemarks(Edit edit, Table table) {
+    Tuning.ofTable(edit, table, written);
     SqlObject object = edit.current(table).object();
     flag("unlogged")
         .ifPresent(value -> edit.put(object.spec(), object.definition().withUnlogged(value)));

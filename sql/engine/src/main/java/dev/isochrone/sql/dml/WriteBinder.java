@@ -185,7 +185,7 @@ final class WriteBinder {
     if (PolicyChecks.updates(insert)) {
       binding.security().require(target.table(), Privilege.UPDATE);
     }
-    Node source = binding.planner().plan(source(insert));
+    Node source = binding.planner().planListing(source(insert));
 
     return new Insert(
         source,

@@ -93,21 +93,31 @@ public final class Planner {
 
   /** Plans a query or subquery. */
   public Node plan(Node node) {
-    return plan(node, UnaryOperator.identity());
+    return plan(node, UnaryOperator.identity(), UnaryOperator.identity());
+  }
+
+  /** Plans a query whose caller sees the order of its rows. */
+  public Node planListing(Node node) {
+    return node.outerSlots().isEmpty()
+        ? plan(node, UnaryOperator.identity(), new SmallScans(context)::of)
+        : plan(node);
   }
 
   /** Plans a query of which it only matters whether it has a row. */
   public Node planPresence(Node node) {
-    return plan(node, Unnesting::forPresence);
+    return plan(node, Unnesting::forPresence, UnaryOperator.identity());
   }
 
-  private Node plan(Node node, UnaryOperator<Node> adapt) {
+  private Node plan(
+      Node node, UnaryOperator<Node> beforePushDown, UnaryOperator<Node> afterPushDown) {
     if (restrictions.isEmpty() && context.setting(REWRITE).equals(Optional.of("off"))) {
       return node;
     }
     homes.add(node);
     return new Pruning(new KeyFilters(indexes, estimates)::outerRowsMax)
-        .of(new PushDown(context, indexes, estimates).of(adapt.apply(arrange(node))));
+        .of(
+            afterPushDown.apply(
+                new PushDown(context, indexes, estimates).of(beforePushDown.apply(arrange(node)))));
   }
 
   private Node arrange(Node node) {

@@ -5,6 +5,7 @@ import dev.isochrone.sql.fragment.Remote;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.KeyLookup;
+import dev.isochrone.sql.operator.KeyOrder;
 import dev.isochrone.sql.operator.OrderedRead;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
@@ -53,6 +54,8 @@ record Pruning(ToIntFunction<Probe> outerRowsMax) {
       return new Remote(inputs.get(0), needed);
     } else if (own instanceof Sort sort) {
       return new Sort(inputs.get(0), sort.keys(), among(sort.outputs(), needed), sort.top());
+    } else if (own instanceof KeyOrder order) {
+      return new KeyOrder(inputs.get(0), order.key(), among(order.outputs(), needed));
     } else if (own instanceof Probe probe) {
       return new Probe(
           inputs.get(0),

@@ -428,4 +428,8 @@ public final class Index implements Relation {
   public Optional<String> comment() {
     return table.comment(definition);
   }
+
+  public Hints hints() {
+    return Hints.of(table.object().definition(), -definition.number());
+  }
 }

@@ -46,6 +46,9 @@ public record ObjectDefinition(
     Protection protection) {
   private static final int UNLOGGED_SUBJECT = 1 << 16;
 
+  /** Added to a subject, it gives the subject of its {@link Hints}. */
+  static final int HINT_SUBJECTS = 1 << 17;
+
   public ObjectDefinition {
     comments = ImmutableSortedMap.copyOf(comments);
     namedIds = ImmutableSortedMap.copyOf(namedIds);
@@ -434,6 +437,12 @@ public record ObjectDefinition(
 
   public ObjectDefinition withUnlogged(boolean isUnlogged) {
     return withComment(UNLOGGED_SUBJECT, Optional.of("").filter(any -> isUnlogged));
+  }
+
+  /** Without the comment and the hints of a column or part that is dropped. */
+  public ObjectDefinition withoutRemarks(int subject) {
+    return withComment(subject, Optional.empty())
+        .withComment(HINT_SUBJECTS + subject, Optional.empty());
   }
 
   public ObjectDefinition withComment(int subject, Optional<String> text) {

@@ -100,7 +100,8 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
         && child
             .locality()
             .filter(own -> key.columns().equals(List.of(own.parentColumn())))
-            .isPresent();
+            .isPresent()
+        && !mixesPadding();
   }
 
   /** Positions in the child's columns. */
@@ -134,9 +135,54 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
   }
 
   private boolean hasMatchingTypes(int i) {
-    Type from = child.columns().get(childColumns().get(i)).type();
-    Type to = parent.columns().get(parentColumns().get(i)).type();
-    return from.category() == 'E' ? to.labels().containsAll(from.labels()) : canCompare(from, to);
+    Type from = childType(i);
+    Type to = parentType(i);
+    return from.category() == 'E' ? to.labels().containsAll(from.labels()) : canRefer(from, to);
+  }
+
+  /** Whether a foreign key can lead from one type to another. */
+  public static boolean canRefer(Type child, Type parent) {
+    return canCompare(child, parent) || mixesPadding(child, parent);
+  }
+
+  /** Whether it ties a column of type {@code char} to a column of another text type. */
+  public boolean mixesPadding() {
+    return IntStream.range(0, key.columns().size()).anyMatch(this::mixesPadding);
+  }
+
+  private boolean mixesPadding(int i) {
+    return mixesPadding(childType(i), parentType(i));
+  }
+
+  private static boolean mixesPadding(Type left, Type right) {
+    return left.is(Types.BPCHAR) != right.is(Types.BPCHAR)
+        && Stream.of(left, right)
+            .allMatch(type -> type.is(Types.BPCHAR) || canCompare(type, Types.TEXT))
+        && Stream.of(left, right).allMatch(type -> type.rules().isDeterministic());
+  }
+
+  /** The value that a child's value names in the parent. A {@code char} loses its padding. */
+  public Object toParent(int i, Object value) {
+    return childType(i).is(Types.BPCHAR) && mixesPadding(i) ? Types.BPCHAR.hashKey(value) : value;
+  }
+
+  /**
+   * The child columns in which an index finds all values that name a parent. A text can name a
+   * {@code char} with any number of spaces at its end, so only a scan finds those.
+   */
+  public List<Integer> searchableColumns() {
+    return IntStream.range(0, key.columns().size())
+        .filter(i -> !(parentType(i).is(Types.BPCHAR) && mixesPadding(i)))
+        .mapToObj(childColumns()::get)
+        .toList();
+  }
+
+  private Type childType(int i) {
+    return child.definition().column(key.columns().get(i)).orElseThrow().type();
+  }
+
+  private Type parentType(int i) {
+    return parent.definition().column(key.parentColumns().get(i)).orElseThrow().type();
   }
 
   /** Whether the values of two types are compared and stored alike. */

@@ -340,6 +340,9 @@ record Runner(
     } else if (control instanceof Control.Discard discard) {
       discard(discard.what());
       return "DISCARD " + discard.what();
+    } else if (control instanceof Control.Ignored ignored) {
+      context.notice(SqlState.SUCCESSFUL_COMPLETION.error("%s", ignored.notice()));
+      return ignored.tag();
     }
     Control.Maintain maintain = (Control.Maintain) control;
     if (maintain.tag().equals("VACUUM")) {

@@ -100,7 +100,9 @@ public final class KnownParents implements AutoCloseable {
       ReferenceReader.StrayListener listener) {
     List<Integer> columns = reference.childColumns();
     List<@Nullable Object[]> unknown =
-        children.stream().filter(child -> !has(keyOf(child, columns))).toList();
+        children.stream()
+            .filter(child -> !has(keyOf(references.unpadded(child), columns)))
+            .toList();
     if (unknown.isEmpty()) {
       return unknown;
     }
@@ -115,7 +117,9 @@ public final class KnownParents implements AutoCloseable {
               listener.onStray(child, parent);
             });
     missed.addAll(orphans);
-    unknown.stream().filter(child -> !missed.contains(child)).forEach(child -> add(child, columns));
+    unknown.stream()
+        .filter(child -> !missed.contains(child))
+        .forEach(child -> add(references.unpadded(child), columns));
     return orphans;
   }
 

@@ -3,6 +3,7 @@ package dev.isochrone.sql.write;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import dev.isochrone.sql.read.HomeSearch;
 import dev.isochrone.sql.read.Lookup;
 import dev.isochrone.sql.read.TableReader;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +34,13 @@ public final class ReferenceReader {
   private final Reference reference;
   private final List<Integer> childColumns;
   private final List<Integer> parentColumns;
+  private final boolean mixesPadding;
 
   public ReferenceReader(Reference reference) {
     this.reference = reference;
     this.childColumns = reference.childColumns();
     this.parentColumns = reference.parentColumns();
+    this.mixesPadding = reference.mixesPadding();
   }
 
   /** Hears of a row whose values a parent in another home has. */
@@ -89,16 +93,19 @@ public final class ReferenceReader {
     if (reference.givesHome()) { // Nearly all parents are in the homes of their children.
       rest =
           unmatched(
-              rest, childColumns, find(parentsOf(rest).in(homesOf(rest)), reader, guard), listener);
+              rest,
+              this::ofChild,
+              find(parentsOf(rest).in(homesOf(rest)), reader, guard),
+              listener);
     }
-    return unmatched(rest, childColumns, find(parentsOf(rest), reader, guard), listener);
+    return unmatched(rest, this::ofChild, find(parentsOf(rest), reader, guard), listener);
   }
 
   /** Of the parents that the transaction has removed, those whose values no row has now. */
   List<@Nullable Object[]> gone(
       List<@Nullable Object[]> parents, TableReader reader, Guard guard, StrayListener listener) {
     var found = find(confine(successorsOf(parents), parents, reader), reader, guard);
-    return unmatched(parents, parentColumns, found, listener);
+    return unmatched(parents, this::ofParent, found, listener);
   }
 
   /** The parents of a lookup by {@link #ofParent}, each with only those values and its key. */
@@ -114,18 +121,18 @@ public final class ReferenceReader {
   /** The former parents for which {@link #find} has found no row. */
   List<@Nullable Object[]> absentFrom(
       Map<List<Object>, @Nullable Object[]> found, List<@Nullable Object[]> parents) {
-    return unmatched(parents, parentColumns, found, (former, present) -> {});
+    return unmatched(parents, this::ofParent, found, (former, present) -> {});
   }
 
   private List<@Nullable Object[]> unmatched(
       List<@Nullable Object[]> rows,
-      List<Integer> columns,
+      Function<@Nullable Object[], List<Object>> values,
       Map<List<Object>, @Nullable Object[]> parents,
       StrayListener listener) {
     boolean givesHome = reference.givesHome();
     List<@Nullable Object[]> unmatched = new ArrayList<>();
     for (@Nullable Object[] row : rows) {
-      @Nullable Object[] parent = parents.get(hashKey(row, columns));
+      @Nullable Object[] parent = parents.get(values.apply(row));
       if (parent == null) {
         unmatched.add(row);
       } else if (givesHome && !HomeKeys.homeOf(parent).equals(HomeKeys.homeOf(row))) {
@@ -149,7 +156,7 @@ public final class ReferenceReader {
   }
 
   Lookup parentsOf(List<@Nullable Object[]> children) {
-    return parentsOf(children, childColumns);
+    return parentsOf(Lists.transform(children, this::unpadded), childColumns);
   }
 
   private Lookup parentsOf(List<@Nullable Object[]> rows, List<Integer> columns) {
@@ -230,7 +237,8 @@ public final class ReferenceReader {
   /** Whether the key includes the home column of children without a locality. */
   public boolean hasHomeColumn() {
     return reference.child().locality().isEmpty()
-        && reference.child().homeColumn().stream().anyMatch(childColumns::contains);
+        && reference.child().homeColumn().stream()
+            .anyMatch(reference.searchableColumns()::contains);
   }
 
   /** The index that finds the children of a parent. */
@@ -242,7 +250,7 @@ public final class ReferenceReader {
   }
 
   private List<Integer> leading(Index index) {
-    return index.columns().stream().takeWhile(childColumns::contains).toList();
+    return index.columns().stream().takeWhile(reference.searchableColumns()::contains).toList();
   }
 
   /**
@@ -263,7 +271,20 @@ public final class ReferenceReader {
 
   /** Equal for a child and its parent; empty if a value is null. */
   public List<Object> ofChild(@Nullable Object[] child) {
-    return hashKey(child, childColumns);
+    return hashKey(unpadded(child), childColumns);
+  }
+
+  /** A child with the values that it names in the parent. */
+  @Nullable Object[] unpadded(@Nullable Object[] child) {
+    if (!mixesPadding) {
+      return child;
+    }
+    @Nullable Object[] copy = child.clone();
+    for (int i = 0; i < childColumns.size(); i++) {
+      Object value = child[childColumns.get(i)];
+      copy[childColumns.get(i)] = value == null ? null : reference.toParent(i, value);
+    }
+    return copy;
   }
 
   public List<Object> ofParent(@Nullable Object[] parent) {

@@ -32,6 +32,7 @@ final class ByteaFunctions {
         "get_byte(bytea, int4) int4",
         (Bytes bytes, Long index) -> bytes.at(checkIndex(bytes, index)) & 0xffL);
     o.add("set_byte(bytea, int4, int4) bytea", ByteaFunctions::setByte);
+    List.of("get_bit(bytea, int8)", "set_bit(bytea, int8, int4)").forEach(o::lacking);
     o.add("md5(text) text", (String text) -> digest("MD5", text.getBytes(UTF_8)).toHex());
     o.add("md5(bytea) text", (Bytes bytes) -> digest("MD5", bytes.shared()).toHex());
     for (int bits : List.of(224, 256, 384, 512)) {

@@ -2,12 +2,10 @@ package dev.isochrone.sql.syntax;
 
 import com.google.common.base.Ascii;
 import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Parses {@code ALTER}. */
 final class AlterParser {
@@ -59,7 +57,11 @@ final class AlterParser {
       return new Definition.Alter(kind, name, ifExists, List.of(action(in)));
     }
     if (kind == Definition.Kind.INDEX) {
-      return new Definition.Alter(kind, name, ifExists, List.of(indexAction(in)));
+      return new Definition.Alter(
+          kind,
+          name,
+          ifExists,
+          List.of(TuningParser.ofIndex(in).orElseThrow(() -> otherAction(in, "ALTER INDEX"))));
     }
     if (kind == Definition.Kind.DOMAIN) {
       return new Definition.AlterDomain(name, domainAction(in));
@@ -163,35 +165,7 @@ final class AlterParser {
     if (in.peek(1).is("(") && in.accept("set")) {
       return new Alteration.SetOptions(in.listInParentheses(TableParser::option));
     }
-    return tuning(in).orElseThrow(() -> otherAction(in, "ALTER TABLE"));
-  }
-
-  /** The actions on a table or index that concern only PostgreSQL's files or its planner. */
-  private static Optional<Alteration> tuning(Tokens in) {
-    if (in.accept("cluster", "on")) {
-      in.name();
-    } else if (in.peek(1).is("(") && (in.accept("reset") || in.accept("set"))) {
-      for (Option option : in.listInParentheses(TableParser::option)) {
-        if (!option.isForSpeed()) {
-          throw SqlException.notSupported("this change of the option " + option.name())
-              .at(option.at());
-        }
-      }
-    } else if (!in.accept("set", "without", "cluster")
-        && !in.accept("set", "tablespace", "pg_default")) {
-      return Optional.empty();
-    }
-    return Optional.of(new Alteration.Tune(Optional.empty(), "an option for storage"));
-  }
-
-  private static Alteration indexAction(Tokens in) {
-    if (!in.accept("alter")) {
-      return tuning(in).orElseThrow(() -> otherAction(in, "ALTER INDEX"));
-    }
-    in.accept("column");
-    in.integer();
-    in.require(acceptStatistics(in));
-    return new Alteration.Tune(Optional.empty(), "an option for statistics");
+    return TuningParser.ofTable(in).orElseThrow(() -> otherAction(in, "ALTER TABLE"));
   }
 
   private static Alteration add(Tokens in) {
@@ -244,13 +218,9 @@ final class AlterParser {
     } else if (in.accept("drop", "expression")) {
       return new Alteration.DropExpression(column, in.accept("if", "exists"));
     }
-    if (acceptStatistics(in)) {
-      return new Alteration.Tune(Optional.of(column), "an option for statistics");
-    } else if (in.accept("set", "storage") || in.accept("set", "compression")) {
-      in.require(
-          Stream.of("plain", "external", "extended", "main", "pglz", "lz4", "default")
-              .anyMatch(in::accept));
-      return new Alteration.Tune(Optional.of(column), "an option for storage");
+    Optional<Alteration> tune = TuningParser.ofColumn(in, column);
+    if (tune.isPresent()) {
+      return tune.get();
     }
     boolean isSet = in.is("set");
     if (in.accept(isSet ? "set" : "drop", "not", "null")) {
@@ -262,25 +232,6 @@ final class AlterParser {
     TypeName type = TypeParser.type(in).collated(TableParser.collation(in));
     return new Alteration.SetType(
         column, type, in.after("using", rest -> TableParser.source(rest, ExprParser::expression)));
-  }
-
-  private static boolean acceptStatistics(Tokens in) {
-    if (in.accept("set", "statistics")) {
-      if (in.integer() < -1) {
-        throw SqlState.INVALID_PARAMETER_VALUE.error("the statistics target is too low");
-      }
-      return true;
-    } else if (in.peek(1).is("(") && (in.accept("set") || in.accept("reset"))) {
-      for (Option option : in.listInParentheses(TableParser::option)) {
-        if (!Set.of("n_distinct", "n_distinct_inherited").contains(option.name())) {
-          throw SqlState.INVALID_PARAMETER_VALUE
-              .error("unrecognized parameter \"%s\"", option.name())
-              .at(option.at());
-        }
-      }
-      return true;
-    }
-    return false;
   }
 
   private static SqlException otherAction(Tokens in, String statement) {

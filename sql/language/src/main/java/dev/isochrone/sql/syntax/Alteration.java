@@ -30,7 +30,16 @@ public sealed interface Alteration {
   record SetNotNull(String column, boolean isNotNull) implements Alteration {}
 
   /** Advice for PostgreSQL's planner or files. It has no effect here. */
-  record Tune(Optional<String> column, String what) implements Alteration {}
+  record Tune(Optional<String> column, List<Option> options) implements Alteration {
+    /** The names of the clauses among the options. An empty value resets an option. */
+    public static final String STATISTICS = "STATISTICS";
+
+    public static final String STORAGE = "STORAGE";
+    public static final String COMPRESSION = "COMPRESSION";
+  }
+
+  /** {@code CLUSTER ON}, or {@code SET WITHOUT CLUSTER}. It has no effect here. */
+  record Cluster(Optional<String> index) implements Alteration {}
 
   record SetType(String column, TypeName type, Optional<Definition.Source> using)
       implements Alteration {}

@@ -139,4 +139,7 @@ public sealed interface Control extends Statement {
 
   /** {@code tag} is {@code VACUUM} or {@code ANALYZE}. */
   record Maintain(String tag, List<QualifiedName> tables) implements Control {}
+
+  /** A statement that would affect only speed. It does nothing but send this notice. */
+  record Ignored(String tag, String notice) implements Control {}
 }

@@ -90,9 +90,10 @@ public final class Parser {
   }
 
   private static Statement statement(Tokens in) {
-    Optional<AccessStatement> ofAccess = AccessParser.statement(in);
-    if (ofAccess.isPresent()) {
-      return ofAccess.get();
+    Optional<? extends Statement> special =
+        TuningParser.ofStatistics(in).or(() -> AccessParser.statement(in));
+    if (special.isPresent()) {
+      return special.get();
     }
     return switch (in.peek().key()) {
       case "select", "insert", "update", "delete", "with", "values", "table", "merge", "(" ->

@@ -53,9 +53,12 @@ class PostgresComparisonTest {
   private static final List<String> ZONES = List.of("UTC", "America/New_York", "Asia/Kolkata");
   private static final List<Type> ELEMENTS = List.of(Types.INT4, Types.TEXT, Types.NUMERIC);
 
-  /** PostgreSQL has these only as keywords or for rows, or their results depend on the moment. */
+  /**
+   * PostgreSQL lacks these, has them only as keywords or for rows, or computes them from the
+   * moment.
+   */
   private static final Pattern NOT_CALLED =
-      Pattern.compile("current_.*|localtime.*|statement_timestamp|.*_record(set)?");
+      Pattern.compile("current_.*|localtime.*|statement_timestamp|.*_record(set)?|isochrone_.*");
 
   /** The C library and the JDK may round the last bit of these differently. */
   private static final Pattern INEXACT =

@@ -143,7 +143,6 @@ class ParserTest {
           ALTER DATABASE d ^RENAME TO e              => 0A000 => RENAME
           REINDEX ^SYSTEM d                          => 0A000 => SYSTEM
           ^MERGE INTO t                              => 0A000 => MERGE
-          GRANT ALL ^(a) ON t TO u                   => 0A000 => columns
           SELECT 1 GROUP BY ^ROLLUP (a)              => 0A000 => ROLLUP
           COPY t FROM ^'file'                        => 0A000 => file
           FETCH ^BACKWARD 1 FROM c                   => 0A000 => forward

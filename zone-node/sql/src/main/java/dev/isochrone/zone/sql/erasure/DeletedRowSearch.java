@@ -70,7 +70,7 @@ record DeletedRowSearch(Cascade cascade, IndexTrust trust) {
     List<Integer> ofChild = reference.childColumns();
     List<Integer> ofParent =
         index.columns().stream()
-            .takeWhile(ofChild::contains)
+            .takeWhile(reference.searchableColumns()::contains)
             .map(at -> reference.parentColumns().get(ofChild.indexOf(at)))
             .toList();
     return Lookup.of(
