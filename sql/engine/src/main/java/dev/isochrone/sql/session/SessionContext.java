@@ -147,6 +147,11 @@ class SessionContext implements Context {
             this::interrupt);
   }
 
+  /** It bypasses {@link #activity}, which a forwarded statement must not use. */
+  void onTransactionEnd(boolean isCommitted) {
+    activity.onTransactionEnd(isCommitted);
+  }
+
   Budget budget() {
     return budget;
   }

@@ -439,7 +439,7 @@ final class TransactionBlocks {
 
   private void reset(boolean isCommitted) {
     if (state != State.IDLE) {
-      context.activity().onTransactionEnd(isCommitted);
+      context.onTransactionEnd(isCommitted);
     }
     settings.endTransaction(isCommitted);
     context.locks().rollBackTo(0);
