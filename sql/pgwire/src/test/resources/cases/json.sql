@@ -189,7 +189,3 @@ SELECT to_json('a'::text), to_jsonb(1.0), to_json(NULL::int), to_jsonb(x), row_t
 --> "a" | 1.0 | NULL | {"A": "x", "b": 1} | {"b":1,"A":"x"} | {"b":1,\n "A":"x"} | [{"b":1,"A":"x"}] | [1,\n 2]
 SELECT to_json('a');
 --> ERROR 42804
-SELECT jsonb_path_query('{}', '$');
---> jsonb_path_query jsonb
---> {}
---! ERROR 0A000

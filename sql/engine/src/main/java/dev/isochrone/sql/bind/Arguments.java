@@ -30,6 +30,8 @@ record Arguments(List<Expr> written) {
           "jsonb_set", List.of("jsonb_in", "path", "replacement", "create_if_missing"),
           "jsonb_insert", List.of("jsonb_in", "path", "replacement", "insert_after"));
 
+  private static final List<String> PATH_NAMES = List.of("target", "path", "vars", "silent");
+
   Arguments {
     Set<String> names = new HashSet<>();
     for (Expr argument : written) {
@@ -101,21 +103,29 @@ record Arguments(List<Expr> written) {
     if (isPlain() || hasArray()) {
       return written;
     }
+    boolean isOfPath = function.startsWith("jsonb_path_");
     Supplier<SqlException> missing =
         () ->
             SqlState.UNDEFINED_FUNCTION.error(
                 "function %s with these named arguments does not exist", function);
     List<Integer> positions =
-        positions(BUILT_IN_NAMES.getOrDefault(function, List.of()), /* spreadsLast= */ false)
+        positions(
+                isOfPath ? PATH_NAMES : BUILT_IN_NAMES.getOrDefault(function, List.of()),
+                /* spreadsLast= */ false)
             .orElseThrow(missing);
     int count = Collections.max(positions) + 1;
-    if (count > positions.size() && !function.equals("make_interval")) {
+    boolean hasDefaults =
+        function.equals("make_interval") || (isOfPath && positions.containsAll(List.of(0, 1)));
+    if (count > positions.size() && !hasDefaults) {
       throw missing.get();
     }
+    Expr omitted =
+        isOfPath
+            ? new Expr.Literal(0, Expr.Literal.Kind.STRING, "{}")
+            : new Expr.Literal(0, Expr.Literal.Kind.INTEGER, "0");
     return IntStream.range(0, count)
         .map(positions::indexOf)
-        .mapToObj(
-            i -> i < 0 ? new Expr.Literal(0, Expr.Literal.Kind.INTEGER, "0") : values().get(i))
+        .mapToObj(i -> i < 0 ? omitted : values().get(i))
         .toList();
   }
 }

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.bind;
 
-import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.bind.SelectCalls.Kind;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
@@ -14,7 +13,6 @@ import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.UserCall;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.plan.Variables;
-import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
 import dev.isochrone.sql.type.Type;
@@ -99,10 +97,7 @@ record CallBinder(ExprBinder exprs) {
       return aggregate(call);
     }
     if (SINCE_MORE_EXTENSIONS.contains(name)) {
-      FormatChecks.require(
-          exprs.binding().resolver().context().store(),
-          FormatFeature.MORE_EXTENSIONS,
-          "the function " + name);
+      exprs.binding().resolver().requireMoreExtensions("the function " + name);
     }
     Scalar scalar = function(name, exprs.bind(new Arguments(call.arguments()).forBuiltIn(name)));
     requirePlain(call);
@@ -122,11 +117,14 @@ record CallBinder(ExprBinder exprs) {
     Optional<UserCall> own = ofUser(call);
     if (own.isPresent()) {
       return own.get();
-    } else if (!exprs.binding().routines().isGenerator(call.name().name())) {
+    }
+    String name =
+        exprs.binding().resolver().within(exprs.scope()).throughExtensions(call).name().name();
+    if (!exprs.binding().routines().isGenerator(name)) {
       return exprs.bind(call);
     }
     requirePlain(call);
-    return function(call.name().name(), exprs.bind(call.arguments()));
+    return function(name, exprs.bind(new Arguments(call.arguments()).forBuiltIn(name)));
   }
 
   static void requirePlain(Expr.Call call) {

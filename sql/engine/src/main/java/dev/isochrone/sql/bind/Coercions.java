@@ -231,6 +231,8 @@ public final class Coercions {
 
   Scalar.Call call(Routine resolved, List<Scalar> arguments) {
     Routine routine = CollationUses.withDefault(resolved, this::defaultCollation);
+    routine.parameters().forEach(resolver::checkFormat);
+    resolver.checkFormat(routine.result());
     List<Scalar> converted = new ArrayList<>();
     for (Scalar argument : arguments) {
       converted.add(implicit(argument, routine.parameters().get(converted.size())));

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.bind;
 
 import com.google.common.collect.Lists;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Routines;
@@ -167,10 +168,25 @@ public record Resolver(Library library, Context context, List<String> searchPath
               .isPresent()) {
         throw SqlState.INSUFFICIENT_PRIVILEGE.error("permission denied for type %s", name);
       }
+      checkFormat(type);
       Type modified = Types.withModifiers(type, written.modifiers());
       return written.isArray() ? modified.array() : modified;
     } catch (SqlException e) {
       throw e.at(name.at());
+    }
+  }
+
+  /** Refuses a type that older nodes could not read in a definition or a fragment. */
+  void checkFormat(Type type) {
+    if (type.needsMoreExtensions()) {
+      requireMoreExtensions("the type " + type);
+    }
+  }
+
+  /** The stored expression of an index is bound without a session, and has passed this check. */
+  void requireMoreExtensions(String what) {
+    if (context.hasAuthority()) {
+      FormatChecks.require(context.store(), FormatFeature.MORE_EXTENSIONS, what);
     }
   }
 

@@ -16,6 +16,7 @@ import dev.isochrone.sql.type.SqlArray;
 import dev.isochrone.sql.type.TsQuery;
 import dev.isochrone.sql.type.TsVector;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.math.MathContext;
 import java.util.List;
 import java.util.NavigableSet;
@@ -87,7 +88,8 @@ public record IndexTokens(Index index, int key) {
     }
     return OperatorClasses.hasTokens(type(), Optional.empty())
         && switch (operator) {
-          case "@>", "&&", "@@" -> true;
+          case "@>", "&&" -> true;
+          case "@@" -> type().is(Types.TSVECTOR);
           case "<@" -> type().element().isPresent();
           case "?", "?|", "?&" -> hasNames();
           default -> false;

@@ -8,6 +8,7 @@ import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.type.Collation;
+import dev.isochrone.sql.type.Type;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -379,6 +380,9 @@ public record ObjectDefinition(
   private boolean hasMoreExtensions() {
     return (body instanceof Extension extension
             && extension.feature() == FormatFeature.MORE_EXTENSIONS)
+        || columns().stream().anyMatch(column -> column.type().needsMoreExtensions())
+        || (body instanceof FunctionDefinition function
+            && function.types().stream().anyMatch(Type::needsMoreExtensions))
         || shape().stream()
             .flatMap(table -> table.parts().stream())
             .anyMatch(

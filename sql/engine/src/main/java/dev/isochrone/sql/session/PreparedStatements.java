@@ -1,6 +1,7 @@
 package dev.isochrone.sql.session;
 
 import dev.isochrone.hlc.TimeLimit;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.bind.Resolver;
 import dev.isochrone.sql.dml.Commands;
 import dev.isochrone.sql.error.SqlException;
@@ -146,6 +147,10 @@ final class PreparedStatements {
     return oid == 0
         ? Types.UNKNOWN
         : Types.withOid(oid)
+            .filter(
+                type ->
+                    !type.needsMoreExtensions()
+                        || context.store().isOn(FormatFeature.MORE_EXTENSIONS))
             .or(() -> context.schema().type(oid).map(Type::withoutModifier))
             .orElseThrow(
                 () ->

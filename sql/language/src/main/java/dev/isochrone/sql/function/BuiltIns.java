@@ -35,6 +35,7 @@ final class BuiltIns {
     NetworkFunctions.define(overloads);
     BitFunctions.define(overloads);
     JsonbFunctions.define(overloads);
+    JsonPathFunctions.define(overloads);
     GeneralAggregates.define(overloads);
   }
 }

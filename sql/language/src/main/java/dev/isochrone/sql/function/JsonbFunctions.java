@@ -101,7 +101,7 @@ final class JsonbFunctions {
   }
 
   /** Takes any other value as an array of one element. */
-  private static List<Json> elements(Json json) {
+  static List<Json> elements(Json json) {
     return json instanceof Json.Array array ? array.elements() : List.of(json);
   }
 

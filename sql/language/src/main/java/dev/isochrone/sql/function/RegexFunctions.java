@@ -20,7 +20,7 @@ final class RegexFunctions {
 
   private record Source(String pattern, String flags, boolean isUnicode) {}
 
-  private final Cache<Source, Regex> cache =
+  private static final Cache<Source, Regex> CACHE =
       CacheBuilder.newBuilder()
           .maximumWeight(CACHED_INSTRUCTIONS_MAX)
           .weigher(
@@ -31,52 +31,51 @@ final class RegexFunctions {
   private RegexFunctions() {}
 
   static void define(Overloads o) {
-    RegexFunctions f = new RegexFunctions();
     for (String type : List.of("text", "bpchar", "citext")) {
-      o.scalar("~(" + type + ", text) bool", call -> f.isFound(call, ""));
-      o.scalar("~*(" + type + ", text) bool", call -> f.isFound(call, "i"));
-      o.scalar("!~(" + type + ", text) bool", call -> !f.isFound(call, ""));
-      o.scalar("!~*(" + type + ", text) bool", call -> !f.isFound(call, "i"));
+      o.scalar("~(" + type + ", text) bool", call -> isFound(call, ""));
+      o.scalar("~*(" + type + ", text) bool", call -> isFound(call, "i"));
+      o.scalar("!~(" + type + ", text) bool", call -> !isFound(call, ""));
+      o.scalar("!~*(" + type + ", text) bool", call -> !isFound(call, "i"));
     }
-    o.scalar("substring(text, text) text", f::substring);
+    o.scalar("substring(text, text) text", RegexFunctions::substring);
     o.scalar(
         "substring(text, text, text) text",
         call -> {
           throw SqlException.notSupported("substring with a SIMILAR pattern");
         });
     for (String parameters : optional("text, text", "text")) {
-      o.scalar("regexp_like" + parameters + "bool", call -> f.isFound(call, flags(call, 2)));
+      o.scalar("regexp_like" + parameters + "bool", call -> isFound(call, flags(call, 2)));
     }
     for (String parameters :
         Iterables.concat(optional("text, text", "text"), optional("citext, citext", "text"))) {
       o.scalar(
           "regexp_match" + parameters + "text[]",
-          call -> Iterables.getFirst(f.matches(call, flags(call, 2), false), null));
+          call -> Iterables.getFirst(matches(call, flags(call, 2), false), null));
       o.generator(
           "regexp_matches" + parameters + "text[]",
           call ->
-              f.matches(call, flags(call, 2).replace("g", ""), flags(call, 2).contains("g"))
+              matches(call, flags(call, 2).replace("g", ""), flags(call, 2).contains("g"))
                   .iterator());
-      o.scalar("regexp_split_to_array" + parameters + "text[]", call -> SqlArray.of(f.split(call)));
-      o.generator("regexp_split_to_table" + parameters + "text", call -> f.split(call).iterator());
+      o.scalar("regexp_split_to_array" + parameters + "text[]", call -> SqlArray.of(split(call)));
+      o.generator("regexp_split_to_table" + parameters + "text", call -> split(call).iterator());
     }
     for (String parameters : optional("text, text", "int4", "text")) {
-      o.scalar("regexp_count" + parameters + "int4", f::count);
+      o.scalar("regexp_count" + parameters + "int4", RegexFunctions::count);
     }
     for (String parameters : optional("text, text", "int4", "int4", "text", "int4")) {
-      o.scalar("regexp_substr" + parameters + "text", f::nth);
+      o.scalar("regexp_substr" + parameters + "text", RegexFunctions::nth);
     }
     for (String parameters :
         Iterables.concat(
             optional("text, text, text", "text"), optional("citext, citext, text", "text"))) {
       o.scalar(
           "regexp_replace" + parameters + "text",
-          call -> f.replace(call, 0, flags(call, 3).contains("g") ? 0 : 1, flags(call, 3)));
+          call -> replace(call, 0, flags(call, 3).contains("g") ? 0 : 1, flags(call, 3)));
     }
     for (String parameters : optional("text, text, text, int4", "int4", "text")) {
       o.scalar(
           "regexp_replace" + parameters + "text",
-          call -> f.replace(call, start(call, 3), number(call, 4, 1, 0), flags(call, 5)));
+          call -> replace(call, start(call, 3), number(call, 4, 1, 0), flags(call, 5)));
     }
   }
 
@@ -108,36 +107,45 @@ final class RegexFunctions {
     return skipped > Texts.length(text) ? text.length() + 1 : Texts.offset(text, skipped);
   }
 
-  private Regex compile(FunctionCall call, String flags) {
+  private static Regex compile(FunctionCall call, String flags) {
     boolean isCitext = call.type(0).is(Types.CITEXT);
+    return compile(
+        call.text(0),
+        call.text(1),
+        isCitext ? "i" + flags : flags,
+        isCitext || !call.type(0).rules().isAscii());
+  }
+
+  /** Compiles a pattern for a search in this text. */
+  static Regex compile(String text, String pattern, String flags, boolean knowsUnicode) {
     // Both translations agree on ASCII, and that for ASCII is much smaller.
     boolean isUnicode =
-        (isCitext || !call.type(0).rules().isAscii())
-            && !(CharMatcher.ascii().matchesAllOf(call.text(0))
-                && CharMatcher.ascii().matchesAllOf(call.text(1)));
-    Source source = new Source(call.text(1), isCitext ? "i" + flags : flags, isUnicode);
-    Regex regex = cache.getIfPresent(source);
+        knowsUnicode
+            && !(CharMatcher.ascii().matchesAllOf(text)
+                && CharMatcher.ascii().matchesAllOf(pattern));
+    Source source = new Source(pattern, flags, isUnicode);
+    Regex regex = CACHE.getIfPresent(source);
     if (regex == null) {
       regex = RegexTranslator.translate(source.pattern(), source.flags(), isUnicode);
-      cache.put(source, regex);
+      CACHE.put(source, regex);
     }
     return regex;
   }
 
-  private Regex.Search search(FunctionCall call, String flags, int from) {
+  private static Regex.Search search(FunctionCall call, String flags, int from) {
     return compile(call, flags).search(call.text(0), from, call.environment());
   }
 
-  private boolean isFound(FunctionCall call, String flags) {
+  private static boolean isFound(FunctionCall call, String flags) {
     return compile(call, flags).isFoundIn(call.text(0), call.environment());
   }
 
-  private @Nullable String substring(FunctionCall call) {
+  private static @Nullable String substring(FunctionCall call) {
     Regex.Search search = search(call, "", 0);
     return search.next() ? search.group(Math.min(1, compile(call, "").groupCount())) : null;
   }
 
-  private long count(FunctionCall call) {
+  private static long count(FunctionCall call) {
     Regex.Search search = search(call, flags(call, 3), start(call, 2));
     long count = 0;
     while (search.next()) {
@@ -146,7 +154,7 @@ final class RegexFunctions {
     return count;
   }
 
-  private @Nullable String nth(FunctionCall call) {
+  private static @Nullable String nth(FunctionCall call) {
     int group = number(call, 5, 0, 0);
     boolean isWholeMatch = group == 1 && compile(call, flags(call, 4)).groupCount() == 0;
     Regex.Search search = search(call, flags(call, 4), start(call, 2));
@@ -159,7 +167,7 @@ final class RegexFunctions {
   }
 
   /** The groups of each match, or the whole match if the pattern has no groups. */
-  private List<SqlArray> matches(FunctionCall call, String flags, boolean isGlobal) {
+  private static List<SqlArray> matches(FunctionCall call, String flags, boolean isGlobal) {
     int count = compile(call, flags).groupCount();
     Regex.Search search = search(call, flags, 0);
     List<SqlArray> matches = new ArrayList<>();
@@ -173,7 +181,7 @@ final class RegexFunctions {
   }
 
   /** An empty match does not split at either end, or directly after another match. */
-  private List<String> split(FunctionCall call) {
+  private static List<String> split(FunctionCall call) {
     String text = call.text(0);
     Regex.Search search = search(call, flags(call, 2), 0);
     List<String> parts = new ArrayList<>();
@@ -190,7 +198,7 @@ final class RegexFunctions {
   }
 
   /** Replaces the match with the given number, or all matches if that is 0. */
-  private String replace(FunctionCall call, int from, int wanted, String flags) {
+  private static String replace(FunctionCall call, int from, int wanted, String flags) {
     String text = call.text(0);
     Regex.Search search = search(call, flags.replace("g", ""), from);
     StringBuilder out = new StringBuilder();

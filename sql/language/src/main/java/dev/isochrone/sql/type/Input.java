@@ -12,7 +12,17 @@ final class Input {
   /** White space, as C's {@code isspace} has it. */
   static final CharMatcher SPACE = CharMatcher.anyOf(" \t\n\r\f\013").precomputed();
 
+  /** The first byte of the binary forms that continue with their text. */
+  static final int VERSION = 1;
+
   private Input() {}
+
+  static String versionedText(ByteBuffer in) {
+    if (in.get() != VERSION) {
+      throw SqlState.INVALID_BINARY_REPRESENTATION.error("unsupported version of a binary format");
+    }
+    return text(in);
+  }
 
   static SqlException invalid(String type, String text) {
     return SqlState.INVALID_TEXT_REPRESENTATION.error(

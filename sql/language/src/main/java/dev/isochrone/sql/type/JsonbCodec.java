@@ -1,12 +1,10 @@
 package dev.isochrone.sql.type;
 
 import dev.isochrone.model.bytes.ByteWriter;
-import dev.isochrone.sql.error.SqlState;
 import java.nio.ByteBuffer;
 
 /** The type {@code jsonb}. Its binary form is a version number and the text. */
 final class JsonbCodec implements Codec<Json> {
-  private static final int VERSION = 1;
 
   @Override
   public Json parse(String text, Environment environment) {
@@ -25,15 +23,12 @@ final class JsonbCodec implements Codec<Json> {
 
   @Override
   public Json decode(ByteBuffer in, Environment environment) {
-    if (in.get() != VERSION) {
-      throw SqlState.INVALID_BINARY_REPRESENTATION.error("unsupported jsonb version number");
-    }
-    return Json.parse(Input.text(in));
+    return Json.parse(Input.versionedText(in));
   }
 
   @Override
   public void encode(Json value, ByteWriter out, Environment environment) {
-    TextCodec.PLAIN.encode(value.format(), out.u8(VERSION), environment);
+    TextCodec.PLAIN.encode(value.format(), out.u8(Input.VERSION), environment);
   }
 
   @Override

@@ -32,6 +32,10 @@ final class NumericCodec implements Codec<BigDecimal> {
 
   @Override
   public BigDecimal parse(String text, Environment environment) {
+    return read(text);
+  }
+
+  static BigDecimal read(String text) {
     String number = Input.SPACE.trimFrom(text);
     Matcher matcher = DECIMAL.matcher(number);
     if (!matcher.matches()) {

@@ -269,6 +269,7 @@ public final class Type {
         ? element.isOrdered()
         : !is(Types.JSON)
             && !is(Types.VOID)
+            && !PatternCodec.class.isInstance(codec)
             && fields.stream().allMatch(field -> field.type().isOrdered());
   }
 
@@ -316,6 +317,11 @@ public final class Type {
     return element != null
         ? element.needsSqlObjects()
         : (isComposite() || Types.isRegistered(this) || hasLooseEquality());
+  }
+
+  /** Whether nodes know it only with the format feature {@code MORE_EXTENSIONS}. */
+  public boolean needsMoreExtensions() {
+    return contains(type -> Types.SINCE_MORE_EXTENSIONS.contains(type.oid()));
   }
 
   public int compare(Object left, Object right) {

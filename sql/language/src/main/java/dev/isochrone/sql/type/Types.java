@@ -103,6 +103,9 @@ public final class Types {
       register(3614, 3643, "tsvector", "tsvector", -1, 'U', new TsVectorCodec());
   public static final Type TSQUERY =
       register(3615, 3645, "tsquery", "tsquery", -1, 'U', new TsQueryCodec());
+  public static final Type JSONPATH =
+      register(
+          4072, 4073, "jsonpath", "jsonpath", -1, 'U', new PatternCodec(JsonPathParser::parse));
   public static final Type INT2VECTOR = vector(22, 1006, INT2);
   public static final Type OIDVECTOR = vector(30, 1013, OID);
   public static final Type PG_NODE_TREE = base(194, 0, "pg_node_tree", -1, 'Z', TextCodec.PLAIN);
@@ -154,6 +157,10 @@ public final class Types {
           INTERVAL.oid(),
           INET.oid(),
           VARBIT.oid());
+
+  /** See {@link Type#needsMoreExtensions}. */
+  static final ImmutableSet<Integer> SINCE_MORE_EXTENSIONS =
+      Stream.of(JSONPATH).map(Type::oid).collect(ImmutableSet.toImmutableSet());
 
   private static final ImmutableList<Type> ALL =
       Stream.concat(
@@ -208,7 +215,7 @@ public final class Types {
               .split(
                   """
       box cid circle datemultirange daterange int4multirange int4range
-      int8multirange int8range jsonpath line lseg macaddr8 money nummultirange
+      int8multirange int8range line lseg macaddr8 money nummultirange
       numrange path pg_lsn pg_snapshot point polygon refcursor regcollation regconfig
       regdictionary regoper regoperator tid timetz tsmultirange
       tsquery tsrange tstzmultirange tstzrange tsvector txid_snapshot xid xid8 xml

@@ -66,10 +66,11 @@ class PostgresComparisonTest {
       Stream.of(
               // PostgreSQL has further overloads for types that we lack.
               "NULL(?!::).*postgres: ERROR 42725",
-              // We lack jsonpath, and headlines of JSON.
-              "(::jsonb @@ NULL(?!::)|ts_headline.*::json).*ours: +ERROR 42883",
+              // We lack headlines of JSON.
+              "ts_headline.*::json.*ours: +ERROR 42883",
               // Only a session has the form for two texts, because it needs a setting.
               "^NULL @@ NULL\\s.*ours: +ERROR 42725",
+              "^NULL\\S* (varying )?@@ NULL(\\s|::(text|character|name|\"(bp)?char\")).*postgres: \\(\\).*ours: +ERROR 42883",
               // At the ends of the ranges we fail, where PostgreSQL mostly overflows silently.
               "(29427[67]|5874897|4714-11-24|2147483648 days|make_interval).*ours: +ERROR 22008",
               "(age|timezone)\".*infinity.*ours: +ERROR",
