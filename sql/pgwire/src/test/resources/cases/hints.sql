@@ -72,3 +72,10 @@ INSERT INTO steps (name) SELECT 'x' FROM generate_series(1, 1500);
 SELECT count(DISTINCT id), count(*), sum(id) FROM unnest(ARRAY(SELECT id FROM steps)) id;
 --> count int8 | count int8 | sum int8
 --> 1509 | 1509 | 1139295
+-- Monitoring finds no replication.
+SELECT pg_wal_lsn_diff(pg_current_wal_lsn(), pg_lsn('0/0')) + pg_wal_lsn_diff(pg_current_wal_lsn(), replay_lsn) AS lag FROM pg_stat_replication;
+--> lag numeric
+SELECT slot_name, active, pg_wal_lsn_diff(pg_current_wal_lsn(), restart_lsn) FROM pg_replication_slots;
+--> slot_name name | active bool | pg_wal_lsn_diff numeric
+DO $$ BEGIN CREATE STATISTICS notes_pairs ON title, body FROM notes; END $$;
+--> DO

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.catalog;
 
+import dev.isochrone.sql.error.SqlException;
 import com.google.common.base.Ascii;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Key;
@@ -49,7 +50,7 @@ final class SessionFunctions {
                 ? context(call).setting(call.text(0)).orElse(null)
                 : setting(call, call.text(0)));
     functions.scalar("set_config(text, text, bool) text nonstrict volatile", SessionFunctions::set);
-    functions.scalar("pg_is_in_recovery() bool", call -> false);
+    defineReplication(functions);
     functions.scalar(
         "pg_my_temp_schema() oid",
         call -> (long) Visible.of(call).namespace(QualifiedName.TEMPORARY));
@@ -107,5 +108,24 @@ final class SessionFunctions {
   private static List<Object> keyword(Map.Entry<String, Keywords.Category> keyword) {
     String word = keyword.getKey();
     return List.of(word, keyword.getValue().name().substring(0, 1), Keywords.isBareLabel(word));
+  }
+
+  /**
+   * Monitoring programs name positions of PostgreSQL's log in queries of the empty views of
+   * replication. No position would be true here, so these functions fail once they run.
+   */
+  private static void defineReplication(Overloads functions) {
+    functions.scalar("pg_is_in_recovery() bool", call -> false);
+    for (String signature :
+        List.of(
+            "pg_current_wal_lsn() text",
+            "pg_lsn(text) text",
+            "pg_wal_lsn_diff(text, text) numeric")) {
+      functions.scalar(
+          signature + " volatile",
+          call -> {
+            throw SqlException.notSupported("positions in PostgreSQL's log");
+          });
+    }
   }
 }

@@ -526,6 +526,20 @@ CREATE TABLE pg_catalog.pg_stat_bgwriter (
   stats_reset timestamptz
 ) WITH (oid = 12293, view);
 
+CREATE TABLE pg_catalog.pg_stat_replication (
+  pid int4, usesysid oid, usename name, application_name text, client_addr inet,
+  client_hostname text, client_port int4, backend_start timestamptz, backend_xmin oid, state text,
+  sent_lsn text, write_lsn text, flush_lsn text, replay_lsn text, write_lag interval,
+  flush_lag interval, replay_lag interval, sync_priority int4, sync_state text,
+  reply_time timestamptz
+) WITH (oid = 12231, view);
+
+CREATE TABLE pg_catalog.pg_replication_slots (
+  slot_name name, plugin name, slot_type text, datoid oid, database name, temporary bool,
+  active bool, active_pid int4, xmin oid, catalog_xmin oid, restart_lsn text,
+  confirmed_flush_lsn text, wal_status text, safe_wal_size int8, two_phase bool
+) WITH (oid = 12261, view);
+
 CREATE TABLE pg_catalog.pg_subscription (
   oid oid, subdbid oid, subskiplsn text, subname name, subowner oid, subenabled bool,
   subbinary bool, substream bool, subtwophasestate "char", subdisableonerr bool, subconninfo text,
