@@ -154,6 +154,8 @@ class AdministratorTest {
         await().atMost(DEADLINE).until(() -> root.rows("TABLE seen"), List.of(id - 1 + "")::equals);
       }
       assertThat(target.rows("TABLE ids")).isEmpty();
+      target.run(
+          "DROP MATERIALIZED VIEW ids"); // It would be a problem in the status of other tests.
     }
   }
 
@@ -283,7 +285,7 @@ class AdministratorTest {
           "ALTER ROLE audited NOLOGIN");
       assertThat(audited.state("INSERT INTO logged VALUES ('a value')")).isEqualTo(REFUSED);
       assertThat(audited.state("DROP TABLE logged")).isEqualTo(REFUSED);
-      assertThatThrownBy(() -> connect("audited").run("SELECT 1"))
+      assertThatThrownBy(() -> cluster.connectSqlOnce(EU, "audited", PASSWORD).run("SELECT 1"))
           .hasStackTraceContaining("not permitted to log in");
     }
 

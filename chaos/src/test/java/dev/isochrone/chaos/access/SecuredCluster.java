@@ -18,7 +18,6 @@ import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.server.certificate.Authority;
 import dev.isochrone.server.certificate.CertificateFiles;
 import dev.isochrone.server.certificate.Subject;
-import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.ChannelConfig;
 import dev.isochrone.wire.grpc.Channels;
 import dev.isochrone.wire.grpc.GrpcRefusals;
@@ -154,14 +153,17 @@ public final class SecuredCluster implements AutoCloseable {
 
   /** Connects with pgJDBC, once the node knows the user. */
   Sql connectSql(Region region, String user, String password) {
-    Address node = servers.sqlAddress(node(region).id());
     return await()
         .atMost(DEADLINE)
         .pollDelay(Duration.ZERO)
         .ignoreException(PSQLException.class)
-        .until(
-            () -> Sql.connect(node, "sslmode=require&user=" + user + "&password=" + password),
-            any -> true);
+        .until(() -> connectSqlOnce(region, user, password), any -> true);
+  }
+
+  Sql connectSqlOnce(Region region, String user, String password) throws SQLException {
+    return Sql.connect(
+        servers.sqlAddress(node(region).id()),
+        "sslmode=require&user=" + user + "&password=" + password);
   }
 
   /** Channels for calls without the client. */
