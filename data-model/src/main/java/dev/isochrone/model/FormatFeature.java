@@ -243,6 +243,9 @@ public enum FormatFeature {
    */
   MORE_EXTENSIONS(5),
 
+  /** Definitions can have {@code PARTITION BY} and {@code PARTITION OF}. */
+  PARTITIONED_TABLES(5),
+
   /** Leaders tell their followers where scans skip many tombstones. */
   DEAD_RANGE_HINTS(5);
 

@@ -97,6 +97,10 @@ final class SourceChecks {
           "Move this database with a dump: see docs/sql-dumps.md.");
     }
     error(
+        relationsWhere("relkind = 'p'"),
+        "The cut-over would not stop writes through a partitioned table.",
+        "Move this database with a dump: see docs/sql-dumps.md.");
+    error(
         relationsWhere("relkind = 'r' AND relpersistence = 'u'"),
         "The changes of an unlogged table can't be followed.",
         "Run ALTER TABLE name SET LOGGED at the source.");

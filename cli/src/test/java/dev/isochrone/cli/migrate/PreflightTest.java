@@ -75,7 +75,7 @@ class PreflightTest extends TwoDatabases {
     assertThat(check())
         .contains(
             "error: table cash",
-            "error: table parts",
+            "public.parts",
             "error: rule cache twice",
             "error: function one()",
             "error: large objects",

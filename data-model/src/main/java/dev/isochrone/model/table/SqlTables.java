@@ -107,6 +107,14 @@ public record SqlTables(Collection<TableSpec> all) {
         .high();
   }
 
+  /**
+   * Whether SQL has defined a table with {@code PARTITION BY}, so that other tables have its rows.
+   */
+  public static boolean isPartitioned(TableSpec table) {
+    return table.attributes().links().kind() == Links.Kind.NO_ROWS
+        && DefinitionHead.of(table).filter(head -> head.kind() == DefinitionHead.TABLE).isPresent();
+  }
+
   /** Whether only SQL itself writes the table, as an index, a sequence or a materialized view. */
   public boolean isDerived(TableSpec table) {
     return table.attributes().links().isInternal()

@@ -272,6 +272,15 @@ public final class Actor {
   /** As in PostgreSQL, foreign keys check and cascade without privileges on the other tables. */
   public void vouchFor(SqlObject object, boolean isWritten) {
     access.vouchFor(object.spec());
+    if (access
+        .caller()
+        .isPresent()) { // Nor do the partitions of a table need privileges of their own.
+      roles
+          .schema()
+          .asTable(object)
+          .ifPresent(
+              table -> table.partitions().forEach(each -> vouchFor(each.object(), isWritten)));
+    }
     if (isWritten && access.caller().isPresent() && written.add(object.oid())) {
       Schema schema = roles.schema();
       for (Table table :

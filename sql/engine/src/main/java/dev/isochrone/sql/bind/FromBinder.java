@@ -6,6 +6,7 @@ import dev.isochrone.sql.operator.CatalogScan;
 import dev.isochrone.sql.operator.Join;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Values;
+import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.SystemTable;
@@ -133,7 +134,8 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     binding.textOf(outer).ifPresent(text -> text.onRelation(named, relation));
     binding.security().onName(name, relation, outer);
     if (relation instanceof Table table) {
-      binding.reads().add(table);
+      checkWhole(name, table);
+      binding.reads().addAll(table.withPartitions());
       Source source = table(table, width(table, table.columns().size()), alias);
       binding.security().restrict((TableScan) source.node(), Privilege.SELECT);
       return table.materialization().filter(view -> !view.definition().isPopulated()).isPresent()
@@ -156,6 +158,16 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
           .withRowType(resolver.context().schema().type(view.oid()));
     }
     return sequence(relation, alias);
+  }
+
+  /** Refuses the uses of a partitioned table that would not mean its present partitions. */
+  public void checkWhole(QualifiedName name, Table table) {
+    Context context = binding.resolver().context();
+    if (name.isOnly()) {
+      table.checkNotPartitioned("ONLY");
+    } else if (table.isPartitioned() && context.authority().state().readsPast()) {
+      table.checkNotPartitioned("a read of the past");
+    }
   }
 
   private Source sequence(Relation relation, From.Alias alias) {
@@ -221,7 +233,9 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
   public Source table(Table table, int width, From.Alias alias) {
 
     binding.security().requireVisible(table);
-    binding.resolver().context().needLock(table, LockMode.ACCESS_SHARE);
+    table
+        .withPartitions()
+        .forEach(each -> binding.resolver().context().needLock(each, LockMode.ACCESS_SHARE));
     List<ValueSlot> slots = new ArrayList<>();
     List<Scalar> fields = new ArrayList<>();
     List<NamedValue> columns = new ArrayList<>();

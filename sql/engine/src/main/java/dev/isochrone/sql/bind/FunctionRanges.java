@@ -55,7 +55,9 @@ record FunctionRanges(FromBinder from, ExprBinder exprs) {
             new NamedValue(
                 name.contains("_array_elements")
                     ? "value"
-                    : results.size() == 1 ? alias.name() : name,
+                    : name.equals("pg_partition_ancestors")
+                        ? "relid"
+                        : results.size() == 1 ? alias.name() : name,
                 result));
       }
     }

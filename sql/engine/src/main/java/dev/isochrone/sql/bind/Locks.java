@@ -90,7 +90,9 @@ public final class Locks {
             conditions.addAll(0, binding.planner().restrictions().of(scan));
           }
           chosen.merge(scan, clause, Query.Locking::and);
-          context.needLock(scan.table(), LockMode.ROW_SHARE);
+          scan.table()
+              .withPartitions()
+              .forEach(table -> context.needLock(table, LockMode.ROW_SHARE));
         } else if ((named.isEmpty() || named.contains(each))
             && !(each instanceof Values)
             && !items.isExempt(each)) {

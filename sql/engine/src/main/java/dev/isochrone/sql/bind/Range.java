@@ -1,11 +1,13 @@
 package dev.isochrone.sql.bind;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Form;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.schema.PartitionMap;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
@@ -71,6 +73,13 @@ public record Range(
 
   private static Stream<NamedValue> hiddenOf(TableScan scan) {
     Table table = scan.table();
+    if (table.isPartitioned()) {
+      List<Scalar> operands =
+          List.of(
+              scan.outputs().get(PartitionMap.positionOf(table)),
+              Iterables.getLast(scan.outputs()));
+      return Stream.of(new NamedValue(TABLE_OID, new PartitionOid(table, operands)));
+    }
     return table.columns().stream()
         .filter(table::isHidden)
         .map(

@@ -35,6 +35,8 @@ public final class Catalog {
           .put("pg_tables", RelationRows::tables)
           .put("pg_views", RelationRows::views)
           .put("pg_matviews", RelationRows::materializedViews)
+          .put("pg_inherits", PartitionRows::inherits)
+          .put("pg_partitioned_table", PartitionRows::tables)
           .put("pg_trigger", TriggerRows::triggers)
           .put("triggers", TriggerRows::events)
           .put("pg_index", PartRows::indexes)
@@ -96,6 +98,7 @@ public final class Catalog {
             .with(RightsReport::define)
             .with(ObjectFunctions::define)
             .with(Sizes::define)
+            .with(PartitionRows::define)
             .with(FunctionTexts::define)
             .with(ActivityRows::define)
             .with(SignalFunctions::define);

@@ -72,7 +72,7 @@ final class DefinitionTexts {
   }
 
   private static String respell(FunctionCall call, String text) {
-    return new ObjectNames(Visible.of(call)).respell(text);
+    return PartitionRows.isBound(text) ? text : new ObjectNames(Visible.of(call)).respell(text);
   }
 
   private String expression(FunctionCall call) {
@@ -80,6 +80,7 @@ final class DefinitionTexts {
     String text = call.text(0);
     Optional<Table> table = visible.relation(call.integer(1), Table.class);
     if (table.isEmpty()
+        || PartitionRows.isBound(text)
         || !call.<Boolean>get(2)
         || table.get().parts(Part.Policy.class).stream()
             .anyMatch(policy -> policy.texts().contains(text))) {
@@ -216,10 +217,11 @@ final class DefinitionTexts {
     IndexShape shape = index.shape();
     ObjectNames names = new ObjectNames(visible);
     List<String> keys = Lists.transform(index.keyTexts(isPretty), names::respell);
-    return "CREATE %sINDEX %s ON %s USING %s (%s)%s%s"
+    return "CREATE %sINDEX %s ON %s%s USING %s (%s)%s%s"
         .formatted(
             index.isUnique() && index.kind() != Index.Kind.EXCLUSION ? "UNIQUE " : "",
             Names.quote(index.name()),
+            (table.isPartitioned() && !isPretty) ? "ONLY " : "",
             isPretty
                 ? new ObjectNames(visible).relationName(table.schema(), table.name())
                 : ObjectNames.qualified(table.schema(), table.name()),

@@ -108,7 +108,7 @@ record DumpForm(Visible visible) {
   }
 
   String commentOf(Table table) {
-    if (!hasPlacement()) {
+    if (!hasPlacement() || table.isPartitioned()) {
       return "";
     }
     List<String> options = new ArrayList<>(PlacementOptions.of(table));

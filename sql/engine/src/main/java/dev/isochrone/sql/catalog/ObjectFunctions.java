@@ -30,7 +30,6 @@ final class ObjectFunctions {
           "pg_get_function_sqlbody(oid) text",
           "pg_statistics_obj_is_visible(oid) bool",
           "pg_tablespace_location(oid) text",
-          "pg_get_partkeydef(oid) text",
           "pg_get_ruledef(oid) text",
           "pg_get_ruledef(oid, bool) text",
           "pg_get_statisticsobjdef_columns(oid) text",
@@ -46,7 +45,7 @@ final class ObjectFunctions {
 
   static void define(Overloads functions) {
     UNKNOWN.forEach(signature -> functions.scalar(signature, call -> null));
-    functions.generator("pg_partition_ancestors(regclass) regclass", call -> List.of().iterator());
+
     functions.add("pg_relation_is_publishable(regclass) bool", (Long oid) -> false);
     functions.scalar(
         "pg_relation_is_updatable(regclass, bool) int4",

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.catalog;
 
 import com.google.common.collect.Streams;
+import dev.isochrone.sql.schema.Counterparts;
 import dev.isochrone.sql.schema.Hints;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.IndexShape;
@@ -46,7 +47,7 @@ final class PartRows {
           .set("indnullsnotdistinct", index.shape().areNullsEqual())
           .set("indisprimary", index.kind() == Index.Kind.PRIMARY)
           .set("indimmediate", !index.isDeferrable())
-          .set("indisvalid", index.isValid())
+          .set("indisvalid", index.isValid() && PartitionRows.isComplete(index))
           .set("indkey", columns)
           .set("indexprs", DefinitionTexts.expressions(index))
           .set("indpred", shape.predicate())
@@ -123,7 +124,11 @@ final class PartRows {
   }
 
   private static Rows.Row add(Visible visible, Rows rows, Table table, Part part) {
+    int parent = Counterparts.parentOid(table, part);
     return rows.add()
+        .set("conislocal", parent == 0)
+        .set("coninhcount", parent == 0 ? 0 : 1)
+        .set("conparentid", part instanceof Part.Check ? 0 : parent)
         .set("oid", table.oid(part))
         .set("conname", part.name())
         .set("connamespace", visible.namespace(table.schema()))

@@ -59,7 +59,10 @@ record RelationEntry(
 
   static RelationEntry of(Relation relation) {
     if (relation instanceof Table table) {
-      return of(table, table.materialization().isPresent() ? 'm' : 'r', table.visibleColumns());
+      return of(
+          table,
+          table.materialization().isPresent() ? 'm' : table.isPartitioned() ? 'p' : 'r',
+          table.visibleColumns());
     } else if (relation instanceof View view) {
       return of(view, 'v', view.columns());
     } else if (relation instanceof Index index) {
@@ -72,7 +75,7 @@ record RelationEntry(
       for (String name : ColumnNames.ofIndex(table, index.shape())) {
         columns.add(SqlColumn.of(name, types.get(columns.size()), columns.size() + 1, ""));
       }
-      return of(index, 'i', columns);
+      return of(index, table.isPartitioned() ? 'I' : 'i', columns);
     }
     return of(relation, 'S', SEQUENCE_COLUMNS);
   }
@@ -86,8 +89,12 @@ record RelationEntry(
     return relation.filter(type::isInstance).map(type::cast);
   }
 
+  boolean isTable() {
+    return kind == 'r' || kind == 'p';
+  }
+
   boolean isTableOrView() {
-    return kind == 'r' || kind == 'v';
+    return isTable() || kind == 'v';
   }
 
   boolean isTemporary() {

@@ -32,7 +32,9 @@ final class RelationRows {
               .set("relkind", kind)
               .set(
                   "reltype",
-                  kind != 'i' && visible.schema().type(entry.oid()).isPresent() ? entry.oid() : 0)
+                  entry.as(Index.class).isEmpty() && visible.schema().type(entry.oid()).isPresent()
+                      ? entry.oid()
+                      : 0)
               .set(
                   "relpersistence",
                   entry.isTemporary() ? 't' : isUnlogged(visible, entry) ? 'u' : 'p')
@@ -48,6 +50,7 @@ final class RelationRows {
       entry
           .as(Index.class)
           .ifPresent(index -> row.set("reloptions", orNull(index.hints().options())));
+      entry.relation().ifPresent(relation -> PartitionRows.describe(visible, relation, row));
     }
   }
 
@@ -73,7 +76,7 @@ final class RelationRows {
             "reloptions",
             orNull(
                 Cursors.concat(
-                    dump.isOn() ? List.of() : PlacementOptions.of(table),
+                    (dump.isOn() || table.isPartitioned()) ? List.of() : PlacementOptions.of(table),
                     Hints.of(table.object().definition(), 0).options())));
   }
 
@@ -110,6 +113,7 @@ final class RelationRows {
   static void attributes(Visible visible, Rows rows) {
     for (RelationEntry entry : visible.entries()) {
       int last = 0;
+      boolean isPartition = entry.as(Table.class).flatMap(Table::partitionParent).isPresent();
       for (SqlColumn column : new DumpForm(visible).columnsOf(entry)) {
         while (++last < column.number()) {
           addDropped(rows, entry, last);
@@ -124,12 +128,14 @@ final class RelationRows {
                 .set("atttypid", type.catalogOid())
                 .set("atttypmod", TypeRows.modifier(type))
                 .set("attlen", type.length())
-                .set("attndims", entry.kind() == 'r' && type.element().isPresent() ? 1 : 0)
+                .set("attndims", entry.isTable() && type.element().isPresent() ? 1 : 0)
                 .set("attbyval", TypeRows.isByValue(type))
                 .set("attalign", TypeRows.alignment(type))
                 .set("attstorage", TypeRows.storage(type))
                 .set("attcollation", AddOnRows.collationOf(visible, type))
                 .set("attnotnull", column.isNotNull())
+                .set("attislocal", !isPartition)
+                .set("attinhcount", isPartition ? 1 : 0)
                 .set("attgenerated", column.isGenerated() ? "s" : "")
                 .set(
                     "attacl",
@@ -207,7 +213,7 @@ final class RelationRows {
 
   static void tables(Visible visible, Rows rows) {
     for (RelationEntry entry : visible.entries()) {
-      if (entry.kind() == 'r') {
+      if (entry.isTable()) {
         Optional<Table> table = entry.as(Table.class);
         rows.add()
             .set("schemaname", entry.schema())

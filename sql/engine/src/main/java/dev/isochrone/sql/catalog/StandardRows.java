@@ -45,9 +45,7 @@ final class StandardRows {
             .set("table_name", entry.name())
             .set(
                 "table_type",
-                entry.isTemporary()
-                    ? "LOCAL TEMPORARY"
-                    : (entry.kind() == 'r' ? "BASE TABLE" : "VIEW"))
+                entry.isTemporary() ? "LOCAL TEMPORARY" : (entry.isTable() ? "BASE TABLE" : "VIEW"))
             .set("is_insertable_into", entry.as(Table.class).isPresent());
       }
     }

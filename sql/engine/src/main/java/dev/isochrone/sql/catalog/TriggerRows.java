@@ -11,6 +11,7 @@ import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.plan.StoredContext;
+import dev.isochrone.sql.schema.Counterparts;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
@@ -38,7 +39,7 @@ final class TriggerRows {
         rows.add()
             .set("oid", table.oid(trigger))
             .set("tgrelid", table.oid())
-            .set("tgparentid", 0)
+            .set("tgparentid", Counterparts.parentOid(table, trigger))
             .set("tgname", trigger.name())
             .set(
                 "tgfoid",

@@ -80,6 +80,8 @@ final class Alterations {
           .notice(
               SqlState.SUCCESSFUL_COMPLETION.error(
                   "relation \"%s\" does not exist, skipping", alter.name().name()));
+    } else if (Attachments.isAction(alter.actions().get(0))) {
+      Attachments.run(editor, alter.name(), alter.actions().get(0));
     } else if (alter.actions().get(0) instanceof Alteration.Rename rename) {
       editor.run(edit -> Renames.object(edit, alter.kind(), alter.name(), rename.newName()));
     } else if (alter.actions().get(0) instanceof Alteration.SetSchema set) {

@@ -61,6 +61,7 @@ final class Constraints {
   static Reference addForeignKey(
       Edit edit, Table child, Constraint.ForeignKey written, boolean isValid) {
     Table parent = edit.table(written.parent());
+    PartitionRules.checkReferable(parent);
     String name =
         written
             .name()

@@ -59,7 +59,9 @@ public final class Definitions {
         || statement instanceof Definition.CommentOnTrigger) {
       return Editor.Mode.BESIDE_WRITERS;
     }
-    return statement instanceof Definition.Reindex
+    return (statement instanceof Definition.Reindex
+            || (statement instanceof Definition.CreateTable create
+                && create.partitioning().isPresent()))
         ? Editor.Mode.WITHOUT_READERS
         : Editor.Mode.WITHOUT_WRITERS;
   }
@@ -73,6 +75,10 @@ public final class Definitions {
   public static String run(
       Library library, Context context, Definition statement, Runnable onFilled) {
     Editor editor = new Editor(library, context, modeOf(library, context, statement));
+    return PartitionedTables.run(editor, statement, () -> run(editor, statement, onFilled));
+  }
+
+  private static String run(Editor editor, Definition statement, Runnable onFilled) {
     if (statement instanceof Definition.CreateTable create) {
       NewTables.create(editor, create);
       return "CREATE TABLE";

@@ -257,6 +257,7 @@ final class Edit {
     TableDefinition own = copied;
     for (Part part : copied.parts()) {
       if (part instanceof Part.ForeignKey
+          || part instanceof Part.PartitionOf
           || part instanceof Part.Trigger
           || (part instanceof Part.Indexed index && !index.isKey())) {
         own = own.without(part);

@@ -18,6 +18,7 @@ import dev.isochrone.sql.schema.TableDefinition;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.Option;
+import dev.isochrone.sql.syntax.PartitionClause;
 import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.write.Batches;
@@ -44,6 +45,10 @@ final class NewTables {
   static void create(Editor editor, Definition.CreateTable create) {
     Edit done = editor.run(edit -> create(edit, create));
     if (!done.draft().isEmpty()) {
+      if (create.partitioning().orElse(null) instanceof PartitionClause.Of of) {
+        PartitionedTables.checkOptions(create.options(), /* isParent= */ false);
+        Attachments.attach(editor, of.parent(), created(editor.view(), create.name()), of.bound());
+      }
       setLaterOptions(editor, create.name(), create.options());
     }
   }
@@ -122,6 +127,9 @@ final class NewTables {
           Constraints.noteRemoteParents(edit, reference);
         }
       }
+    }
+    if (create.partitioning().orElse(null) instanceof PartitionClause.By by) {
+      PartitionedTables.declare(edit, edit.current(table), by, create.options());
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.ddl;
 
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.schema.Counterparts;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Table;
@@ -26,9 +27,16 @@ final class Reindexing {
   private static List<Index> find(Edit edit, Definition.Reindex statement) {
     QualifiedName name = statement.name();
     if (statement.kind() == Definition.Kind.INDEX) {
-      return List.of((Index) edit.relation(Definition.Kind.INDEX, name));
+      Index index = (Index) edit.relation(Definition.Kind.INDEX, name);
+      return index.table().isPartitioned()
+          ? index.table().partitions().stream()
+              .flatMap(each -> Counterparts.of(index, each).stream())
+              .toList()
+          : List.of(index);
     } else if (statement.kind() == Definition.Kind.TABLE) {
-      return Indexes.tableOrView(edit, name).allIndexes();
+      return Indexes.tableOrView(edit, name).withPartitions().stream()
+          .flatMap(each -> each.allIndexes().stream())
+          .toList();
     }
     String schema = edit.namespace(name.name()).name();
     return edit.schema().relations(Index.class).stream()

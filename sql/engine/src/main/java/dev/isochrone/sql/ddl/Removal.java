@@ -151,6 +151,9 @@ final class Removal {
 
   private void dropObject(int oid, String cause) {
     doomed.add(oid);
+    if (edit.schema().relation(oid).orElse(null) instanceof Table table) {
+      dropPartitions(table);
+    }
     for (Dependency edge :
         Iterables.filter(graph.on(oid), each -> UserFunctions.isReal(edit, each))) {
       if (edge.kind() == Dependency.Kind.SIGNATURE) {
@@ -189,7 +192,19 @@ final class Removal {
   }
 
   /**
-   * A session that sees one domain may have saved only that domain's values before it drops them.
+   * A table takes its partitions along, and keeps their list for an undrop. A partition alone
+   * leaves that list.
+   */
+  private void dropPartitions(Table table) {
+    table.partitions().forEach(partition -> doomed.add(partition.oid()));
+    table.partitions().forEach(partition -> dropRelation(partition.oid()));
+    if (table.partitionParent().filter(parent -> !doomed.contains(parent.oid())).isPresent()) {
+      Attachments.release(edit, table);
+    }
+  }
+
+  /**
+   * * A session that sees one domain may have saved only that domain's values before it drops them.
    */
   private void keepUnseenRows(TableSpec table) {
     if (Border.divides(table) && !edit.context().setting(Border.SETTING).orElse("").isEmpty()) {
@@ -332,6 +347,7 @@ final class Removal {
     SqlColumn column = Columns.get(table, name);
     String cause = "column " + name + " of " + describe(table);
     subject = subject.isEmpty() ? cause : subject;
+    PartitionRules.checkNoKey(table, name, "drop");
     if (column.field().isEmpty()
         || table.locality().filter(own -> own.parentColumn() == column.number()).isPresent()
         || table.spec().placement().rule().columns().stream()

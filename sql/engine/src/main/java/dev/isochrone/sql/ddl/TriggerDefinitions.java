@@ -212,7 +212,7 @@ final class TriggerDefinitions {
     return table.triggers().stream().filter(trigger -> trigger.name().equals(name)).findAny();
   }
 
-  private static void checkFree(Table table, String name) {
+  static void checkFree(Table table, String name) {
     if (find(table, name).isPresent()) {
       throw SqlState.DUPLICATE_OBJECT.error(
           "trigger \"%s\" for relation \"%s\" already exists", name, table.name());

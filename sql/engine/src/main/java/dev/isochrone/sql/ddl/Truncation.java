@@ -12,6 +12,7 @@ import dev.isochrone.sql.store.NamedLock;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.LockMode;
 import dev.isochrone.sql.syntax.Privilege;
+import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.write.RowWriter;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class Truncation {
   static void run(Editor editor, Definition.Truncate truncate) {
     Context context = editor.context();
     List<Table> tables = lock(editor, truncate);
-    long namedCount = truncate.tables().stream().map(editor.view()::table).distinct().count();
+    long namedCount = named(editor.view(), truncate).size();
     tables.stream()
         .skip(namedCount)
         .forEach(
@@ -52,7 +53,10 @@ final class Truncation {
       int lockCount = context.locks().savepoint();
       List<Table> tables = find(editor.view(), truncate);
       for (Table table : tables) {
-        authorize(context.authority().current(), table);
+        // The right to truncate a table covers its partitions.
+        authorize(
+            context.authority().current(),
+            table.partitionParent().filter(tables::contains).orElse(table));
         table.checkRestored();
         if (context.workspace().isPrivate(table.spec())) {
           continue;
@@ -77,10 +81,19 @@ final class Truncation {
     }
   }
 
+  private static List<Table> named(Edit edit, Definition.Truncate truncate) {
+    truncate.tables().stream()
+        .filter(QualifiedName::isOnly)
+        .forEach(name -> edit.table(name).checkNotPartitioned("TRUNCATE ONLY"));
+    return truncate.tables().stream()
+        .flatMap(name -> edit.table(name).withPartitions().stream())
+        .distinct()
+        .toList();
+  }
+
   /** The named tables, and then those that refer to them. */
   private static List<Table> find(Edit edit, Definition.Truncate truncate) {
-    List<Table> tables =
-        new ArrayList<>(truncate.tables().stream().map(edit::table).distinct().toList());
+    List<Table> tables = new ArrayList<>(named(edit, truncate));
     for (int i = 0; i < tables.size(); i++) {
       for (Reference reference : edit.schema().referencesTo(tables.get(i))) {
         Table child = reference.child();

@@ -1,15 +1,21 @@
 package dev.isochrone.sql.dml;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.ValueSlot;
+import dev.isochrone.sql.schema.Counterparts;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.PartitionMap;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.Triggers;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -19,12 +25,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code ON CONFLICT}.
  *
+ * @param isForAnyIndex whether the clause names neither keys nor a constraint
  * @param target its slots take the row that exists
  * @param excluded takes the row that was to be inserted
  * @param values one for each slot of the target; empty for {@code DO NOTHING}
  */
 record OnConflict(
     List<Index> arbiters,
+    boolean isForAnyIndex,
     TableScan target,
     List<ValueSlot> excluded,
     Optional<List<Scalar>> values,
@@ -42,10 +50,47 @@ record OnConflict(
   /** Returns what writes batches of rows, as if one row came after the other. */
   Consumer<List<@Nullable Object[]>> open(
       Execution run, RowWriter writer, Triggers.Firing inserts, ChangedRows changed) {
-    Upserts upserts = new Upserts(this, run, writer, inserts, changed);
-    return batch -> {
-      writer.prefetchConflicts(target.table(), batch, arbiters);
-      upserts.write(batch);
-    };
+    Map<Table, Upserts> byTable = new HashMap<>();
+    return batch ->
+        PartitionMap.forEachRun(
+            batch,
+            row -> writer.destinationOf(target.table(), row),
+            (table, rows) ->
+                byTable
+                    .computeIfAbsent(
+                        table, any -> new Upserts(this, table, run, writer, inserts, changed))
+                    .writeBatch(rows));
+  }
+
+  /**
+   * The arbiters in the target, or in one of its partitions, which may have further unique indexes.
+   */
+  List<Index> arbitersIn(Table table) {
+    if (!target.table().isPartitioned()) {
+      return arbiters;
+    } else if (isForAnyIndex) {
+      List<Index> unique = table.indexes().stream().filter(Index::isUnique).toList();
+      checkImmediate(unique);
+      return unique;
+    }
+    return arbiters.stream()
+        .map(
+            index ->
+                Counterparts.of(index, table)
+                    .orElseThrow(
+                        () ->
+                            SqlState.INVALID_COLUMN_REFERENCE
+                                .error(
+                                    "partition \"%s\" lacks the index \"%s\"",
+                                    table.name(), index.name())
+                                .withHint("Create that index on the partition.")))
+        .toList();
+  }
+
+  static void checkImmediate(List<Index> arbiters) {
+    if (arbiters.stream().anyMatch(Index::isDeferrable)) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "ON CONFLICT does not support deferrable unique constraints as arbiters");
+    }
   }
 }

@@ -122,6 +122,7 @@ public final class OnlyHome {
   private boolean isCandidate() {
     return !command.isOneRead()
         && parts.stream().noneMatch(OnlyHome::mustSurvive)
+        && scans.stream().noneMatch(scan -> scan.table().isPartitioned())
         && Iterables.all(
             scans,
             scan ->

@@ -5,6 +5,7 @@ import dev.isochrone.model.Region;
 import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.fragment.Colocation;
 import dev.isochrone.sql.fragment.Remote;
+import dev.isochrone.sql.operator.Append;
 import dev.isochrone.sql.operator.CommonTable;
 import dev.isochrone.sql.operator.Fallback;
 import dev.isochrone.sql.operator.KeyLookup;
@@ -194,7 +195,8 @@ final class PlanText {
     if (!line.isEmpty()) {
       print(line, place);
     }
-    node.inputs().forEach(input -> add(input, inner));
+    (node instanceof Append append ? append.expectedInputs(run) : node.inputs())
+        .forEach(input -> add(input, inner));
     if (node instanceof CommonTable.Use use && shown.add(use.table())) {
       add(use.table().plan(), place.below());
     }

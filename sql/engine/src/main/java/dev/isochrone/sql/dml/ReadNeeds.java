@@ -8,6 +8,7 @@ import dev.isochrone.sql.dml.RegionNeeds.Need;
 import dev.isochrone.sql.dml.RegionNeeds.Per;
 import dev.isochrone.sql.fragment.Colocation;
 import dev.isochrone.sql.fragment.Remote;
+import dev.isochrone.sql.operator.Append;
 import dev.isochrone.sql.operator.CommonTable;
 import dev.isochrone.sql.operator.IndexPath;
 import dev.isochrone.sql.operator.Join;
@@ -76,6 +77,8 @@ final class ReadNeeds {
       addOrdered(read, per);
     } else if (node instanceof KeyLookup lookup) {
       addLookup(lookup, chain);
+    } else if (node instanceof Append append) {
+      append.expectedInputs(run).forEach(input -> add(input, per, chain));
     } else if (node instanceof Lock lock) {
       addLock(lock, per);
     } else if (node instanceof Probe probe) {

@@ -36,6 +36,7 @@ record Target(Binding binding, FromBinder.Source source) {
           .at(name.at());
     }
     RowWriter.checkNoView(table);
+    new FromBinder(binding, Scope.EMPTY).checkWhole(name, table);
     binding.security().onName(name, table, Scope.EMPTY);
     return of(
         binding, table, named.alias().orElse(new From.Alias(name.at(), name.name(), List.of())));

@@ -7,18 +7,22 @@ import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.schema.RowCodec;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
 import dev.isochrone.sql.spill.RowSpool;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.workspace.Nesting;
 import dev.isochrone.sql.write.Batches;
-import dev.isochrone.sql.write.EditBatcher;
+import dev.isochrone.sql.write.Edits;
+import dev.isochrone.sql.write.PartitionEdits;
 import dev.isochrone.sql.write.RowWriter;
 import dev.isochrone.sql.write.SeenKeys;
 import dev.isochrone.sql.write.Triggers;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -60,14 +64,20 @@ record Update(
   @Override
   public void apply(Execution run, RowWriter writer, ChangedRows changed) {
     Triggers.Firing firing = begin(writer);
-    EditBatcher edits = writer.edit(target.table(), firing);
+    Table table = target.table();
+    Edits edits =
+        table.isPartitioned()
+            ? new PartitionEdits(writer, run.context(), table, firing)
+            : writer.edit(table, firing);
     Memory.Account keyMemory = run.memory().open(this);
-    SeenKeys keys = new SeenKeys(keyMemory);
+    Map<Table, SeenKeys> keys = new HashMap<>();
     Nesting nesting = run.context().workspace().nesting();
     long skips = nesting.skips();
     for (Node.Cursor rows = open(run, firing, writer); rows.next(); ) {
       Object[] row = run.evaluate(target.outputs());
-      if (!isJoin || keys.add(RowCodec.keyOf(row))) {
+      if (!isJoin
+          || keys.computeIfAbsent(table.holderOf(row), any -> new SeenKeys(keyMemory))
+              .add(RowCodec.keyOf(row))) {
         Object[] next = values.map(run::evaluate).orElse(row);
         if (edits.offer(row, values.isPresent() ? next : null)) {
           changed.add(next);
@@ -75,7 +85,8 @@ record Update(
         }
       }
     }
-    if (nesting.skips() != skips && writer.isEditedWithin(target.table())) {
+    if (nesting.skips() != skips
+        && table.withPartitions().stream().anyMatch(writer::isEditedWithin)) {
       throw RowWriter.alreadyModified(target.table());
     }
     keyMemory.clear();

@@ -10,6 +10,7 @@ import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Subquery;
 import dev.isochrone.sql.plan.UserCall;
+import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.spill.Memory;
@@ -27,8 +28,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of an {@link OnConflict}. It finds the conflicts of many rows at once where it can, and
- * then also writes them together.
+ * One run of an {@link OnConflict} in its table, or in one partition. It finds the conflicts of
+ * many rows at once where it can, and then also writes them together.
  */
 final class Upserts {
   /** Fewer rows go one by one. A batch that is not plain is divided into so many parts. */
@@ -38,6 +39,7 @@ final class Upserts {
 
   private final OnConflict clause;
   private final Table table;
+  private final List<Index> arbiters;
   private final Execution run;
   private final RowWriter writer;
   private final Triggers.Firing inserts;
@@ -59,23 +61,30 @@ final class Upserts {
 
   Upserts(
       OnConflict clause,
+      Table table,
       Execution run,
       RowWriter writer,
       Triggers.Firing inserts,
       ChangedRows changed) {
     this.clause = clause;
-    this.table = clause.target().table();
+    this.table = table;
+    this.arbiters = clause.arbitersIn(table);
     this.run = run;
     this.writer = writer;
     this.inserts = inserts;
     this.changed = changed;
     this.mode = clause.values().isPresent() ? RowLockMode.WRITE : RowLockMode.NONE;
     this.conflicts =
-        new BatchConflicts(run.context(), writer, changed.checks(), table, clause.arbiters(), mode);
+        new BatchConflicts(run.context(), writer, changed.checks(), table, arbiters, mode);
     this.written = new SeenKeys(run.memory().open(clause));
   }
 
-  void write(List<@Nullable Object[]> rows) {
+  void writeBatch(List<@Nullable Object[]> rows) {
+    writer.prefetchConflicts(table, rows, arbiters);
+    write(rows);
+  }
+
+  private void write(List<@Nullable Object[]> rows) {
     if (rows.size() >= BATCH_ROWS_MIN && canBatch()) {
       known = conflicts.tryFind(rows).iterator();
       if (!known.hasNext()) {
@@ -86,7 +95,7 @@ final class Upserts {
     for (@Nullable Object[] row : rows) {
       run.context().checkCancelled();
       Optional<@Nullable Object[]> existing =
-          known.hasNext() ? known.next() : writer.findConflict(table, row, clause.arbiters(), mode);
+          known.hasNext() ? known.next() : writer.findConflict(table, row, arbiters, mode);
       existing.ifPresent(found -> changed.onConflict(row, found));
       if (existing.isEmpty()) {
         insert(row);
@@ -147,6 +156,11 @@ final class Upserts {
     if (!updates.before(existing, updated)) {
       return;
     }
+    if (clause.target().table().isPartitioned()
+        && !writer.destinationOf(clause.target().table(), updated).equals(table)) {
+      throw SqlException.notSupported("moving a row to another partition in ON CONFLICT")
+          .withHint("Use UPDATE.");
+    }
     writer.homes().follow(table, existing, updated);
     changed.add(updated, /* isConflict= */ true);
     boolean isAlone = !known.hasNext() && newVersions.isEmpty();
@@ -186,7 +200,7 @@ final class Upserts {
       remember(writer.insert(table, newRows));
     } catch (SqlException e) {
       if (e.state().isDuplicateKey()
-          && clause.arbiters().stream()
+          && arbiters.stream()
               .filter(index -> index.claims().filter(IndexWriter::mayLeaveBehind).isPresent())
               .anyMatch(
                   index -> index.name().equals(e.fields().get(SqlException.Field.CONSTRAINT)))) {

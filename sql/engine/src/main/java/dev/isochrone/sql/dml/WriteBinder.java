@@ -29,6 +29,7 @@ import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.SqlColumn;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.From;
 import dev.isochrone.sql.syntax.LockMode;
@@ -74,8 +75,10 @@ final class WriteBinder {
     this.readsTarget =
         write.returning().stream().anyMatch(item -> !(item.expr() instanceof Expr.Literal));
     this.target = Target.bind(binding, write.table());
-    binding.resolver().context().needLock(target.table(), LockMode.ROW_EXCLUSIVE);
-    binding.site().targets().add(target.table());
+    for (Table table : target.table().withPartitions()) {
+      binding.resolver().context().needLock(table, LockMode.ROW_EXCLUSIVE);
+      binding.site().targets().add(table);
+    }
   }
 
   PlannedWrite bind() {
@@ -111,10 +114,11 @@ final class WriteBinder {
     List<NamedValue> returning =
         new ExprBinder(binding, scope, "RETURNING").typedItems(write.returning());
     PolicyChecks policies = PolicyChecks.of(target, write, readsTarget);
-    if (change instanceof Insert insert && binding.reads().contains(target.table())) {
+    if (change instanceof Insert insert
+        && target.table().withPartitions().stream().anyMatch(binding.reads()::contains)) {
       change = insert.readingTarget(NamedValue.values(returning));
     }
-    binding.reads().add(target.table());
+    binding.reads().addAll(target.table().withPartitions());
     return new PlannedWrite(
         binding.resolver().library(),
         target.scan(),
@@ -301,12 +305,10 @@ final class WriteBinder {
               Privilege.SELECT,
               target.table().positions(arbiters.get(0).definition().columns()));
     }
-    if (arbiters.stream().anyMatch(Index::isDeferrable)) {
-      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
-          "ON CONFLICT does not support deferrable unique constraints as arbiters");
-    }
+    OnConflict.checkImmediate(arbiters);
     return new OnConflict(
         arbiters,
+        clause.keys().isEmpty() && clause.constraint().isEmpty(),
         target.scan(),
         excluded.scan().outputs(),
         values(clause.assignments(), scope),

@@ -105,7 +105,7 @@ record WritesInWith(
   @Override
   public Result run(Context context, @Nullable Object[] parameters, long rowsMax) {
     Execution run = new Execution(context, parameters, slotCount);
-    new Scans(parts().stream().flatMap(part -> scansOf(part).all().stream()).toList())
+    new Scans(parts().stream().flatMap(part -> scansOf(part).expected(run).all().stream()).toList())
         .announce(run);
     RowWriter writer = new RowWriter(library, context);
     context.workspace().nesting().setNeedsKeys(isWrite());

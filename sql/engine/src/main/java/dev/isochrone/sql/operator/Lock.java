@@ -12,6 +12,7 @@ import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.Stage;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.read.RowLocker;
+import dev.isochrone.sql.schema.PartitionMap;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.RowCodec;
 import dev.isochrone.sql.schema.Table;
@@ -78,7 +79,7 @@ public record Lock(
             .orElse(Collections.emptyIterator());
     while (keys.hasNext()) {
       List<Optional<@Nullable Object[]>> one =
-          locker(run)
+          locker(scan.table(), run)
               .lockUnread(
                   keys.next(), mode, onLocked, row -> meetsConditions(row, run), hasOnlyKey());
       if (!one.isEmpty() && (one.get(0).isPresent() || !scan.table().isByRow())) {
@@ -101,16 +102,19 @@ public record Lock(
 
   private boolean isChanged(@Nullable Object[] row, Execution run) {
     boolean isChanged =
-        run.context().transaction().table(scan.table().spec()).isHidden(RowCodec.keyOf(row));
+        run.context()
+            .transaction()
+            .table(scan.table().holderOf(row).spec())
+            .isHidden(RowCodec.keyOf(row));
     if (isChanged && isTarget) {
       run.context().workspace().nesting().onSkip();
     }
     return isChanged;
   }
 
-  private RowLocker locker(Execution run) {
+  private static RowLocker locker(Table table, Execution run) {
     run.context().checkCancelled();
-    return new RowLocker(run.context().transaction(), scan.table());
+    return new RowLocker(run.context().transaction(), table);
   }
 
   private Cursor readAndLock(Execution run) {
@@ -174,13 +178,7 @@ public record Lock(
     if (needsSnapshot) {
       boolean unused = run.context().transaction().snapshot().pin(Set::of);
     }
-    Iterator<Optional<@Nullable Object[]>> newest =
-        (isTarget
-                ? locker(run).lockForEdit(found, mode)
-                : locker(run)
-                    .lockFound(
-                        found, mode, onLocked, input.allNodes().anyMatch(Sort.class::isInstance)))
-            .iterator();
+    Iterator<Optional<@Nullable Object[]>> newest = lockAll(found, run).iterator();
     Iterator<@Nullable Object[]> before = found.iterator();
     return Cursors.where(
         Cursors.over(batch.iterator(), slots, run),
@@ -190,6 +188,24 @@ public record Lock(
           row.ifPresent(values -> run.load(scan.outputs(), values));
           return row.isPresent() && (Arrays.equals(row.get(), seen) || run.holds(scalars));
         });
+  }
+
+  /**
+   * The rows of a partitioned table keep their order, so each run of one partition is a request.
+   */
+  private List<Optional<@Nullable Object[]>> lockAll(
+      List<@Nullable Object[]> found, Execution run) {
+    boolean isSorted = input.allNodes().anyMatch(Sort.class::isInstance);
+    List<Optional<@Nullable Object[]>> newest = new ArrayList<>(found.size());
+    PartitionMap.forEachRun(
+        found,
+        scan.table()::holderOf,
+        (table, rows) ->
+            newest.addAll(
+                isTarget
+                    ? locker(table, run).lockForEdit(rows, mode)
+                    : locker(table, run).lockFound(rows, mode, onLocked, isSorted)));
+    return newest;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.isochrone.sql.operator;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.request.ReadLevel;
@@ -8,6 +10,7 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.plan.Execution;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalars;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.Temporary;
 import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.transaction.SqlTransaction;
@@ -25,10 +28,11 @@ import java.util.stream.Collectors;
  * All scans of a plan, also those of its subqueries and {@code WITH} queries.
  *
  * @param ordered the paths by which some of them may be read in order instead
+ * @param appends the nodes that may leave some of them out
  */
-public record Scans(List<TableScan> all, List<IndexPath> ordered) {
+public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> appends) {
   public Scans(List<TableScan> all) {
-    this(all, List.of());
+    this(all, List.of(), List.of());
   }
 
   public static Scans of(Node plan) {
@@ -40,7 +44,26 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered) {
         seen.stream()
             .filter(OrderedRead.class::isInstance)
             .map(node -> ((OrderedRead) node).path())
-            .toList());
+            .toList(),
+        ImmutableList.copyOf(Iterables.filter(seen, Append.class)));
+  }
+
+  /** These scans without the partitions that the parameters of a run rule out. */
+  public Scans expected(Execution run) {
+    if (appends.isEmpty()) {
+      return this;
+    }
+    Set<Node> idle = Sets.newIdentityHashSet();
+    for (Append append : appends) {
+      Set<Table> expected = append.expectedPartitions(run);
+      append
+          .allNodes()
+          .map(node -> node instanceof KeyLookup lookup ? lookup.scan() : node)
+          .filter(node -> node instanceof TableScan scan && !expected.contains(scan.table()))
+          .forEach(idle::add);
+    }
+    return new Scans(
+        all.stream().filter(scan -> !idle.contains(scan)).toList(), ordered, List.of());
   }
 
   /** The scan with which a plan begins, unless its first rows are not those of a table. */
@@ -76,7 +99,7 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered) {
 
   /** The homes of all transactional rows that they may read. */
   public Set<Region> homes(Execution run) {
-    return all.stream()
+    return expected(run).all().stream()
         .filter(scan -> scan.table().spec().attributes().isTransactional())
         .flatMap(scan -> scan.homes(run).stream())
         .collect(Collectors.toSet());
@@ -88,6 +111,10 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered) {
    * only later. A weak read gets a moment that the copies of all its homes have reached.
    */
   public void announce(Execution run) {
+    if (!appends.isEmpty()) {
+      expected(run).announce(run);
+      return;
+    }
     Scans unused = run.once(Scans.class, () -> this);
     for (TableScan scan : all) {
       scan.checkDomain(run.context());

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.operator;
 
+import com.google.common.base.Preconditions;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import dev.isochrone.model.Region;
@@ -80,6 +81,7 @@ public record TableScan(
 
   @Override
   public Cursor open(Execution run) {
+    Preconditions.checkState(!table.isPartitioned(), "the planner replaces this scan");
     if (isNarrow(run)) {
       return Cursors.over(trial(run).orElseThrow().rows(), outputs, run);
     }

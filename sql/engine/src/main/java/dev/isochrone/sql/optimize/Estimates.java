@@ -82,7 +82,12 @@ final class Estimates {
 
   private Sample sample(Table table) {
     return samples.computeIfAbsent(
-        table, any -> context.sample(table).orElse(new Sample(List.of(), UNKNOWN_TABLE_ROWS)));
+        table,
+        any ->
+            Optional.of(table)
+                .filter(own -> !own.isPartitioned())
+                .flatMap(context::sample)
+                .orElse(new Sample(List.of(), UNKNOWN_TABLE_ROWS)));
   }
 
   /** The rows of one cursor. Afterwards, conditions on the node's slots can be estimated. */
@@ -168,7 +173,7 @@ final class Estimates {
                 .map(
                     each ->
                         Math.max(0.5, each.getValue().cardinality())
-                            / sample(each.getKey().table()).rows().size()))
+                            / Math.max(1, sample(each.getKey().table()).rows().size())))
         .sorted()
         .reduce(others, (first, next) -> first * next);
   }

@@ -20,6 +20,7 @@ import dev.isochrone.sql.operator.Limit;
 import dev.isochrone.sql.operator.Lock;
 import dev.isochrone.sql.operator.Probe;
 import dev.isochrone.sql.operator.Project;
+import dev.isochrone.sql.operator.Scans;
 import dev.isochrone.sql.operator.Sort;
 import dev.isochrone.sql.operator.TableScan;
 import dev.isochrone.sql.operator.Union;
@@ -110,7 +111,9 @@ public final class Planner {
 
   private Node plan(
       Node node, UnaryOperator<Node> beforePushDown, UnaryOperator<Node> afterPushDown) {
-    if (restrictions.isEmpty() && context.setting(REWRITE).equals(Optional.of("off"))) {
+    if (restrictions.isEmpty()
+        && context.setting(REWRITE).equals(Optional.of("off"))
+        && Scans.of(node).all().stream().noneMatch(scan -> scan.table().isPartitioned())) {
       return node;
     }
     homes.add(node);
@@ -144,7 +147,9 @@ public final class Planner {
       return plan(
           new Project(inner, use.outputs(), List.copyOf(inner.outputs())), conditions, isRepeated);
     } else if (node instanceof TableScan scan) {
-      return scan(scan, conditions, isRepeated);
+      return scan.table().isPartitioned()
+          ? PartitionScans.of(scan, conditions, each -> scan(each, conditions, isRepeated))
+          : scan(scan, conditions, isRepeated);
     } else if (node instanceof CatalogScan scan) {
       return leaf(CatalogLookups.apply(scan, conditions), conditions, isRepeated);
     }

@@ -140,7 +140,14 @@ final class Callers {
           table ->
               truncate.isCascade()
                   || truncate.tables().stream()
-                      .anyMatch(name -> resolver.relation(name).oid() == table.oid()));
+                      .map(resolver::relation)
+                      .anyMatch(
+                          named ->
+                              named.oid() == table.oid()
+                                  || table
+                                      .partitionParent()
+                                      .filter(parent -> parent.oid() == named.oid())
+                                      .isPresent()));
     }
 
     Schema before = context.schema();

@@ -27,7 +27,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * Fits definitions from a backup or from a drop into a live schema. Pure.
@@ -71,7 +70,10 @@ public final class Arrivals {
 
   private List<SqlObject> needsOf(SqlObject object) {
     Dependencies graph = saved.dependencies();
-    return Stream.concat(
+    return Streams.concat(
+            saved.asTable(object).stream()
+                .flatMap(table -> table.partitions().stream())
+                .map(Table::object),
             graph.ownedBy(object).stream()
                 .filter(owned -> hasColumn(object, owned) && !lacksType(object, owned)),
             graph.of(object).stream().map(Dependency::target).filter(target -> !isLive(target)))
@@ -375,7 +377,8 @@ public final class Arrivals {
       if (!table.attributes().hasDefinition()) {
         return table;
       } else if (definition.body() instanceof TableDefinition body) {
-        definition = definition.with(fitParts(object, fitTexts(object, body)));
+        definition =
+            definition.with(fitPartitions(object, fitParts(object, fitTexts(object, body))));
       } else if (definition.body() instanceof TypeDefinition type) {
         definition = definition.withShape(fitTexts(object, type.shape()));
       }
@@ -501,6 +504,30 @@ public final class Arrivals {
         }
       }
       return next;
+    }
+
+    /**
+     * A partition stays one only if it arrives with its parent, whose other bounds are as they
+     * were.
+     */
+    private TableDefinition fitPartitions(SqlObject object, TableDefinition body) {
+      Table table = saved.asTable(object).orElse(null);
+      if (table == null || object.isCopy()) {
+        return body;
+      } else if (table.isPartitioned()) {
+        List<Long> arriving =
+            table.partitions().stream().map(Table::id).filter(ids::containsKey).toList();
+        if (arriving.size() < table.partitionBy().partitions().size()) {
+          noteLoss(object, "a partition");
+        }
+        return body.with(table.partitionBy().withPartitions(arriving));
+      } else if (!body.isInPartitioning()
+          || table.partitionParent().filter(parent -> ids.containsKey(parent.id())).isPresent()) {
+        return body;
+      }
+      notes.add(
+          "%s is no partition now; use ALTER TABLE ... ATTACH PARTITION".formatted(object.name()));
+      return body.without(table.partitionOf());
     }
 
     /** Under a second key on the {@code home_of} column, rows can be with that key's parents. */

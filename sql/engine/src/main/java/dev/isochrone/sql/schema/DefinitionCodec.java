@@ -13,6 +13,7 @@ import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Deferral;
 import dev.isochrone.sql.syntax.FunctionTrait;
 import dev.isochrone.sql.syntax.ParameterMode;
+import dev.isochrone.sql.syntax.PartitionClause;
 import dev.isochrone.sql.syntax.TriggerMode;
 import dev.isochrone.sql.syntax.TriggerShape;
 import dev.isochrone.sql.type.Collation;
@@ -77,6 +78,8 @@ final class DefinitionCodec {
   private static final int SHAPED_INDEX = 5;
   private static final int TRIGGER = 10;
   private static final int DISABLED_KEYS = 11;
+  private static final int PARTITION_BY = 60;
+  private static final int PARTITION_OF = 61;
   private static final int METHOD = 16;
   private static final int EQUAL_NULLS = 17;
 
@@ -422,6 +425,12 @@ final class DefinitionCodec {
       } else if (part instanceof Part.DisabledKeys disabled) {
         out.u8(DISABLED_KEYS);
         list(disabled.keys(), out::string);
+      } else if (part instanceof Part.PartitionBy by) {
+        out.u8(PARTITION_BY).u8(List.of(PartitionClause.Strategy.values()).indexOf(by.strategy()));
+        list(by.partitions(), each -> out.u64(id(each)));
+      } else if (part instanceof Part.PartitionOf of) {
+        out.u8(PARTITION_OF).u64(id(of.parent()));
+        list(of.values(), out::string);
       } else if (part instanceof Part.Check check) {
         out.u8(CHECK).string(check.text());
       } else if (part instanceof Part.Policy policy) {
@@ -654,6 +663,13 @@ final class DefinitionCodec {
         case POLICY -> ProtectionCodec.policy(in, number, name, columns);
         case CHECK -> new Part.Check(number, name, columns, isValid, in.string());
         case TRIGGER -> trigger(number, name, columns, deferral);
+        case PARTITION_BY ->
+            new Part.PartitionBy(
+                number,
+                columns,
+                oneOf(List.of(PartitionClause.Strategy.values())),
+                in.list(Long.BYTES, ByteReader::u64));
+        case PARTITION_OF -> new Part.PartitionOf(number, in.u64(), in.list(1, ByteReader::string));
         case DISABLED_KEYS -> new Part.DisabledKeys(number, in.list(1, ByteReader::string));
         case FOREIGN_KEY ->
             new Part.ForeignKey(

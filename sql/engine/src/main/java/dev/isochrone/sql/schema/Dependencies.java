@@ -184,7 +184,10 @@ public final class Dependencies {
         .collect(ImmutableSet.toImmutableSet());
   }
 
-  private List<Relation> readBy(Relation relation) {
+  private List<? extends Relation> readBy(Relation relation) {
+    if (relation instanceof Table table) {
+      return table.partitions();
+    }
     return relation instanceof View view
         ? view.widths().keySet().stream().flatMap(oid -> schema.relation(oid).stream()).toList()
         : List.of();
@@ -194,7 +197,7 @@ public final class Dependencies {
   public Links linksOf(SqlObject object) {
     Optional<TableName> owner =
         object.definition().owner().flatMap(schema::object).map(table -> table.spec().name());
-    Optional<Table> table = schema.asTable(object);
+    Optional<Table> table = schema.asTable(object).filter(own -> !own.isPartitioned());
     if (table.isPresent()) {
       // A locality links a table to itself, because its rows in different homes must agree.
       return Links.table(

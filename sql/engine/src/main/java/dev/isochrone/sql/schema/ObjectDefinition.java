@@ -342,7 +342,9 @@ public record ObjectDefinition(
 
   /** The lowest format level at which a cluster may store it. */
   public int formatLevel() {
-    if (hasMoreExtensions()) {
+    if (shape().filter(TableDefinition::isInPartitioning).isPresent()) {
+      return FormatFeature.PARTITIONED_TABLES.level();
+    } else if (hasMoreExtensions()) {
       return FormatFeature.MORE_EXTENSIONS.level();
     } else if (!protection.equals(Protection.NONE)
         || body instanceof RoleDefinition

@@ -3,6 +3,7 @@ package dev.isochrone.sql.schema;
 import com.google.common.collect.Streams;
 import dev.isochrone.sql.syntax.Constraint;
 import dev.isochrone.sql.syntax.Deferral;
+import dev.isochrone.sql.syntax.PartitionClause;
 import dev.isochrone.sql.syntax.Privilege;
 import dev.isochrone.sql.syntax.TriggerMode;
 import dev.isochrone.sql.syntax.TriggerShape;
@@ -309,7 +310,82 @@ public sealed interface Part {
   }
 
   /**
-   * A foreign key; see also {@link Reference}.
+   * Makes its table partitioned, so that the table has no rows of its own: docs/adr/0219.
+   *
+   * @param columns the one column of the key
+   * @param partitions their ids. Each has a {@link PartitionOf} that names this table
+   */
+  record PartitionBy(
+      int number, List<Integer> columns, PartitionClause.Strategy strategy, List<Long> partitions)
+      implements Part {
+    @Override
+    public String name() {
+      return "";
+    }
+
+    @Override
+    public boolean isValid() {
+      return true;
+    }
+
+    @Override
+    public Part with(String name, boolean isValid) {
+      return this;
+    }
+
+    public PartitionBy withPartitions(List<Long> others) {
+      return new PartitionBy(number, columns, strategy, others);
+    }
+  }
+
+  /**
+   * The bound of a partition.
+   *
+   * @param values constants, printed like the text of a check: those of a list, the two ends of a
+   *     range, or modulus and remainder. An open end is an empty text. The default partition has
+   *     none
+   */
+  record PartitionOf(int number, long parent, List<String> values) implements Part {
+    @Override
+    public String name() {
+      return "";
+    }
+
+    @Override
+    public List<Integer> columns() {
+      return List.of();
+    }
+
+    @Override
+    public boolean isValid() {
+      return true;
+    }
+
+    @Override
+    public List<String> texts() {
+      return values.stream().filter(text -> !text.isEmpty()).toList();
+    }
+
+    @Override
+    public Part withTexts(UnaryOperator<String> change) {
+      return new PartitionOf(
+          number,
+          parent,
+          values.stream().map(text -> text.isEmpty() ? text : change.apply(text)).toList());
+    }
+
+    @Override
+    public Part with(String name, boolean isValid) {
+      return this;
+    }
+
+    public boolean isDefault() {
+      return values.isEmpty();
+    }
+  }
+
+  /**
+   * * A foreign key; see also {@link Reference}.
    *
    * @param parent the id of the table to which it refers
    * @param parentColumns the numbers of the columns there

@@ -131,6 +131,7 @@ public final class Schema {
           new Table(
               object,
               id -> object(id).filter(entries -> !object.isCopy()).map(SqlObject::spec),
+              this::table,
               materialization(object),
               stored.border(),
               (owner, text) -> binder.bind(around(object.spec().name()), owner, text));

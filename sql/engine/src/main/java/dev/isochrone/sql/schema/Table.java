@@ -1,13 +1,17 @@
 package dev.isochrone.sql.schema;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Streams;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.table.KeyColumn;
 import dev.isochrone.model.table.TableSpec;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.store.Border;
 import dev.isochrone.sql.syntax.TriggerShape.Event;
 import dev.isochrone.sql.type.Type;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +37,22 @@ public final class Table implements Relation {
   private final Border border;
   private final List<String> homes;
   private final Optional<Materialization> materialization;
+  private final Optional<Part.PartitionBy> partitionBy;
+  private final Optional<Part.PartitionOf> partitionOf;
+
+  // These need other tables of the schema, so they are found on demand.
+  private final Supplier<List<Table>> partitions;
+  private final Supplier<Optional<Table>> partitionParent;
+  private final Supplier<PartitionMap> partitionMap;
+  private final Supplier<List<@Nullable Object>> bound;
+
   private final Map<Class<?>, Object> derived = new ConcurrentHashMap<>();
 
-  /** {@code entries} finds the hidden table of an index by its id. */
+  /** {@code entries} finds the hidden table of an index by its id, and {@code tables} any other. */
   Table(
       SqlObject object,
       LongFunction<Optional<TableSpec>> entries,
+      LongFunction<Optional<Table>> tables,
       Optional<Materialization> materialization,
       Border border,
       BiFunction<Table, String, Formula> binder) {
@@ -46,6 +60,17 @@ public final class Table implements Relation {
     this.materialization = materialization;
     this.definition = (TableDefinition) object.definition().body();
     this.border = border;
+    this.partitionBy = parts(Part.PartitionBy.class).stream().findAny();
+    this.partitionOf = parts(Part.PartitionOf.class).stream().findAny();
+    this.partitions = Suppliers.memoize(() -> findPartitions(tables));
+    this.partitionParent =
+        Suppliers.memoize(
+            () ->
+                partitionOf
+                    .flatMap(of -> tables.apply(of.parent()))
+                    .filter(parent -> parent.hasPartition(this)));
+    this.partitionMap = Suppliers.memoize(() -> new PartitionMap(this));
+    this.bound = Suppliers.memoize(() -> evaluateBound(binder));
     this.triggers =
         parts(Part.Trigger.class).stream()
             .filter(any -> !object.isCopy())
@@ -73,6 +98,94 @@ public final class Table implements Relation {
             .filter(Index::isKey)
             .findFirst()
             .orElseGet(() -> Index.of(this, hidden, Optional.empty(), binder));
+  }
+
+  private List<Table> findPartitions(LongFunction<Optional<Table>> tables) {
+    return partitionBy.stream()
+        .flatMap(by -> by.partitions().stream())
+        .flatMap(id -> tables.apply(id).stream())
+        .filter(this::hasPartition)
+        .toList();
+  }
+
+  private List<@Nullable Object> evaluateBound(BiFunction<Table, String, Formula> binder) {
+    List<@Nullable Object> values = new ArrayList<>();
+    for (String text : partitionOf().values()) {
+      values.add(
+          text.isEmpty()
+              ? null
+              : binder.apply(this, text).valueOf(new Object[columns().size()], () -> {}));
+    }
+    return Collections.unmodifiableList(values);
+  }
+
+  /** The values of {@link #partitionOf}, with null for an open end. */
+  public List<@Nullable Object> bound() {
+    return bound.get();
+  }
+
+  /** Both tables must say so. A restored copy has the id of its original, and is left out. */
+  private boolean hasPartition(Table other) {
+    return !object.isCopy()
+        && !other.object.isCopy()
+        && other.partitionOf.filter(of -> of.parent() == id()).isPresent()
+        && partitionBy.filter(by -> by.partitions().contains(other.id())).isPresent();
+  }
+
+  public boolean isPartitioned() {
+    return partitionBy.isPresent();
+  }
+
+  /** Only for a table that {@link #isPartitioned}. */
+  public Part.PartitionBy partitionBy() {
+    return partitionBy.orElseThrow();
+  }
+
+  /** Only for a table with a {@link #partitionParent}. */
+  public Part.PartitionOf partitionOf() {
+    return partitionOf.orElseThrow();
+  }
+
+  /** In the order in which they were attached. Empty unless it is partitioned. */
+  public List<Table> partitions() {
+    return partitions.get();
+  }
+
+  /** This table, and then its partitions. */
+  public List<Table> withPartitions() {
+    return isPartitioned()
+        ? Stream.concat(Stream.of(this), partitions().stream()).toList()
+        : List.of(this);
+  }
+
+  /** The table of which it is a partition. */
+  public Optional<Table> partitionParent() {
+    return partitionParent.get();
+  }
+
+  /** Only for a table that {@link #isPartitioned}. */
+  public PartitionMap partitionMap() {
+    return partitionMap.get();
+  }
+
+  /** The table that stores a row which was read from this one: itself, or a partition. */
+  public Table holderOf(@Nullable Object[] row) {
+    return !isPartitioned()
+        ? this
+        : partitionMap()
+            .ofRow(row)
+            .orElseThrow(
+                () ->
+                    SqlState.SERIALIZATION_FAILURE.error(
+                        "the partitions of \"%s\" have changed meanwhile", name()));
+  }
+
+  /** Refuses work that would see only this table, and so miss the rows of its partitions. */
+  public void checkNotPartitioned(String what) {
+    if (isPartitioned()) {
+      throw SqlException.notSupported(what + " for the partitioned table \"" + name() + "\"")
+          .withHint("Name its partitions instead.");
+    }
   }
 
   public SqlObject object() {

@@ -110,6 +110,12 @@ public record TableDefinition(
         .findFirst();
   }
 
+  /** Whether it is partitioned, or a partition. */
+  boolean isInPartitioning() {
+    return parts.stream()
+        .anyMatch(part -> part instanceof Part.PartitionBy || part instanceof Part.PartitionOf);
+  }
+
   public TableDefinition revised() {
     return new TableDefinition(columns, lastNumber, knownFields, parts, revision + 1, locality);
   }

@@ -98,6 +98,7 @@ final class ErasureFunctions {
         || Temporary.has(table.spec())) {
       throw SqlState.WRONG_OBJECT_TYPE.error("only the rows of a permanent table can be erased");
     }
+    table.checkNotPartitioned("an erasure or subject");
     return table;
   }
 

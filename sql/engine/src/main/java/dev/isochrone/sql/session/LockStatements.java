@@ -50,6 +50,10 @@ final class LockStatements {
                   "cannot lock relation \"%s\"", relation.name());
             }
             lockRelation(relation, lock, context);
+            if (!name.isOnly()
+                && context.schema().relation(relation.oid()).orElse(null) instanceof Table table) {
+              table.partitions().forEach(each -> lockPartition(each, lock, context));
+            }
           });
     }
   }
@@ -76,8 +80,10 @@ final class LockStatements {
               throw SqlException.notSupported("COPY FROM with row-level security")
                   .withHint("Use INSERT statements instead.");
             }
-            context.store().checkWriter(relation.spec().id());
-            context.locks().lockTable(relation.spec(), LockMode.ROW_EXCLUSIVE);
+            for (Table each : table.withPartitions()) {
+              context.store().checkWriter(each.spec().id());
+              context.locks().lockTable(each.spec(), LockMode.ROW_EXCLUSIVE);
+            }
           }
         });
   }
@@ -131,6 +137,18 @@ final class LockStatements {
       } else if (!context.locks().lockForTransaction(wanted, !lock.isNoWait())) {
         throw SqlState.LOCK_NOT_AVAILABLE.error(
             "could not obtain lock on relation \"%s\"", relation.name());
+      }
+    }
+  }
+
+  /** The right to lock its parent suffices. */
+  private static void lockPartition(Table partition, Control.Lock lock, Context context) {
+    NamedLock wanted = new NamedLock(LockName.ofTable(partition.spec().id()), lock.mode());
+    if (!context.workspace().isPrivate(partition.spec())) {
+      context.store().admit(wanted);
+      if (!context.locks().lockForTransaction(wanted, !lock.isNoWait())) {
+        throw SqlState.LOCK_NOT_AVAILABLE.error(
+            "could not obtain lock on relation \"%s\"", partition.name());
       }
     }
   }

@@ -14,6 +14,7 @@ import dev.isochrone.model.request.LockWait;
 import dev.isochrone.model.request.RowLockMode;
 import dev.isochrone.model.request.TransactionLimits;
 import dev.isochrone.model.scan.ScanRange;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.Table;
@@ -29,6 +30,7 @@ import dev.isochrone.sql.store.StoreTransaction.Write;
 import dev.isochrone.sql.store.TableRows;
 import dev.isochrone.sql.workspace.Overlay;
 import dev.isochrone.sql.workspace.Workspace;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -135,6 +137,7 @@ public final class UsedTable implements TableRows {
    */
   public OptionalLong rowsLeft() {
     return (isClosable()
+            && !SqlTables.isPartitioned(spec)
             && !workspace.storesLocks()
             && transaction.store().isOn(FormatFeature.STAGED_COMMITS))
         ? OptionalLong.of(ROWS_BEFORE_CLOSING_MAX - transaction.stored().size().rows())
@@ -184,6 +187,10 @@ public final class UsedTable implements TableRows {
 
   @Override
   public Iterator<Row> scan(RowScan scan, Guard guard) {
+    if (SqlTables.isPartitioned(spec)) {
+      return Collections
+          .emptyIterator(); // DDL and foreign keys visit its partitions by themselves.
+    }
     workspace.domainLog().onScan(spec);
     onUse(scan.ranges(), guard);
     Iterator<Row> rows = rows().scan(scan, guard);

@@ -52,6 +52,7 @@ public final class VerifyFunctions {
     if (context.schema().relation((int) call.integer(0)).orElse(null) instanceof Table table
         && context.store().tables().all().stream().anyMatch(table::hasDefinitionOf)) {
       context.authority().current().requireAllRows(table, Privilege.SELECT);
+      table.checkNotPartitioned("a verification");
       return table;
     }
     throw SqlState.WRONG_OBJECT_TYPE

@@ -100,6 +100,9 @@ public final class Incremental {
         .flatMap(node -> node.scalars().stream())
         .flatMap(Scalars::parts)
         .forEach(Incremental::checkImmutable);
+    if (source.table().isPartitioned()) {
+      throw refusal("a partitioned table");
+    }
     this.scan = source;
     this.shares =
         grouping

@@ -10,6 +10,7 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.model.table.Links;
 import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.budget.Budget;
@@ -304,7 +305,7 @@ public final class Workspace {
   /** Whether statements of other transactions can hold locks on a table that are worth a wait. */
   public boolean isLockable(TableSpec table) {
     return table.attributes().isTransactional()
-        && !table.attributes().links().isInternal()
+        && (!table.attributes().links().isInternal() || SqlTables.isPartitioned(table))
         && !isPrivate(table);
   }
 

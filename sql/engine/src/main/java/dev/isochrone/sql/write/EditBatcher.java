@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Collects any number of updates, or of deletions, and then writes them in batches. All rows give
  * up their unique values before any takes new ones, so {@code SET id = id + 1} succeeds.
  */
-public final class EditBatcher {
+public final class EditBatcher implements Edits {
   private static final int BATCH_BYTES_MAX = 1 << 20;
 
   private final RowWriter writer;
@@ -31,10 +31,7 @@ public final class EditBatcher {
     this.found = new RowProgress(context, table, "found");
   }
 
-  /**
-   * Fires the BEFORE triggers, and then updates a row, or deletes it. Returns false if they skip
-   * it.
-   */
+  @Override
   @CanIgnoreReturnValue
   public boolean offer(@Nullable Object[] lockedRow, @Nullable Object @Nullable [] newRow) {
     if (!firing.before(lockedRow, newRow)) {
@@ -78,7 +75,7 @@ public final class EditBatcher {
     found.add(1);
   }
 
-  /** Writes the rows so far, if the triggers of the next one must see them. */
+  @Override
   public void endRow() {
     if (firing.isStepwise()) {
       finish();
@@ -86,6 +83,7 @@ public final class EditBatcher {
     }
   }
 
+  @Override
   public void finish() {
     try {
       if (movesUniqueValues && !edits.isOneBatch()) {

@@ -3,6 +3,7 @@ package dev.isochrone.sql.write;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.key.Key;
 import dev.isochrone.model.key.KeyPart;
@@ -35,6 +36,8 @@ import dev.isochrone.sql.workspace.Nesting;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +122,9 @@ public final class RowWriter {
   @CanIgnoreReturnValue
   public List<@Nullable Object[]> insert(Table planned, List<@Nullable Object[]> rows) {
     Table table = writable(planned);
+    if (table.isPartitioned()) {
+      return insertIntoPartitions(table, rows);
+    }
     homes.place(table, rows);
     List<@Nullable Object[]> keyed = rows.stream().map(row -> prepare(table, row)).toList();
     if (isOneBatch) {
@@ -127,6 +133,53 @@ public final class RowWriter {
     }
     insertWithKeys(table, keyed);
     return keyed;
+  }
+
+  private List<@Nullable Object[]> insertIntoPartitions(
+      Table table, List<@Nullable Object[]> rows) {
+    List<Table> destinations = rows.stream().map(row -> destinationOf(table, row)).toList();
+    Map<Table, List<@Nullable Object[]>> groups = new LinkedHashMap<>();
+    Streams.forEachPair(
+        destinations.stream(),
+        rows.stream(),
+        (partition, row) -> groups.computeIfAbsent(partition, any -> new ArrayList<>()).add(row));
+    isOneBatch &= groups.size() == 1;
+    Map<Table, Iterator<@Nullable Object[]>> keyed = new HashMap<>();
+    groups.forEach((partition, group) -> keyed.put(partition, insert(partition, group).iterator()));
+    return destinations.stream()
+        .map(partition -> requireNonNull(keyed.get(partition)).next())
+        .toList();
+  }
+
+  /** The table that must store a new row of this one: itself, or a partition. */
+  public Table destinationOf(Table table, @Nullable Object[] row) {
+    return !table.isPartitioned()
+        ? table
+        : table
+            .partitionMap()
+            .ofRow(row)
+            .orElseThrow(() -> Violations.noPartition(table, row, context));
+  }
+
+  void generate(Table table, @Nullable Object[] row) {
+    RowChecks.of(library, context, table).generate(row, context);
+  }
+
+  /** Refuses the rows that a partition must not have. Every kind of write passes here. */
+  private void checkBound(Table table, List<RowEdit> changes) {
+    if (!changes.isEmpty()) {
+      table.checkNotPartitioned("this kind of write");
+    }
+    Table parent = table.partitionParent().orElse(null);
+    for (RowEdit change : parent == null ? List.<RowEdit>of() : changes) {
+      if (change.after() != null
+          && !requireNonNull(parent)
+              .partitionMap()
+              .ofRow(change.after())
+              .equals(Optional.of(table))) {
+        throw Violations.bound(table, change.after(), context);
+      }
+    }
   }
 
   /** Announces that the statement inserts one batch, and waits for nothing else. */
@@ -355,6 +408,7 @@ public final class RowWriter {
 
   void apply(Table planned, List<RowEdit> changes, RowEdit.Phase phase) {
     Table table = writable(planned);
+    checkBound(table, changes);
     SqlTransaction transaction = context.transaction();
     homes.forgetParents(this::isEditedWithin);
     homes.onEdits(table, changes);
@@ -482,6 +536,18 @@ public final class RowWriter {
         }
       }
     }
+    lockKeys(table, rows, former);
+  }
+
+  /**
+   * Rows that move to another partition count as getting other keys, so a waiting statement runs
+   * again.
+   */
+  void lockLeaving(Table table, List<@Nullable Object[]> rows) {
+    lockKeys(table, rows, Lists.transform(rows, RowCodec::keyOf));
+  }
+
+  private void lockKeys(Table table, List<@Nullable Object[]> rows, List<Key> former) {
     if (!rows.isEmpty() && !context.transaction().table(table.spec()).isClosed()) {
       new RowLocker(context.transaction(), table).lockKeys(rows);
       context.transaction().table(table.spec()).onKeysChanged(HomeKeys.replicas(table, former));

@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.isochrone.model.access.Action;
 import dev.isochrone.sql.access.Actor;
 import dev.isochrone.sql.access.Guarded;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
 import dev.isochrone.sql.schema.Part;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +77,8 @@ public final class Triggers {
             Answer.class,
             () ->
                 new Answer(
-                    context.schema().dependencies().of(table.object()).stream()
+                    table.withPartitions().stream()
+                        .flatMap(each -> context.schema().dependencies().of(each.object()).stream())
                         .flatMap(edge -> UserFunction.of(edge.target()).stream())
                         .anyMatch(context.functions()::usesTables)))
         .isTrue();
@@ -89,36 +92,62 @@ public final class Triggers {
   public Firing begin(Table planned, Event event, Collection<Integer> assigned) {
     isOn = true;
     context.workspace().nesting().setNeedsKeys(true);
-    if (planned.triggers().isEmpty()) {
+    if (planned.withPartitions().stream().allMatch(each -> each.triggers().isEmpty())) {
       return none(planned);
     }
     Table table = writer.writable(planned);
-    boolean isReplica = isReplica(table);
+    // The partitions come first among the backlogs, so their rows fire before the statement.
+    Map<Table, Firing> partitions = beginInPartitions(table, event, assigned);
     List<BoundTrigger> all =
-        table.triggers().stream()
-            .filter(part -> part.mode().fires(isReplica) && part.shape().events().contains(event))
-            .filter(
-                part ->
-                    event != Event.UPDATE
-                        || part.updated().isEmpty()
-                        || table.positions(part.updated()).stream()
-                            .anyMatch(
-                                at -> RowChecks.of(library, context, table).isSetBy(at, assigned)))
-            .map(part -> BoundTrigger.of(library, context, table, part))
-            .toList();
-    Backlog backlog =
-        backlogs.computeIfAbsent(
-            table,
-            any ->
-                new Backlog(
-                    new RowSpool(context.memory()), new HashMap<>(), new LinkedHashMap<>()));
+        select(bind(table, event, assigned), shape -> !(table.isPartitioned() && shape.isForRow()));
+    Backlog backlog = backlogOf(table);
     if (backlog
             .ofStatement()
             .putIfAbsent(event, select(all, shape -> !shape.isBefore() && !shape.isForRow()))
         == null) {
       fireAll(select(all, shape -> shape.isBefore() && !shape.isForRow()), event, backlog);
     }
-    return new Firing(table, all);
+    return new Firing(table, all, partitions);
+  }
+
+  /** Each partition has a copy of its parent's row triggers. Its statement triggers don't fire. */
+  private Map<Table, Firing> beginInPartitions(
+      Table table, Event event, Collection<Integer> assigned) {
+    Map<Table, Firing> firings = new HashMap<>();
+    for (Table partition : table.partitions()) {
+      if (!partition.triggers().isEmpty()) {
+        backlogOf(partition);
+        firings.put(
+            partition,
+            new Firing(
+                partition,
+                select(bind(partition, event, assigned), TriggerShape::isForRow),
+                Map.of()));
+      }
+    }
+    return firings;
+  }
+
+  private List<BoundTrigger> bind(Table table, Event event, Collection<Integer> assigned) {
+    boolean isReplica = isReplica(table);
+    return table.triggers().stream()
+        .filter(part -> part.mode().fires(isReplica) && part.shape().events().contains(event))
+        .filter(
+            part ->
+                event != Event.UPDATE
+                    || part.updated().isEmpty()
+                    || table.positions(part.updated()).stream()
+                        .anyMatch(
+                            at -> RowChecks.of(library, context, table).isSetBy(at, assigned)))
+        .map(part -> BoundTrigger.of(library, context, table, part))
+        .toList();
+  }
+
+  @CanIgnoreReturnValue
+  private Backlog backlogOf(Table table) {
+    return backlogs.computeIfAbsent(
+        table,
+        any -> new Backlog(new RowSpool(context.memory()), new HashMap<>(), new LinkedHashMap<>()));
   }
 
   /** The same for the action of a foreign key, if the statement fires triggers. */
@@ -132,7 +161,7 @@ public final class Triggers {
   }
 
   Firing none(Table table) {
-    return new Firing(table, List.of());
+    return new Firing(table, List.of(), Map.of());
   }
 
   /** Whether writes of a table ignore a foreign key, which PostgreSQL enforces by triggers. */
@@ -221,14 +250,58 @@ public final class Triggers {
     private final boolean usesTables;
     private final long usesAtBegin;
 
-    private Firing(Table table, List<BoundTrigger> all) {
+    /** Those of the partitions that have triggers. */
+    private final Map<Table, Firing> partitions;
+
+    private Firing(Table table, List<BoundTrigger> all, Map<Table, Firing> partitions) {
       this.table = table;
+      this.partitions = partitions;
       this.before = select(all, shape -> shape.isForRow() && shape.isBefore());
       this.after = select(all, shape -> shape.isForRow() && !shape.isBefore());
       this.keepsAllRows = !select(all, TriggerShape::hasTransitions).isEmpty();
       this.usesTables =
-          stepwise.contains(table.oid()) || Iterables.any(before, BoundTrigger::usesTables);
-      this.usesAtBegin = context.functions().useCount(table);
+          stepwise.contains(table.oid())
+              || Iterables.any(before, BoundTrigger::usesTables)
+              || Iterables.any(partitions.values(), each -> each.usesTables);
+      this.usesAtBegin = useCount();
+    }
+
+    private long useCount() {
+      return table.isPartitioned()
+          ? table.withPartitions().stream().mapToLong(context.functions()::useCount).sum()
+          : context.functions().useCount(table);
+    }
+
+    /** The row triggers of the partitions for another event, which a moving row fires. */
+    Firing ofRows(Event event) {
+      return new Firing(table, List.of(), beginInPartitions(table, event, List.of()));
+    }
+
+    private Optional<Firing> partitionOf(
+        @Nullable Object @Nullable [] oldRow, @Nullable Object @Nullable [] newRow) {
+      return partitions.isEmpty()
+          ? Optional.empty()
+          : Optional.ofNullable(
+              partitions.get(
+                  writer.destinationOf(
+                      table, oldRow == null ? Objects.requireNonNull(newRow) : oldRow)));
+    }
+
+    private boolean beforeIn(
+        Firing partition,
+        @Nullable Object @Nullable [] oldRow,
+        @Nullable Object @Nullable [] newRow) {
+      boolean isKept = partition.before(oldRow, newRow);
+      if (isKept
+          && oldRow == null
+          && !table
+              .partitionMap()
+              .ofRow(Objects.requireNonNull(newRow))
+              .equals(Optional.of(partition.table))) {
+        throw SqlException.notSupported("moving a new row to another partition in a BEFORE trigger")
+            .withHint("Give the key its value in the statement.");
+      }
+      return isKept;
     }
 
     /**
@@ -236,7 +309,7 @@ public final class Triggers {
      * is computed.
      */
     public boolean isStepwise() {
-      return usesTables || context.functions().useCount(table) != usesAtBegin;
+      return usesTables || useCount() != usesAtBegin;
     }
 
     /** Lets the triggers change the new row in place. Returns false if one skips the row. */
@@ -253,11 +326,19 @@ public final class Triggers {
           }
         }
       }
-      return true;
+      return partitionOf(oldRow, newRow)
+          .map(partition -> beforeIn(partition, oldRow, newRow))
+          .orElse(true);
     }
 
     /** Takes the final versions of a row. */
     public void after(@Nullable Object @Nullable [] oldRow, @Nullable Object @Nullable [] newRow) {
+      partitionOf(oldRow, newRow).ifPresent(partition -> partition.after(oldRow, newRow));
+      afterInTable(oldRow, newRow);
+    }
+
+    /** The same without the triggers of a partition. */
+    void afterInTable(@Nullable Object @Nullable [] oldRow, @Nullable Object @Nullable [] newRow) {
       if (after.isEmpty() && !keepsAllRows) {
         return;
       }

@@ -54,6 +54,30 @@ public final class Violations {
         .withDetail(failingRow(table, row, environment));
   }
 
+  static SqlException bound(Table partition, @Nullable Object[] row, Environment environment) {
+    return in(
+            partition,
+            SqlState.CHECK_VIOLATION.error(
+                "new row for relation \"%s\" violates partition constraint", partition.name()))
+        .withDetail(failingRow(partition, row, environment));
+  }
+
+  static SqlException noPartition(Table table, @Nullable Object[] row, Environment environment) {
+    SqlException error =
+        in(
+            table,
+            SqlState.CHECK_VIOLATION.error(
+                "no partition of relation \"%s\" found for row", table.name()));
+    int at = table.partitionMap().position();
+    return !isReadable(table, environment)
+        ? error
+        : error.withDetail(
+            "Partition key of the failing row contains (%s) = (%s)."
+                .formatted(
+                    Names.quote(table.columns().get(at).name()),
+                    text(table, at, row, environment)));
+  }
+
   public static SqlException existingRow(Table table, Part.Check check) {
     return in(
         table,

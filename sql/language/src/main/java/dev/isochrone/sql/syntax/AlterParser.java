@@ -27,6 +27,10 @@ final class AlterParser {
         || (kind == Definition.Kind.COLLATION && !in.is("owner"))) {
       throw in.notSupported("ALTER " + kind);
     }
+    if ((kind == Definition.Kind.TABLE || kind == Definition.Kind.INDEX)
+        && PartitionParser.isAction(in)) {
+      return new Definition.Alter(kind, name, ifExists, List.of(PartitionParser.action(in, kind)));
+    }
     if (in.accept("rename", "to")) {
       return new Definition.Alter(kind, name, ifExists, List.of(new Alteration.Rename(in.name())));
     }

@@ -77,6 +77,13 @@ public sealed interface Alteration {
   record SetTriggers(TriggerMode mode, Optional<String> name, boolean withForeignKeys)
       implements Alteration {}
 
+  record Attach(QualifiedName partition, PartitionClause.Bound bound) implements Alteration {}
+
+  record Detach(QualifiedName partition) implements Alteration {}
+
+  /** {@code ALTER INDEX ... ATTACH PARTITION}. */
+  record AttachIndex(QualifiedName index) implements Alteration {}
+
   record ValidateConstraint(String name) implements Alteration {}
 
   record RenameConstraint(String name, String newName) implements Alteration {}

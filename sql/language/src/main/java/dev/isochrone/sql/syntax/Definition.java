@@ -121,7 +121,8 @@ public sealed interface Definition extends Statement {
       List<Like> likes,
       List<Constraint> constraints,
       List<Option> options,
-      OnCommit onCommit)
+      OnCommit onCommit,
+      Optional<PartitionClause> partitioning)
       implements Definition {}
 
   /** {@code hasData} is false for {@code WITH NO DATA}. */

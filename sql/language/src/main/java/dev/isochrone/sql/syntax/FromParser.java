@@ -25,10 +25,12 @@ final class FromParser {
     return item;
   }
 
-  /** The name of a table. {@code ONLY} and a star mean nothing, as no table inherits. */
+  /** The name of a table. {@code ONLY} matters only if the table is partitioned. */
   static QualifiedName table(Tokens in) {
-    if (in.accept("only") && in.is("(")) {
-      return in.inParentheses(Tokens::qualifiedName);
+    if (in.accept("only")) {
+      QualifiedName name =
+          in.is("(") ? in.inParentheses(Tokens::qualifiedName) : in.qualifiedName();
+      return new QualifiedName(name.at(), name.schema(), name.name(), /* isOnly= */ true);
     }
     QualifiedName name = in.qualifiedName();
     in.accept("*");

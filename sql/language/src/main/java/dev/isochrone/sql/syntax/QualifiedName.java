@@ -2,13 +2,21 @@ package dev.isochrone.sql.syntax;
 
 import java.util.Optional;
 
-/** The name of a table, type or function, folded to lower case unless it was quoted. */
-public record QualifiedName(int at, Optional<String> schema, String name) {
+/**
+ * The name of a table, type or function, folded to lower case unless it was quoted.
+ *
+ * @param isOnly whether {@code ONLY} stands before the name of a table
+ */
+public record QualifiedName(int at, Optional<String> schema, String name, boolean isOnly) {
   /** The name of the default database. */
   public static final String DATABASE = "isochrone";
 
   /** The schema of a session's temporary objects. */
   public static final String TEMPORARY = "pg_temp";
+
+  public QualifiedName(int at, Optional<String> schema, String name) {
+    this(at, schema, name, /* isOnly= */ false);
+  }
 
   static QualifiedName of(int at, String name) {
     return new QualifiedName(at, Optional.empty(), name);

@@ -33,7 +33,9 @@ final class TableParser {
     boolean ifNotExists = in.accept("if", "not", "exists");
     QualifiedName name = DefinitionParser.newName(in, isTemporary);
     in.refuse("typed tables", "of");
-    refusePartitions(in);
+    if (in.accept("partition", "of")) {
+      return PartitionParser.createOf(in, name, ifNotExists, implied);
+    }
     if (!in.is("(") || in.peek(2).is(",") || in.peek(2).is(")")) {
       return createAs(in, name, ifNotExists, implied).table();
     }
@@ -56,7 +58,7 @@ final class TableParser {
       in.expect(")");
     }
     in.refuse("INHERITS", "inherits");
-    refusePartitions(in);
+    Optional<PartitionClause> partitioning = PartitionParser.by(in);
     in.accept("using", "heap");
     in.accept("without", "oids");
     if (!options.isEmpty()) {
@@ -65,7 +67,7 @@ final class TableParser {
     options.addAll(options(in));
     options.addAll(implied);
     return new Definition.CreateTable(
-        name, ifNotExists, columns, likes, constraints, options, onCommit(in, name));
+        name, ifNotExists, columns, likes, constraints, options, onCommit(in, name), partitioning);
   }
 
   private static Definition.Like like(Tokens in, int position) {
@@ -115,13 +117,6 @@ final class TableParser {
     }
     in.expect("preserve", "rows");
     return Definition.OnCommit.PRESERVE_ROWS;
-  }
-
-  private static void refusePartitions(Tokens in) {
-    if (in.is("partition")) {
-      throw in.notSupported("declared partitions")
-          .withHint("Every table is partitioned. Use WITH (partition_key = ...) to say how.");
-    }
   }
 
   static Definition createMaterializedView(Tokens in) {

@@ -7,6 +7,7 @@ import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.table.LoadState;
+import dev.isochrone.model.table.SqlTables;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.placement.Directory;
@@ -27,6 +28,23 @@ public final class TableLookup {
    * @param self the region of this node, which serves no table after its removal
    */
   public static Outcome<TableSpec> find(
+      Directory directory, Region self, TableName name, Optional<RequestHeader.RoutedBy> routedBy) {
+    return findAny(directory, self, name, routedBy).flatMap(TableLookup::requireOwnRows);
+  }
+
+  /** A partitioned table would seem to be empty. */
+  private static Outcome<TableSpec> requireOwnRows(TableSpec table) {
+    return SqlTables.isPartitioned(table)
+        ? Outcome.refused(
+            Refusal.of(
+                RefusalCode.NOT_SUPPORTED,
+                table.label()
+                    + " is partitioned, so its partitions have its rows; name one of them, or use SQL"))
+        : Outcome.done(table);
+  }
+
+  /** Like {@link #find}, but it also accepts a table with {@code PARTITION BY}. */
+  public static Outcome<TableSpec> findAny(
       Directory directory, Region self, TableName name, Optional<RequestHeader.RoutedBy> routedBy) {
     Optional<Refusal> removed = checkNotRemoved(directory, self);
     if (removed.isPresent()) {

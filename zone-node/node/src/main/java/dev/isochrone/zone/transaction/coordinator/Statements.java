@@ -87,7 +87,7 @@ record Statements(
   private TableSpec table(Directory directory, TableName name) throws RefusedException {
     return usable(
         directory,
-        TableLookup.find(directory, gateway.localRegion(), name, Optional.empty()).orThrow());
+        TableLookup.findAny(directory, gateway.localRegion(), name, Optional.empty()).orThrow());
   }
 
   /** The same for the present state of a table that the caller has found earlier. */

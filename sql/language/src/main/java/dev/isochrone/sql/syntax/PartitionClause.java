@@ -1,0 +1,27 @@
+package dev.isochrone.sql.syntax;
+
+import java.util.List;
+import java.util.Optional;
+
+/** What makes a table partitioned, or a partition. */
+public sealed interface PartitionClause {
+  /** A constant's position is its stored number. */
+  enum Strategy {
+    RANGE,
+    LIST,
+    HASH
+  }
+
+  /** {@code PARTITION BY}. */
+  record By(int at, Strategy strategy, String column) implements PartitionClause {}
+
+  /** {@code PARTITION OF}. */
+  record Of(QualifiedName parent, Bound bound) implements PartitionClause {}
+
+  /**
+   * {@code FOR VALUES}, or without a strategy {@code DEFAULT}.
+   *
+   * @param values those of a list, the two ends of a range, or modulus and remainder
+   */
+  record Bound(int at, Optional<Strategy> strategy, List<Expr> values) {}
+}
