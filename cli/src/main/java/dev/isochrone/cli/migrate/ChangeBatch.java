@@ -9,6 +9,7 @@ import dev.isochrone.cli.command.InputException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,11 @@ final class ChangeBatch {
 
   private final Map<PublishedTable, Map<List<@Nullable String>, Long>> tables =
       new LinkedHashMap<>();
+
+  /** The added rows by their keys, for the tables whose changes lack their old rows. */
+  private final Map<PublishedTable, Map<List<@Nullable String>, List<@Nullable String>>> byKey =
+      new HashMap<>();
+
   private int rowCount;
   private long heapBytes;
 
@@ -40,11 +46,36 @@ final class ChangeBatch {
     if (rows.merge(row, copies, Long::sum) == 0) {
       rows.remove(row);
     }
+    var index = byKey.get(table);
+    if (index != null) {
+      index.compute(table.keyOf(row), (key, old) -> rows.getOrDefault(row, 0L) > 0 ? row : null);
+    }
     int growth = rows.size() - before;
     rowCount += growth;
     for (String value : row) {
       heapBytes += growth * (value == null ? 8 : 48 + 2L * value.length());
     }
+  }
+
+  /** The present row with a key: the one that this batch adds, or else that of the target. */
+  List<@Nullable String> find(Target target, PublishedTable table, List<@Nullable String> key)
+      throws SQLException, InputException {
+    if (!byKey.containsKey(table)) {
+      Map<List<@Nullable String>, List<@Nullable String>> index = new HashMap<>();
+      Maps.filterValues(tables.getOrDefault(table, Map.of()), copies -> copies > 0)
+          .keySet()
+          .forEach(row -> index.put(table.keyOf(row), row));
+      byKey.put(table, index);
+    }
+    List<@Nullable String> added = byKey.get(table).get(key);
+    return added != null ? added : target.read(table, key).orElseThrow(() -> lacksRow(table));
+  }
+
+  private static InputException lacksRow(PublishedTable table) {
+    return Migration.broken(
+        "the source has changed a row that "
+            + table.name()
+            + " lacks in Isochrone; another client may have written there");
   }
 
   boolean isFull() {
@@ -70,16 +101,14 @@ final class ChangeBatch {
             .forEach(gone -> rows.merge(gone.getKey(), gone.getValue(), Long::sum));
       }
       if (rows.values().stream().anyMatch(copies -> copies < 0)) {
-        throw Migration.broken(
-            "the source has changed a row that "
-                + table.name()
-                + " lacks in Isochrone; another client may have written there");
+        throw lacksRow(table);
       }
       if (!rows.isEmpty()) {
         insert(target.copyInto(table), rows);
       }
     }
     tables.clear();
+    byKey.clear();
     rowCount = 0;
     heapBytes = 0;
   }

@@ -1,5 +1,7 @@
 package dev.isochrone.cli.migrate;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import dev.isochrone.cli.command.InputException;
 import java.math.BigInteger;
@@ -21,9 +23,14 @@ record Comparison(Source source, Follower follower, Progress progress) {
   private static final String SETTINGS =
       "SET timezone = 'UTC'; SET intervalstyle = postgres; SET bytea_output = hex; SET extra_float_digits = 1; SET row_security = off; SET statement_timeout = 0";
 
-  record Result(String table, long sourceRows, long targetRows, boolean isEqual) {}
+  record Result(PublishedTable table, Digest theirs, Digest ours) {
+    boolean isEqual() {
+      return theirs.rows == ours.rows && theirs.copied.equals(ours.copied);
+    }
+  }
 
-  record Digest(long rows, BigInteger sum) {}
+  /** The second sum also covers the generated columns, which each side computes itself. */
+  record Digest(long rows, BigInteger copied, BigInteger all) {}
 
   /** Runs after each row that is read. */
   interface RowListener {
@@ -46,17 +53,17 @@ record Comparison(Source source, Follower follower, Progress progress) {
       try (Connection target = connector.open()) {
         Jdbc.execute(target, "SET isochrone.consistency = strong");
         for (Digest theirs : digests) {
-          String table = tables.get(results.size()).name();
+          PublishedTable table = tables.get(results.size());
           Digest ours =
               digest(
                   target,
                   table,
                   rows -> {
                     if (progress.isDue()) {
-                      report(table, rows, "in Isochrone");
+                      report(table.name(), rows, "in Isochrone");
                     }
                   });
-          results.add(new Result(table, theirs.rows, ours.rows, theirs.equals(ours)));
+          results.add(new Result(table, theirs, ours));
         }
       }
     }
@@ -75,7 +82,7 @@ record Comparison(Source source, Follower follower, Progress progress) {
       Digest digest =
           digest(
               reader,
-              table.name(),
+              table,
               rows -> {
                 if (progress.isDue()) {
                   source.giveWay(table);
@@ -96,16 +103,34 @@ record Comparison(Source source, Follower follower, Progress progress) {
   }
 
   /** The protocol sends each row in a message of its own. */
-  static Digest digest(Connection connection, String table, RowListener listener)
+  static Digest digest(Connection connection, PublishedTable table, RowListener listener)
       throws SQLException, InputException {
     Jdbc.execute(connection, SETTINGS);
-    CopyOut out = Jdbc.copies(connection).copyOut("COPY (SELECT * FROM " + table + ") TO STDOUT");
+    String columns =
+        String.join(
+            ", ",
+            Iterables.concat(
+                Lists.transform(table.columns(), PublishedTable.Column::name), table.generated()));
+    CopyOut out =
+        Jdbc.copies(connection)
+            .copyOut("COPY (SELECT %s FROM %s) TO STDOUT".formatted(columns, table.name()));
     long rows = 0;
-    BigInteger sum = BigInteger.ZERO;
+    BigInteger copied = BigInteger.ZERO;
+    BigInteger all = BigInteger.ZERO;
     for (byte[] row = out.readFromCopy(); row != null; row = out.readFromCopy()) {
-      sum = sum.add(new BigInteger(Hashing.sha256().hashBytes(row).asBytes()));
+      int end = row.length;
+      for (int tabs = table.generated().size(); tabs > 0 && end > 0; ) {
+        tabs -= row[--end] == '\t' ? 1 : 0;
+      }
+      BigInteger hash = hash(row, end);
+      copied = copied.add(hash);
+      all = all.add(end == row.length ? hash : hash(row, row.length));
       listener.onRow(++rows);
     }
-    return new Digest(rows, sum);
+    return new Digest(rows, copied, all);
+  }
+
+  private static BigInteger hash(byte[] row, int length) {
+    return new BigInteger(Hashing.sha256().hashBytes(row, 0, length).asBytes());
   }
 }

@@ -114,6 +114,8 @@ final class Follower {
       if (batch.isFull()) {
         batch.flush(target);
       }
+    } else if (message instanceof PgOutput.KeyedChange change && copied.contains(change.table())) {
+      apply(change.with(batch.find(target, change.table(), change.key())), copied);
     } else if (message instanceof PgOutput.Truncate truncate
         && !Collections.disjoint(copied, truncate.tables())) {
       batch.flush(target);

@@ -10,6 +10,7 @@ import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
@@ -56,6 +57,14 @@ final class Jdbc {
   static List<String> texts(Connection connection, String sql, Object... values)
       throws SQLException {
     return query(connection, row -> row.getString(1), sql, values);
+  }
+
+  static List<@Nullable String> values(ResultSet row) throws SQLException {
+    List<@Nullable String> values = new ArrayList<>();
+    for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+      values.add(row.getString(i));
+    }
+    return values;
   }
 
   static boolean hasRows(Connection connection, String sql, Object... values) throws SQLException {

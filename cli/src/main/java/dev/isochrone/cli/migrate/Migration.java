@@ -271,8 +271,8 @@ final class Migration {
       progress.print(
           "different",
           "%s, with %s rows at the source and %s in Isochrone"
-              .formatted(result.table(), result.sourceRows(), result.targetRows()),
-          Map.of("table", result.table()));
+              .formatted(result.table().name(), result.theirs().rows(), result.ours().rows()),
+          Map.of("table", result.table().name()));
     }
     if (!different.isEmpty()) {
       progress.print(
@@ -280,7 +280,16 @@ final class Migration {
           "the source takes writes as before. Correct these tables in Isochrone, or run with --abandon");
       return false;
     }
-    long rows = results.stream().mapToLong(Comparison.Result::sourceRows).sum();
+    for (Comparison.Result result : results) {
+      if (!result.theirs().equals(result.ours())) {
+        progress.print(
+            "warning",
+            "in %s, Isochrone computes other values for some rows of the generated columns %s"
+                .formatted(result.table().name(), String.join(", ", result.table().generated())),
+            Map.of("table", result.table().name()));
+      }
+    }
+    long rows = results.stream().mapToLong(result -> result.theirs().rows()).sum();
     progress.print("compared", "all %s rows are equal".formatted(rows), Map.of("rows", rows));
     try (Connection target = connector.open()) {
       ViewRefresh.run(source.connection(), target);

@@ -2,14 +2,19 @@ package dev.isochrone.cli.migrate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Maps;
 import dev.isochrone.cli.command.InputException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +36,32 @@ final class PgOutput {
       Optional<List<@Nullable String>> after)
       implements Message {}
 
+  /**
+   * An update or delete that names its old row only by the primary key.
+   *
+   * @param unchanged the positions of large values that the new row lacks
+   */
+  record KeyedChange(
+      PublishedTable table,
+      List<@Nullable String> key,
+      Optional<List<@Nullable String>> after,
+      List<Integer> unchanged)
+      implements Message {
+    Change with(List<@Nullable String> before) {
+      return new Change(
+          table, Optional.of(before), after.map(row -> new Tuple(row, unchanged).over(before)));
+    }
+  }
+
+  /** A row without its generated columns, and without the large values that an update has kept. */
+  private record Tuple(List<@Nullable String> values, List<Integer> unchanged) {
+    List<@Nullable String> over(List<@Nullable String> old) {
+      List<@Nullable String> row = new ArrayList<>(values);
+      unchanged.forEach(i -> row.set(i, old.get(i)));
+      return row;
+    }
+  }
+
   record Truncate(List<PublishedTable> tables) implements Message {}
 
   /** Describes a table, a type or an origin, and changes no row. */
@@ -39,6 +70,9 @@ final class PgOutput {
   private static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");
 
   private final Map<Long, PublishedTable> tables;
+
+  /** For each table's OID, the positions of the generated columns among those of the stream. */
+  private final Map<Long, BitSet> skipped = new HashMap<>();
 
   PgOutput(List<PublishedTable> tables) {
     this.tables = Maps.uniqueIndex(tables, PublishedTable::oid);
@@ -57,26 +91,42 @@ final class PgOutput {
     };
   }
 
-  private Change change(byte kind, ByteBuffer in) throws InputException {
+  /** Each row follows a letter: O for a whole old one, K for an old key, N for the new one. */
+  private Message change(byte kind, ByteBuffer in) throws InputException {
     PublishedTable table = table(in);
-    Optional<List<@Nullable String>> before =
-        kind == 'I' ? Optional.empty() : Optional.of(row(in, Optional.empty()));
-    return new Change(table, before, kind == 'D' ? Optional.empty() : Optional.of(row(in, before)));
+    byte version = in.get();
+    Tuple first = tuple(in, table);
+    if (kind == 'I') {
+      return new Change(table, Optional.empty(), Optional.of(first.values()));
+    }
+    Optional<Tuple> after =
+        kind == 'D'
+            ? Optional.empty()
+            : Optional.of(version == 'N' ? first : tuple(in.position(in.position() + 1), table));
+    return version == 'O'
+        ? new Change(table, Optional.of(first.values()), after.map(row -> row.over(first.values())))
+        : new KeyedChange(
+            table,
+            table.keyOf(first.values()),
+            after.map(Tuple::values),
+            after.map(Tuple::unchanged).orElse(List.of()));
   }
 
-  /** A large value that an update has left unchanged is only in the old row. */
-  private static List<@Nullable String> row(ByteBuffer in, Optional<List<@Nullable String>> old) {
-    in.get(); // Says whether the row is old or new.
+  private Tuple tuple(ByteBuffer in, PublishedTable table) {
+    BitSet generated = Objects.requireNonNull(skipped.get(table.oid()));
     int count = in.getShort();
-    List<@Nullable String> values = new ArrayList<>(count);
+    Tuple tuple = new Tuple(new ArrayList<>(count), new ArrayList<>(0));
     for (int i = 0; i < count; i++) {
-      switch (in.get()) {
-        case 'n' -> values.add(null);
-        case 'u' -> values.add(old.orElseThrow().get(i));
-        default -> values.add(text(in, in.getInt()));
+      byte form = in.get();
+      String value = form == 't' ? text(in, in.getInt()) : null;
+      if (!generated.get(i)) {
+        if (form == 'u') {
+          tuple.unchanged().add(tuple.values().size());
+        }
+        tuple.values().add(value);
       }
     }
-    return values;
+    return tuple;
   }
 
   private Truncate truncate(ByteBuffer in) throws InputException {
@@ -92,17 +142,28 @@ final class PgOutput {
   private Description checkRelation(ByteBuffer in) throws InputException {
     PublishedTable table = table(in);
     String name = name(in) + "." + name(in);
-    boolean isSame = in.get() == 'f' && in.getShort() == table.columns().size();
-    for (int i = 0; isSame && i < table.columns().size(); i++) {
-      PublishedTable.Column column = table.columns().get(i);
-      in.get(); // Flags.
+    byte identity = in.get();
+    boolean isSame = identity == 'f' || (identity == 'd' && !table.key().isEmpty());
+    BitSet generated = new BitSet();
+    Iterator<PublishedTable.Column> expected = table.columns().iterator();
+    for (int i = 0, count = in.getShort(); i < count; i++) {
+      boolean isInKey = in.get() != 0;
       String columnName = PublishedTable.quote(name(in));
-      isSame =
-          Integer.toUnsignedLong(in.getInt()) == column.typeOid()
-              && columnName.equals(column.name());
+      long type = Integer.toUnsignedLong(in.getInt());
       in.getInt(); // The type's modifier.
+      if (table.generated().contains(columnName)) {
+        generated.set(i);
+        continue;
+      }
+      PublishedTable.Column column = Iterators.getNext(expected, null);
+      isSame &=
+          column != null
+              && type == column.typeOid()
+              && columnName.equals(column.name())
+              && (identity == 'f' || isInKey == column.isInKey());
     }
-    if (!isSame) {
+    skipped.put(table.oid(), generated);
+    if (!isSame || expected.hasNext()) {
       throw Migration.broken(
           "DDL at the source has changed the columns or the replica identity of " + name);
     }

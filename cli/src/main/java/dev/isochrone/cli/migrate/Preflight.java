@@ -1,7 +1,6 @@
 package dev.isochrone.cli.migrate;
 
 import com.google.common.base.Ascii;
-import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,12 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Lists what would stop a migration, or differ after it. It only reads the source. The target
- * judges the schema itself, in a transaction that is rolled back.
+ * judges the schema, the functions and the statements itself, in a transaction that is rolled back.
  */
 final class Preflight {
   private static final int VERSION_MIN = 12;
@@ -22,27 +19,10 @@ final class Preflight {
   /** The columns for ICU differ between PostgreSQL's versions. */
   private static final String LOCALE =
       """
-      SELECT coalesce(d ->> 'datlocale', d ->> 'daticulocale', d ->> 'datcollate')
+      SELECT coalesce(d ->> 'datlocale', d ->> 'daticulocale', d ->> 'datcollate'),
+        CASE d ->> 'datlocprovider' WHEN 'i' THEN 'icu' ELSE 'libc' END
       FROM (SELECT to_jsonb(p) AS d FROM pg_database p WHERE datname = current_database()) own
       """;
-
-  /**
-   * The built-in functions that each PL/pgSQL function names outside its strings and comments, with
-   * a call for each number of arguments. Keywords, types and tables can stand before a parenthesis,
-   * too.
-   */
-  private static final String CALLS =
-      """
-      SELECT p.oid::regprocedure, p.prorettype = 'trigger'::regtype, f.proname, string_agg(DISTINCT format('%s.%I(%s)',
-        f.pronamespace::regnamespace, f.proname, array_to_string(array_fill('NULL'::text, ARRAY[f.pronargs]), ',')), ' ')
-      FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace JOIN pg_language l ON l.oid = p.prolang,
-        regexp_matches(regexp_replace(p.prosrc, $$'[^']*'|--[^\\n]*|/\\*([^*]|\\*+[^*/])*\\*+/$$, '', 'g'), '(\\w+)\\s*\\(', 'g') m
-        JOIN pg_proc f ON f.proname = lower(m[1]) JOIN pg_language fl ON fl.oid = f.prolang
-      WHERE l.lanname = 'plpgsql' AND fl.lanname IN ('internal', 'c') AND f.prokind = 'f'
-        AND f.proname NOT IN (SELECT word FROM pg_get_keywords() UNION ALL SELECT typname FROM pg_type) AND
-      """
-          + Catalog.IS_USER_SCHEMA
-          + " GROUP BY 1, 2, 3 ORDER BY 1, 3";
 
   private final Connection source;
   private final Connection target;
@@ -82,10 +62,10 @@ final class Preflight {
       target.rollback();
       if (obstacle.isEmpty()) {
         compareLocales();
+        findings.addAll(SettingChecks.run(source, target));
         findings.addAll(SchemaRestore.run(dump.steps(), target));
         checkRowSecurity();
-        checkFunctionBodies(dump);
-        checkCalls();
+        findings.addAll(CodeChecks.run(source, target));
         target.rollback();
       }
     } catch (IOException e) {
@@ -109,7 +89,7 @@ final class Preflight {
               "Correct its address, or run 'isochrone upgrade finalize'."));
     }
     List<String> existing =
-        Jdbc.texts(target, Catalog.relationsWhere("relkind IN ('r', 'v', 'm')"));
+        Jdbc.texts(target, Catalog.relationsWhere("relkind IN ('r', 'p', 'v', 'm')"));
     return existing.stream()
         .findFirst()
         .map(
@@ -121,7 +101,8 @@ final class Preflight {
   }
 
   private void compareLocales() throws SQLException {
-    String theirs = Jdbc.texts(source, LOCALE).get(0);
+    List<String> locale = Catalog.rows(source, LOCALE).get(0);
+    String theirs = locale.get(0);
     String ours = Jdbc.texts(target, LOCALE).get(0);
     if (!normalize(theirs).equals(normalize(ours))) {
       findings.add(
@@ -129,8 +110,7 @@ final class Preflight {
               "collation",
               "The source has %s and the target %s, so the order of texts or the cases of letters can differ."
                   .formatted(theirs, ours),
-              "To keep them, migrate into a database made by CREATE DATABASE name TEMPLATE template0 LOCALE '%s'."
-                  .formatted(theirs)));
+              howToKeep(theirs, locale.get(1))));
     } else if (!normalize(ours).matches("c|cutf8")) {
       findings.add(
           Finding.warning(
@@ -140,6 +120,22 @@ final class Preflight {
                   + " by its own version of ICU, so punctuation can sort differently.",
               "Check the queries that depend on it: see docs/sql-text.md."));
     }
+  }
+
+  private String howToKeep(String locale, String provider) throws SQLException {
+    String literal = "'" + locale.replace("'", "''") + "'";
+    boolean isUnknown =
+        SchemaRestore.attempt(
+                target,
+                "CREATE COLLATION isochrone_migrate (PROVIDER = %s, LOCALE = %s)"
+                    .formatted(provider, literal))
+            .filter(answer -> "22023".equals(answer.getSQLState()))
+            .isPresent();
+    target.rollback();
+    return isUnknown
+        ? "Isochrone lacks that locale. Create the database with a similar one: see docs/sql-text.md."
+        : "To keep them, migrate into a database made by CREATE DATABASE name TEMPLATE template0 LOCALE_PROVIDER %s LOCALE %s."
+            .formatted(provider, literal);
   }
 
   private static String normalize(String locale) {
@@ -157,50 +153,6 @@ final class Preflight {
                           table,
                           SchemaRestore.describe(answer),
                           "Connect to Isochrone as a role with BYPASSRLS.")));
-    }
-  }
-
-  /** A dump creates functions unchecked, because their tables may come later. */
-  private void checkFunctionBodies(SchemaDump dump) throws SQLException {
-    Jdbc.execute(target, "SET LOCAL check_function_bodies = on; SET LOCAL search_path TO DEFAULT");
-    Set<String> reported = findings.stream().map(Finding::subject).collect(Collectors.toSet());
-    for (SchemaDump.Step step : dump.steps()) {
-      String again =
-          step.sql().replaceFirst("^CREATE (?=FUNCTION|PROCEDURE)", "CREATE OR REPLACE ");
-      if (!again.equals(step.sql()) && !reported.contains(step.subject())) {
-        SchemaRestore.attempt(target, again)
-            .ifPresent(
-                answer ->
-                    findings.add(
-                        Finding.warning(
-                            step.subject(),
-                            SchemaRestore.describe(answer),
-                            "It is copied, but its calls can fail. Rewrite it: see docs/sql-functions.md.")));
-      }
-    }
-  }
-
-  /**
-   * PL/pgSQL binds a statement only when it runs. A trigger that fails would stop all writes of its
-   * table.
-   */
-  private void checkCalls() throws SQLException {
-    for (List<String> row : Catalog.rows(source, CALLS)) {
-      boolean isLacking = true;
-      for (String call : Splitter.on(' ').split(row.get(3))) {
-        isLacking &=
-            SchemaRestore.attempt(target, "EXPLAIN SELECT " + call)
-                .filter(answer -> Set.of("0A000", "42883").contains(answer.getSQLState()))
-                .isPresent();
-      }
-      if (isLacking) {
-        findings.add(
-            new Finding(
-                /* isBlocking= */ row.get(1).equals("t"),
-                "function " + row.get(0),
-                "It calls " + row.get(2) + ", which Isochrone lacks.",
-                "Rewrite it at the source: see docs/sql-functions.md."));
-      }
     }
   }
 }

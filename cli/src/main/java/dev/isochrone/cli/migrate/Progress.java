@@ -123,7 +123,7 @@ final class Progress {
                     Migration.broken(
                         "the slot "
                             + source.slotName()
-                            + " is gone, or the source has removed its WAL"));
+                            + " is gone, or the source has given it up"));
     long kept = slot.end() - slot.oldest();
     if (kept >= nextWarningBytes) {
       print(

@@ -2,18 +2,25 @@ package dev.isochrone.cli.migrate;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table of the source. All names are quoted.
  *
  * @param columns without the generated ones, which the target computes
+ * @param generated the names of those
  * @param rowsEstimate from the source's statistics
  */
 record PublishedTable(
-    long oid, String name, long rowsEstimate, List<PublishedTable.Column> columns) {
+    long oid,
+    String name,
+    long rowsEstimate,
+    List<PublishedTable.Column> columns,
+    List<String> generated) {
   /** The key is the primary key, or else a unique index without nulls. A table may have none. */
   record Column(String name, String type, long typeOid, boolean isInKey) {}
 
@@ -40,7 +47,12 @@ record PublishedTable(
                 row.getLong(1),
                 row.getString(2),
                 row.getLong(3),
-                Jdbc.query(source, column, COLUMNS, row.getLong(1))),
+                Jdbc.query(source, column, COLUMNS, row.getLong(1)),
+                Jdbc.query(
+                    source,
+                    name -> quote(name.getString(1)),
+                    "SELECT attname FROM pg_attribute WHERE attrelid = ? AND attgenerated <> '' ORDER BY attnum",
+                    row.getLong(1))),
         "SELECT oid, name, greatest(reltuples, 0)::bigint FROM "
             + Catalog.RELATIONS
             + " c WHERE relkind = 'r' ORDER BY oid");
@@ -52,6 +64,17 @@ record PublishedTable(
 
   List<Column> key() {
     return columns.stream().filter(Column::isInKey).toList();
+  }
+
+  /** The values of a row's key. */
+  List<@Nullable String> keyOf(List<@Nullable String> row) {
+    List<@Nullable String> key = new ArrayList<>();
+    for (int i = 0; i < columns.size(); i++) {
+      if (columns.get(i).isInKey()) {
+        key.add(row.get(i));
+      }
+    }
+    return key;
   }
 
   /** The table and its columns as {@code COPY} names them. */

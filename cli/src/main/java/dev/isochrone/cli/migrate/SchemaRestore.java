@@ -28,11 +28,6 @@ final class SchemaRestore {
   private static final Pattern OWNER = Pattern.compile("ALTER .* OWNER TO (\\w+|\".*\")");
   private static final Pattern MISSING_ROLE = Pattern.compile("(role \".*\") does not exist");
 
-  /** A privilege of PostgreSQL 17, in a list with others. */
-  private static final Pattern MAINTAIN =
-      Pattern.compile(
-          "^((?:ALTER DEFAULT PRIVILEGES .* )?(?:GRANT|REVOKE) [A-Z,]*?)(?:,MAINTAIN|MAINTAIN,)");
-
   /** Begins the notices about options that concern only PostgreSQL's speed. */
   private static final String FOR_SPEED = "an option for ";
 
@@ -50,15 +45,7 @@ final class SchemaRestore {
       if (step.subject().equals(refused) && OWNER.matcher(step.sql()).matches()) {
         continue;
       }
-      String sql = MAINTAIN.matcher(step.sql()).replaceFirst("$1");
-      if (!sql.equals(step.sql())) {
-        findings.add(
-            Finding.warning(
-                "privilege MAINTAIN",
-                "Isochrone lacks it, so it is left out of the grants.",
-                "Run REINDEX and REFRESH as the owner."));
-      }
-      Optional<SQLException> answer = attempt(target, withLocalSettings(sql));
+      Optional<SQLException> answer = attempt(target, withLocalSettings(step.sql()));
       if (answer.isPresent()) {
         findings.add(judge(step, answer.get(), definers.contains(step.subject())));
         if (step.sql().startsWith("CREATE") && !(answer.get() instanceof SQLWarning)) {

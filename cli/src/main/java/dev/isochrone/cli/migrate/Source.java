@@ -66,19 +66,50 @@ final class Source implements AutoCloseable {
   private static final String PUBLISHED =
       "(SELECT prrelid FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE pubname = 'isochrone_migrate')";
 
-  /** The trigger's argument remembers the replica identity: its kind, or the oid of its index. */
+  /**
+   * Holds for a relation {@code c} whose updates PostgreSQL refuses with {@code REPLICA IDENTITY
+   * FULL}, because a publication lacks a column. None can have a virtual one.
+   */
+  static final String NEEDS_KEY =
+      """
+      (c.oid IN (SELECT attrelid FROM pg_attribute WHERE attgenerated = 'v') OR c.oid IN (
+        SELECT unnest(array_append(ARRAY(SELECT relid::oid FROM pg_partition_tree(root)), root)) FROM (
+          SELECT prrelid FROM pg_publication_rel p WHERE to_jsonb(p) ->> 'prattrs' IS NOT NULL
+          UNION SELECT attrelid FROM pg_publication p, pg_get_publication_tables(pubname::text) t, pg_attribute
+          WHERE to_jsonb(p) ->> 'pubgencols' = 'n' AND attrelid = t.relid AND attgenerated = 's') partial (root)))
+      """;
+
+  /**
+   * Holds if the changes of {@code c} come with a primary key that finds their rows in the target.
+   */
+  static final String HAS_KEY =
+      """
+      (relreplident = 'd' AND EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate
+        AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = indrelid AND attnum = ANY (indkey) AND attgenerated <> '')))
+      """;
+
+  private static final String FENCED =
+      "(SELECT tgrelid FROM pg_trigger WHERE tgname = 'isochrone_migrate')";
+
+  /**
+   * The trigger's argument remembers the replica identity: its kind, or the oid of its index. A
+   * partitioned table has no rows to publish, but its statements fire only its own trigger.
+   */
   private static final String PUBLISH =
       """
       SELECT name, format('CREATE TRIGGER isochrone_migrate BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON %1$s
           EXECUTE FUNCTION isochrone_migrate.fence(%2$L);
-        ALTER TABLE %1$s REPLICA IDENTITY FULL, ENABLE ALWAYS TRIGGER isochrone_migrate;
-        ALTER PUBLICATION isochrone_migrate ADD TABLE ONLY %1$s',
+        ALTER TABLE ONLY %1$s ENABLE ALWAYS TRIGGER isochrone_migrate'
+        || CASE WHEN relkind = 'p' OR is_keyed THEN '' ELSE ', REPLICA IDENTITY FULL' END
+        || CASE WHEN relkind = 'p' THEN '' ELSE '; ALTER PUBLICATION isochrone_migrate ADD TABLE ONLY %1$s' END,
         name, coalesce((SELECT indexrelid::text FROM pg_index WHERE indrelid = c.oid AND indisreplident), relreplident::text))
       FROM
       """
           + Catalog.RELATIONS
-          + " c WHERE relkind = 'r' AND oid NOT IN "
-          + PUBLISHED;
+          + " c, LATERAL (SELECT "
+          + NEEDS_KEY
+          + ") k (is_keyed) WHERE relkind IN ('r', 'p') AND oid NOT IN "
+          + FENCED;
 
   private static final String UNPUBLISH =
       """
@@ -164,8 +195,14 @@ final class Source implements AutoCloseable {
     if (migrationId().isEmpty()) {
       Jdbc.execute(
           connection,
-          "BEGIN; CREATE SCHEMA isochrone_migrate; COMMENT ON SCHEMA isochrone_migrate IS '%s'; %s; CREATE PUBLICATION isochrone_migrate; COMMIT"
-              .formatted(UUID.fromString(migrationId), Fence.OPEN.definition()));
+          "BEGIN; CREATE SCHEMA isochrone_migrate; COMMENT ON SCHEMA isochrone_migrate IS '%s'; %s; CREATE PUBLICATION isochrone_migrate %s; COMMIT"
+              .formatted(
+                  UUID.fromString(migrationId),
+                  Fence.OPEN.definition(),
+                  // Since version 18, a publication must have all columns of a replica identity.
+                  connection.getMetaData().getDatabaseMajorVersion() >= 18
+                      ? "WITH (publish_generated_columns = stored)"
+                      : ""));
     }
     alterTables(PUBLISH);
     if (slot().isEmpty()) {
@@ -209,14 +246,14 @@ final class Source implements AutoCloseable {
     }
   }
 
-  /** Empty if the slot is missing, or has lost its WAL. */
+  /** Empty if the slot is missing, or the source has given it up. */
   Optional<Slot> slot() throws SQLException {
     return Jdbc.query(
             connection,
             row -> new Slot(row.getLong(1), row.getLong(2), row.getLong(3)),
             """
         SELECT restart_lsn - '0/0', confirmed_flush_lsn - '0/0', pg_current_wal_lsn() - '0/0'
-        FROM pg_replication_slots WHERE slot_name = ? AND restart_lsn IS NOT NULL""",
+        FROM pg_replication_slots s WHERE slot_name = ? AND restart_lsn IS NOT NULL AND to_jsonb(s) ->> 'invalidation_reason' IS NULL""",
             slotName)
         .stream()
         .findAny();
@@ -271,10 +308,7 @@ final class Source implements AutoCloseable {
   }
 
   List<String> fencedTables() throws SQLException {
-    return Jdbc.texts(
-        connection,
-        Catalog.relationsWhere(
-            "oid IN (SELECT tgrelid FROM pg_trigger WHERE tgname = 'isochrone_migrate')"));
+    return Jdbc.texts(connection, Catalog.relationsWhere("relkind = 'r' AND oid IN " + FENCED));
   }
 
   /**
@@ -299,7 +333,7 @@ final class Source implements AutoCloseable {
         "SELECT DISTINCT coalesce('transaction ' || virtualtransaction || ' of process ' || pid, ?) FROM "
             + LOCKS
             + " AND granted AND mode IN ('RowExclusiveLock', 'AccessExclusiveLock') AND relation IN "
-            + PUBLISHED,
+            + FENCED,
         CutOver.PREPARED_WRITER);
   }
 
@@ -309,13 +343,13 @@ final class Source implements AutoCloseable {
         connection,
         """
         SELECT name || problem FROM %s c, LATERAL (SELECT CASE
-          WHEN oid NOT IN %s THEN ' is a new table, or has left the publication'
-          WHEN relreplident <> 'f' THEN ' has lost its REPLICA IDENTITY FULL'
+          WHEN relkind = 'r' AND oid NOT IN %s THEN ' is a new table, or has left the publication'
+          WHEN relkind = 'r' AND relreplident <> 'f' AND NOT %s THEN ' has lost its primary key or its REPLICA IDENTITY FULL'
           WHEN NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgname = 'isochrone_migrate' AND tgenabled = 'A')
             THEN ' has lost its ENABLE ALWAYS TRIGGER isochrone_migrate' END) p (problem)
-        WHERE relkind = 'r' AND problem IS NOT NULL
+        WHERE relkind IN ('r', 'p') AND problem IS NOT NULL
         UNION ALL SELECT 'there are large objects' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)"""
-            .formatted(Catalog.RELATIONS, PUBLISHED));
+            .formatted(Catalog.RELATIONS, PUBLISHED, HAS_KEY));
   }
 
   /** A cheap digest that changes with DDL, even with DDL that is undone or only rewrites rows. */

@@ -65,10 +65,22 @@ final class SourceChecks {
         "SELECT 'role ' || current_user WHERE NOT has_database_privilege(current_database(), 'CREATE')",
         "It may not create a publication.",
         "Grant it CREATE on the source's database.");
-    error(
-        relationsWhere("relkind = 'r' AND NOT pg_has_role(relowner, 'USAGE')"),
-        "Only its owner may publish a table.",
-        "Connect to the source as the owner, or as a member of that role. --exclude-schema leaves a provider's tables out.");
+    for (List<String> table :
+        Catalog.rows(
+            source,
+            "SELECT name, (SELECT nspname FROM pg_namespace WHERE oid = relnamespace) FROM "
+                + Catalog.RELATIONS
+                + " c WHERE relkind IN ('r', 'p') AND NOT pg_has_role(relowner, 'USAGE') ORDER BY 1")) {
+      findings.add(
+          Finding.error(
+              table.get(0),
+              "Only its owner may publish a table.",
+              "Connect to the source as the owner, or as a member of that role."
+                  + (table.get(1).equals("public")
+                      ? ""
+                      : " If the schema is your provider's, leave it out with --exclude-schema "
+                          + table.get(1))));
+    }
     error(
         relationsWhere(
             "relkind IN ('r', 'S') AND NOT (has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'))"),
@@ -86,16 +98,9 @@ final class SourceChecks {
         "A subscription writes it, and would continue after the cut-over.",
         "Drop the subscription, or migrate its publisher.");
     error(
-        relationsWhere(
-            "oid IN (SELECT prrelid FROM pg_publication_rel p WHERE to_jsonb(p) ->> 'prattrs' IS NOT NULL)"),
-        "A publication lists its columns, so PostgreSQL would refuse its updates during the migration.",
-        "Publish the whole table.");
-    if (source.getMetaData().getDatabaseMajorVersion() >= 18) {
-      error(
-          relationsWhere("oid IN (SELECT attrelid FROM pg_attribute WHERE attgenerated <> '')"),
-          "It has a generated column, so PostgreSQL 18 would refuse its updates during the migration.",
-          "Move this database with a dump: see docs/sql-dumps.md.");
-    }
+        relationsWhere("relkind = 'r' AND " + Source.NEEDS_KEY + " AND NOT " + Source.HAS_KEY),
+        "PostgreSQL can follow this table only by its primary key, because it has a virtual column, or another publication lacks some of its columns.",
+        "Give it REPLICA IDENTITY DEFAULT, and a primary key that is not deferrable and has no generated column.");
     error(
         relationsWhere("relkind = 'p'"),
         "The cut-over would not stop writes through a partitioned table.",
@@ -115,6 +120,13 @@ final class SourceChecks {
         "A trigger with ENABLE ALWAYS or ENABLE REPLICA would fire for the copied rows.",
         "Use ENABLE TRIGGER or DISABLE TRIGGER until the cut-over.");
     error(
+        relationsWhere(
+            "oid IN (SELECT inhparent FROM pg_inherits WHERE inhrelid NOT IN (SELECT oid FROM "
+                + Catalog.RELATIONS
+                + " own)) AND relkind IN ('r', 'p')"),
+        "It has a partition in a schema that is left out, so it would lose rows.",
+        "Migrate that schema too, or detach the partition at the source.");
+    error(
         "SELECT 'large objects' FROM pg_largeobject_metadata LIMIT 1",
         "Isochrone has no large objects.",
         "Move them into bytea columns with lo_get, and remove them with lo_unlink.");
@@ -122,6 +134,11 @@ final class SourceChecks {
         relationsWhere("relkind = 'm' AND relispopulated"),
         "A materialized view is computed anew at the cut-over, so it can have newer rows than the source's.",
         "If its present rows matter, copy them into a table.");
+    warning(
+        relationsWhere(
+            "relkind = 'r' AND oid IN (SELECT attrelid FROM pg_attribute WHERE attgenerated <> '')"),
+        "Isochrone computes its generated columns anew. Floats, and the words of a tsvector, can differ slightly.",
+        "The comparison warns if they do. To copy the values of a stored column instead, first run ALTER TABLE name ALTER column DROP EXPRESSION at the source.");
     warning(
         "SELECT 'publication ' || pubname FROM pg_publication WHERE pubname !~ '^isochrone_'",
         "It is left out, because Isochrone has no logical replication.",
@@ -133,24 +150,6 @@ final class SourceChecks {
         "SELECT 'encoding ' || getdatabaseencoding() WHERE getdatabaseencoding() <> 'UTF8'",
         "Isochrone stores UTF-8, so lengths and the order of texts can differ. A text that PostgreSQL can't convert stops the copy.",
         "Set client_encoding in clients that expect the old encoding.");
-    // The values can be secrets.
-    warning(
-        """
-        SELECT 'setting ' || split_part(unnest(setconfig), '=', 1)
-               || CASE setrole WHEN 0 THEN '' ELSE ' of role ' || setrole::regrole END
-        FROM pg_db_role_setting LEFT JOIN pg_database d ON d.oid = setdatabase
-        WHERE setdatabase = 0 OR datname = current_database()
-        UNION ALL SELECT 'setting ' || name FROM pg_settings
-        WHERE source = 'configuration file' AND reset_val <> boot_val
-          AND name IN ('search_path', 'default_transaction_isolation', 'IntervalStyle', 'lock_timeout')
-        """,
-        "Stored settings are not copied.",
-        "Repeat those that the application needs with ALTER DATABASE name SET in Isochrone.");
-    // The driver overrides TimeZone, but initdb gives both settings the same value.
-    warning(
-        "SELECT 'time zone ' || setting FROM pg_settings WHERE name = 'log_timezone' AND setting !~ '(UTC|GMT)$'",
-        "The source's server has this zone, and Isochrone's sessions begin in UTC.",
-        "If the application sets no zone, run ALTER DATABASE name SET timezone in Isochrone.");
     warning(
         "SELECT 'database ' || datname FROM pg_database WHERE datname = current_database() AND datacl IS NOT NULL",
         "The privileges on the database itself are not copied.",

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.copy.CopyIn;
 
 /**
@@ -163,6 +164,33 @@ final class Target implements AutoCloseable {
       return Outcome.COMMITTED;
     }
     return found.equals(token(commits)) ? Outcome.ROLLED_BACK : Outcome.SUPERSEDED;
+  }
+
+  /** Reads the texts of a row. Unlike a write, it leaves the next commit to the caller's choice. */
+  Optional<List<@Nullable String>> read(PublishedTable table, List<@Nullable String> key)
+      throws SQLException {
+    // The driver may fetch other types than text in binary, and print them in its own way.
+    String texts =
+        table.columns().stream()
+            .map(
+                column ->
+                    "CASE num_nulls(%1$s) WHEN 0 THEN concat(%1$s) END".formatted(column.name()))
+            .collect(Collectors.joining(", "));
+    List<List<@Nullable String>> found =
+        Jdbc.query(
+            connection,
+            Jdbc::values,
+            "SELECT %s FROM %s WHERE %s = %s"
+                .formatted(
+                    texts,
+                    table.name(),
+                    PublishedTable.list(table.key(), PublishedTable.Column::name),
+                    PublishedTable.list(table.key(), column -> "?::" + column.type())),
+            key.toArray());
+    if (found.isEmpty()) {
+      var unused = transaction(); // Fails if a failover has lost the row.
+    }
+    return found.stream().findAny();
   }
 
   CopyIn copyInto(PublishedTable table) throws SQLException {

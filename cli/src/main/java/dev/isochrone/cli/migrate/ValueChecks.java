@@ -96,7 +96,8 @@ final class ValueChecks {
     List<String> counts =
         Catalog.rows(
                 source,
-                "SELECT unnest(ARRAY[%s]::bigint[]) FROM ONLY %s".formatted(aggregates, table))
+                "SELECT unnest(ARRAY[%s]::bigint[]) AS isochrone_migrate FROM ONLY %s"
+                    .formatted(aggregates, table))
             .stream()
             .map(row -> row.get(0))
             .toList();

@@ -49,8 +49,8 @@ class ComparisonTest extends TwoDatabases {
 
   private Map<String, Comparison.Digest> digests(Connection side) throws Exception {
     Map<String, Comparison.Digest> digests = new HashMap<>();
-    for (String table : Jdbc.texts(source, Catalog.relationsWhere("relkind = 'r'"))) {
-      digests.put(table, Comparison.digest(side, table, rows -> {}));
+    for (PublishedTable table : PublishedTable.readAll(source)) {
+      digests.put(table.name(), Comparison.digest(side, table, rows -> {}));
     }
     return digests;
   }

@@ -117,6 +117,9 @@ class MigrationTest {
   @ForSeeds(5)
   void cutOver_underRandomWritesKillsAndLostAnswers_hasAllRows(long seed) throws Exception {
     write("INSERT INTO large SELECT g, g FROM generate_series(1, 11000) g");
+    if (seed % 2 == 0) { // The changes of this table then lack their old rows.
+      write("CREATE PUBLICATION ranks FOR TABLE parent (id, rank)");
+    }
     FutureTask<String> writer = inBackground(() -> writeUntilRefused(new Random(seed)));
     Random random = new Random(-seed);
     for (String phase : List.of("copying", "copying", "following", "compared")) {
@@ -130,7 +133,57 @@ class MigrationTest {
     }
     assertThat(cutOver(phase -> {})).isEqualTo(ExitCode.DONE);
     assertThat(writer.get()).isEqualTo("25006");
+    write("DROP PUBLICATION IF EXISTS ranks");
     assertMoved();
+  }
+
+  @Test
+  void cutOver_changesByKeyAndGeneratedFloats_hasAllRowsAndWarns() throws Exception {
+    write(
+        """
+     CREATE PUBLICATION ranks FOR TABLE parent (id, rank);
+     CREATE TABLE angles (a float8, c float8 GENERATED ALWAYS AS (cos(radians(a))) STORED);
+     INSERT INTO angles SELECT g / 37.0 FROM generate_series(1, 2000) g""");
+    List<String> phases = new ArrayList<>();
+    cutOver(
+        phase -> {
+          if (phase.equals("copied")) {
+            write(
+                """
+        UPDATE parent SET n = 1; UPDATE parent SET id = DEFAULT WHERE rank < 9; DELETE FROM parent WHERE rank % 4 = 0;
+        UPDATE parent SET n = 0 WHERE rank % 3 = 0; UPDATE parent SET rank = -rank WHERE rank % 6 = 0""");
+          }
+          phases.add(phase);
+        });
+    assertThat(phases).containsSequence("comparing", "warning", "compared");
+    write("DROP PUBLICATION ranks");
+    assertMoved();
+  }
+
+  /** With {@code -Dpostgres.url} of version 18, each table takes another path. */
+  @Test
+  void cutOver_withGeneratedColumns_followsTheirUpdates() throws Exception {
+    write(
+        """
+     CREATE TABLE computed (g int GENERATED ALWAYS AS (2 * n) %s, id int PRIMARY KEY, n int);
+     CREATE TABLE published (g int GENERATED ALWAYS AS (2 * n) STORED, id int PRIMARY KEY, n int);
+     CREATE TABLE unkeyed (g int GENERATED ALWAYS AS (2 * n) STORED, id int, n int);
+     CREATE PUBLICATION others FOR TABLE published"""
+            .formatted(
+                source.getMetaData().getDatabaseMajorVersion() >= 18 ? "VIRTUAL" : "STORED"));
+    List<String> tables = List.of("computed", "published", "unkeyed");
+    cutOver(
+        phase -> {
+          for (String table : phase.equals("copied") ? tables : List.<String>of()) {
+            write(
+                "INSERT INTO %1$s (id, n) VALUES (1, 1), (2, 2); UPDATE %1$s SET n = 5; DELETE FROM %1$s WHERE id = 1"
+                    .formatted(table));
+          }
+        });
+    for (String table : tables) {
+      assertThat(Jdbc.texts(target, "SELECT r::text FROM " + table + " r"))
+          .containsExactly("(10,2,5)");
+    }
   }
 
   @Test

@@ -181,21 +181,69 @@ class PreflightTest extends TwoDatabases {
   }
 
   @Test
-  void run_functionsCallWhatIsochroneLacks_blocksForTriggers() throws Exception {
+  void run_functionsThatIsochroneCannotPlan_blockIfATableNeedsThem() throws Exception {
     Jdbc.execute(
         source,
         """
         CREATE TABLE area (tx bigint, name varchar(9));
-        CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN NEW.tx := txid_current(); RETURN NEW; END$$;
+        CREATE FUNCTION next_tx() RETURNS bigint LANGUAGE sql AS 'SELECT txid_current()';
+        CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN NEW.tx := next_tx(); RETURN NEW; END$$;
+        CREATE FUNCTION sweep() RETURNS trigger LANGUAGE plpgsql AS $$DECLARE r record; BEGIN
+          FOR r IN SELECT * FROM added LOOP DELETE FROM area WHERE name = r.name AND ctid IS NULL; END LOOP; RETURN NULL; END$$;
         CREATE FUNCTION report() RETURNS text LANGUAGE plpgsql AS $$BEGIN RETURN pg_current_wal_lsn(); END$$;
-        CREATE FUNCTION fine() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN -- Not txid_current().
-          INSERT INTO area (name) VALUES (left(format('pg_ls_dir(%s)', to_jsonb(NEW)), 9)::varchar(9)), (concat(now(), nextval('s'), pg_typeof(1)));
-          PERFORM pg_notify('a', row_to_json(NEW)::text), jsonb_set(jsonb_build_object('a', 1), '{a}', '2'), unnest(ARRAY[1]); RETURN NEW; END$$
+        CREATE FUNCTION fine() RETURNS trigger LANGUAGE plpgsql AS $$DECLARE r record; BEGIN -- Not txid_current().
+          IF TG_TABLE_NAME = 'other' THEN NEW.n := NEW.n + 1; END IF;
+          CREATE TEMP TABLE scratch (a int); INSERT INTO scratch VALUES (1);
+          EXECUTE 'SELECT 1 AS a' INTO r; PERFORM r.a, (r).a, r.*, to_jsonb(r);
+          PERFORM pg_notify('a', row_to_json(NEW)::text); RETURN NEW; END$$;
+        CREATE TRIGGER a BEFORE INSERT ON area FOR EACH ROW EXECUTE FUNCTION stamp();
+        CREATE TRIGGER b BEFORE INSERT ON area FOR EACH ROW EXECUTE FUNCTION fine();
+        CREATE TRIGGER c AFTER INSERT ON area REFERENCING NEW TABLE added EXECUTE FUNCTION sweep()
         """);
 
     assertThat(check())
-        .contains("error: function stamp()", "txid_current", "warning: function report()")
-        .doesNotContain("fine");
+        .contains(
+            "error: function next_tx()",
+            "txid_current",
+            "error: function sweep() at line 2",
+            "ctid",
+            "warning: function report()")
+        .doesNotContain("fine", "stamp");
+  }
+
+  @Test
+  void run_countedStatements_namesThoseThatOnlyIsochroneRefuses() throws Exception {
+    // The server has not loaded the extension, so a table stands in for its view.
+    Jdbc.execute(
+        source, "CREATE TABLE t (a int, at timestamptz); CREATE EXTENSION pg_stat_statements");
+    assertThat(check()).contains("shared_preload_libraries");
+    Jdbc.execute(
+        source,
+        """
+        ALTER VIEW pg_stat_statements RENAME TO original;
+        CREATE VIEW pg_stat_statements AS SELECT oid AS dbid, 1 AS calls, unnest(ARRAY[
+          'SELECT a FROM t WHERE a = $1', 'BEGIN', 'SELECT a FROM dropped', 'SELECT xmin FROM pg_class',
+          'SELECT /* secret */ ctid, extract($1 from at) FROM t WHERE at > now() - interval $2']) AS query
+        FROM pg_database WHERE datname = current_database()
+        """);
+
+    assertThat(check())
+        .containsOnlyOnce("statement \"")
+        .contains("warning: statement \"SELECT ctid, extract", "prepare 1 of")
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void run_storedSettings_namesThemUntilTheTargetHasThem() throws Exception {
+    Jdbc.execute(
+        source,
+        "ALTER DATABASE %1$s SET timezone = 'Asia/Tokyo'; ALTER DATABASE %1$s SET geqo = off"
+            .formatted(source.getCatalog()));
+    assertThat(check())
+        .contains("setting timezone\n  The source's", "setting geqo\n  Isochrone refuses");
+
+    Jdbc.execute(target, "ALTER DATABASE isochrone SET timezone = 'Asia/Tokyo'");
+    assertThat(check()).doesNotContain("timezone");
   }
 
   @Test
@@ -225,7 +273,7 @@ class PreflightTest extends TwoDatabases {
     try (Connection from = DriverManager.getConnection(sourceUrl);
         Connection to = server.connect()) {
       return Preflight.run(from, to, libpq(), List.of()).stream()
-          .filter(finding -> !finding.subject().matches("max_.*|privilege MAINTAIN"))
+          .filter(finding -> !finding.subject().matches("max_.*"))
           .map(Finding::toString)
           .collect(Collectors.joining("\n"));
     }

@@ -36,8 +36,9 @@ class SchemaDumpTest extends TwoDatabases {
     var grant = new SchemaDump.Step("ACL", "t", "GRANT SELECT,MAINTAIN,UPDATE ON TABLE t TO app");
 
     assertThat(new SchemaDump(List.of(grant)).restore(target))
-        .extracting(Finding::subject)
-        .containsExactly("privilege MAINTAIN");
+        .singleElement()
+        .asString()
+        .contains("warning: acl t", "MAINTAIN has no effect");
     assertThat(Jdbc.hasRows(target, "SELECT 1 WHERE has_table_privilege('app', 't', 'UPDATE')"))
         .isTrue();
   }

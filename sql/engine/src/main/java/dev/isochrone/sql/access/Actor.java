@@ -203,7 +203,7 @@ public final class Actor {
       case INSERT, USAGE -> Action.WRITE;
       case UPDATE -> object.kind() == Securable.SEQUENCE ? Action.SCHEMA : Action.WRITE;
       case DELETE, TRUNCATE -> Action.DELETE;
-      case REFERENCES, TRIGGER, CREATE, TEMPORARY -> Action.SCHEMA;
+      case REFERENCES, TRIGGER, CREATE, TEMPORARY, MAINTAIN -> Action.SCHEMA;
     };
   }
 

@@ -3,6 +3,7 @@ package dev.isochrone.sql.bind;
 import dev.isochrone.sql.bind.SelectCalls.Kind;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.operator.AggregateCall;
 import dev.isochrone.sql.operator.SortKey;
 import dev.isochrone.sql.operator.WindowCall;
@@ -96,7 +97,7 @@ record CallBinder(ExprBinder exprs) {
     } else if (exprs.binding().routines().isAggregate(name)) {
       return aggregate(call);
     }
-    if (SINCE_MORE_EXTENSIONS.contains(name)) {
+    if (SINCE_MORE_EXTENSIONS.contains(name) || Routines.isYielding(name)) {
       exprs.binding().resolver().requireMoreExtensions("the function " + name);
     }
     Scalar scalar = function(name, exprs.bind(new Arguments(call.arguments()).forBuiltIn(name)));

@@ -6,6 +6,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.TypeName;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The functions that find and describe objects by their names and OIDs. */
@@ -56,7 +58,25 @@ final class ObjectFunctions {
                     .isPresent()
                 ? ALL_WRITES
                 : 0L);
-    functions.add("pg_collation_is_visible(oid) bool", (Long oid) -> true);
+    for (String kind :
+        List.of(
+            "collation",
+            "conversion",
+            "opclass",
+            "operator",
+            "opfamily",
+            "ts_config",
+            "ts_dict",
+            "ts_parser",
+            "ts_template")) {
+      functions.add("pg_" + kind + "_is_visible(oid) bool", (Long oid) -> true);
+    }
+    functions.generator(
+        "pg_available_extensions() (name name, default_version text, comment text)",
+        call ->
+            Stream.of(Extension.values())
+                .map(each -> List.of(each.sqlName(), each.version(), each.comment()))
+                .iterator());
     functions.add("pg_size_pretty(int8) text", ObjectFunctions::prettySize);
     functions.scalar("format_type(oid, int4) text nonstrict", ObjectFunctions::formatType);
     functions.scalar("pg_get_serial_sequence(text, text) text", ObjectFunctions::serialSequence);

@@ -3,6 +3,7 @@ package dev.isochrone.sql.catalog;
 import dev.isochrone.sql.access.Roles;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.schema.Dependencies;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
@@ -120,6 +121,9 @@ record ObjectNames(Visible visible) {
         text,
         mention -> {
           String written = text.substring(mention.name().at(), mention.end());
+          if (needsNoSchema(mention)) {
+            return Optional.of(mention.name().name());
+          }
           boolean isString =
               mention.kind() == Mention.Kind.RELATION || mention.kind() == Mention.Kind.REGTYPE;
           return graph
@@ -134,6 +138,14 @@ record ObjectNames(Visible visible) {
                           ? "'" + qualified(schema, mention.name().name()).replace("'", "''") + "'"
                           : Names.quote(schema) + "." + written);
         });
+  }
+
+  private boolean needsNoSchema(Mention mention) {
+    String name = mention.name().name();
+    return mention.kind() == Mention.Kind.FUNCTION
+        && Routines.isYielding(name)
+        && mention.name().schema().equals(Optional.of(Visible.CATALOG))
+        && visible.schema().functions().stream().noneMatch(own -> own.name().equals(name));
   }
 
   static String qualified(String schema, String name) {

@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.base.Ascii;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.budget.Limit;
 import dev.isochrone.sql.error.SqlException;
@@ -58,7 +59,12 @@ record DatabaseOptions(
         case "encoding" -> require(option, "(?i)utf-?8|unicode|6");
         case "tablespace" -> require(option, "pg_default");
         case "connection_limit" -> settings = Limit.CONNECTIONS.set(settings, value);
-        case "locale", "lc_collate", "lc_ctype", "icu_locale", "locale_provider" ->
+        case "locale",
+            "lc_collate",
+            "lc_ctype",
+            "icu_locale",
+            "builtin_locale",
+            "locale_provider" ->
             locales.put(option.name(), value);
         case "owner", "strategy" -> {}
         default -> throw unknown(option);
@@ -85,6 +91,10 @@ record DatabaseOptions(
 
   private static Collation collation(Map<String, String> locales) {
     String both = locales.getOrDefault("locale", Collation.UNICODE.locale());
+    if (Ascii.equalsIgnoreCase(locales.getOrDefault("locale_provider", ""), "builtin")) {
+      // The provider of PostgreSQL 17 has two of libc's locales.
+      return collation(Map.of("locale", locales.getOrDefault("builtin_locale", both)));
+    }
     boolean isIcu = AddOns.isIcu(locales.getOrDefault("locale_provider", "libc"));
     if (isIcu != locales.containsKey("icu_locale") && !(isIcu && locales.containsKey("locale"))) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(

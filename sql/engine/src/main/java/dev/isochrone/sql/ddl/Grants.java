@@ -144,7 +144,16 @@ record Grants(Edit edit, AclChange change) {
   }
 
   private List<Granted> privileges(Securable kind) {
-    for (Granted each : change.privileges()) {
+    List<Granted> named = new ArrayList<>(change.privileges());
+    if (kind == Securable.TABLE
+        && named.removeIf(new Granted(Privilege.MAINTAIN, List.of())::equals)
+        && change.isGrant()) {
+      edit.notices()
+          .add(
+              SqlState.WARNING.error(
+                  "the privilege MAINTAIN has no effect; run REINDEX and REFRESH as the owner"));
+    }
+    for (Granted each : named) {
       if (!kind.privileges().contains(each.privilege())) {
         throw SqlState.INVALID_GRANT_OPERATION.error(
             "invalid privilege type %s for %s", each.privilege(), kind.word());
@@ -152,7 +161,7 @@ record Grants(Edit edit, AclChange change) {
     }
     return change.privileges().isEmpty()
         ? Lists.transform(kind.privileges(), each -> new Granted(each, List.of()))
-        : change.privileges();
+        : named;
   }
 
   private Acl changed(Acl before, String grantor, Privilege privilege) {

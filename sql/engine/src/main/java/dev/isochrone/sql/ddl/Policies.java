@@ -7,6 +7,7 @@ import dev.isochrone.sql.access.Guarded;
 import dev.isochrone.sql.bind.RowSecurity;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
+import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.StoredContext;
 import dev.isochrone.sql.schema.Acl;
 import dev.isochrone.sql.schema.Dependencies;
@@ -163,6 +164,13 @@ final class Policies {
       edit.schema()
           .dependencies()
           .schemaOf(mention, edit.context().searchPath())
+          .or(
+              () ->
+                  Optional.of("pg_catalog")
+                      .filter(
+                          any ->
+                              mention.kind() == Mention.Kind.FUNCTION
+                                  && Routines.isYielding(mention.name().name())))
           .filter(any -> mention.name().schema().isEmpty())
           .ifPresent(schema -> schemas.put(at, schema));
     }

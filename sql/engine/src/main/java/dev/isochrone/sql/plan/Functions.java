@@ -1,18 +1,27 @@
 package dev.isochrone.sql.plan;
 
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the functions of users for one {@link Context}. */
 public interface Functions {
+  /** An error in the body of a function. The line is 0 unless it is one of PL/pgSQL. */
+  record BodyError(int line, SqlException error) {}
+
   /** Returns the result, or passes on the values of a set. */
   @Nullable Object call(
       UserCall call, @Nullable Object[] arguments, Consumer<@Nullable Object> set);
 
   /** Fails if a new function's body is invalid. */
   void validate(UserFunction function);
+
+  /** Plans all statements of a function, and runs none. A trigger function needs its call. */
+  List<BodyError> verify(UserFunction function, Optional<TriggerCall> call);
 
   /** Refuses a table to which the variables of the running functions must not be written. */
   void checkTarget(Table table);

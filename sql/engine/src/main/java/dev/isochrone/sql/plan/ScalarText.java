@@ -3,6 +3,7 @@ package dev.isochrone.sql.plan;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
+import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.plan.Scalar.Conversion;
 import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.SqlObject;
@@ -169,7 +170,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
     return Extension.named(routine.substring(0, Math.max(0, dot)))
         .flatMap(this::schemaOf)
         .map(schema -> SqlObject.textOf(schema, routine.substring(dot + 1)))
-        .orElse(Names.quote(routine));
+        .orElse((Routines.isYielding(routine) ? "pg_catalog." : "") + Names.quote(routine));
   }
 
   private Optional<String> schemaOf(Extension extension) {

@@ -249,6 +249,11 @@ public class StoredContext implements Context {
   }
 
   @Override
+  public long nextTimeStep() {
+    return session.nextTimeStep();
+  }
+
+  @Override
   public long random() {
     return session.random();
   }

@@ -88,7 +88,7 @@ record Evaluator(FunctionRunner runner, Frame frame) {
     variable.isConstant = declare.isConstant();
   }
 
-  private Type type(DeclaredType declared) {
+  Type type(DeclaredType declared) {
     Optional<Frame.Variable> copied =
         declared instanceof DeclaredType.Copied of ? frame.variable(of.parts()) : Optional.empty();
     Type type =

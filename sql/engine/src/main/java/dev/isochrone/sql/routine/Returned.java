@@ -31,13 +31,11 @@ public record Returned(Optional<Type> type, RowSpool rows, long count, Memory me
       rows.add(Arrays.copyOf(result.rows().next(), width));
     }
     return new Returned(
-        columns.map(
-            all ->
-                Types.record(
-                    Lists.transform(all, each -> new Type.Field(each.name(), each.type())))),
-        rows,
-        result.count().orElse(rows.size()),
-        memory);
+        columns.map(Returned::typeOf), rows, result.count().orElse(rows.size()), memory);
+  }
+
+  static Type typeOf(List<ResultColumn> columns) {
+    return Types.record(Lists.transform(columns, each -> new Type.Field(each.name(), each.type())));
   }
 
   Type rowType() {

@@ -39,8 +39,7 @@ public final class Programs {
 
   /** False if a call certainly uses no table, under any search path. */
   public static boolean usesTables(Schema schema, UserFunction function) {
-    List<String> all = Lists.transform(schema.namespaces(), Schema.Namespace::name);
-    return reachableFrom(schema, function, any -> all)
+    return reachableFrom(schema, function)
         .anyMatch(each -> ifValid(each).map(Program::usesTables).orElse(true));
   }
 
@@ -67,6 +66,12 @@ public final class Programs {
   /** A table stores it, because the function of an index can change while the table is dropped. */
   static int hashOfSources(Schema schema, SqlObject function) {
     return behavior(schema, function).stream().mapToInt(each -> each.get(0).hashCode()).sum();
+  }
+
+  /** A function, and all that it may call under any search path, except by {@code EXECUTE}. */
+  public static Stream<UserFunction> reachableFrom(Schema schema, UserFunction function) {
+    List<String> all = Lists.transform(schema.namespaces(), Schema.Namespace::name);
+    return reachableFrom(schema, function, any -> all);
   }
 
   /** A function, and all that it may call with these search paths, except by {@code EXECUTE}. */

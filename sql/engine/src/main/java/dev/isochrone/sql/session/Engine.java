@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -63,6 +64,8 @@ public final class Engine {
               .with(Notifications::define)
               .with(LockStatements::define));
   private final NodeActivity activity = new NodeActivity();
+
+  private final AtomicLong timeStep = new AtomicLong();
 
   private final NodeBudget budget;
 
@@ -255,6 +258,10 @@ public final class Engine {
 
   PlanCache plans() {
     return plans;
+  }
+
+  long nextTimeStep() {
+    return timeStep.accumulateAndGet(clock.millis() << 12, (last, now) -> Math.max(last + 1, now));
   }
 
   Instant now() {

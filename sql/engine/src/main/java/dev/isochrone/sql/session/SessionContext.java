@@ -581,6 +581,11 @@ class SessionContext implements Context {
   }
 
   @Override
+  public long nextTimeStep() {
+    return engine.nextTimeStep();
+  }
+
+  @Override
   public long random() {
     return engine.random().getAsLong();
   }

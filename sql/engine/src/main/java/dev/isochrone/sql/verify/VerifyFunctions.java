@@ -19,6 +19,7 @@ public final class VerifyFunctions {
   private VerifyFunctions() {}
 
   public static void define(Overloads functions) {
+    functions.generator(BodyErrors.SIGNATURE, BodyErrors::rows);
     functions.generator(
         "verify_indexes(regclass)" + RESULT, call -> checkIndexes(call, /* repairs= */ false));
     functions.generator(

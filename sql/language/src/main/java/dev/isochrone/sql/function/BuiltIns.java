@@ -23,6 +23,7 @@ final class BuiltIns {
     ByteaFunctions.define(overloads);
     LikeFunctions.define(overloads);
     ExtensionFunctions.define(overloads);
+    UuidFunctions.define(overloads);
     PasswordFunctions.define(overloads);
     SpellingFunctions.define(overloads);
     TrigramFunctions.define(overloads);

@@ -47,7 +47,9 @@ public final class Candidates<T> {
   }
 
   public void addBuiltIns(Routines routines, int rank) {
-    routines.overloads(name).forEach(overload -> ranks.put(overload, rank));
+    if (!Routines.isYielding(name)) {
+      routines.overloads(name).forEach(overload -> ranks.put(overload, rank));
+    }
   }
 
   /** Empty if none fits, or a built-in one fits best. */

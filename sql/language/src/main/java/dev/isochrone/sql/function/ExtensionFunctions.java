@@ -31,7 +31,7 @@ import javax.crypto.spec.SecretKeySpec;
  */
 final class ExtensionFunctions {
   private static final int RANDOM_BYTES_MAX = 1024;
-  private static final Instant GREGORIAN_START = Instant.parse("1582-10-15T00:00:00Z");
+  static final Instant GREGORIAN_START = Instant.parse("1582-10-15T00:00:00Z");
   private static final long MULTICAST = 1L << 40;
 
   private ExtensionFunctions() {}
@@ -136,7 +136,7 @@ final class ExtensionFunctions {
     return uuid(version, hash.getLong(), hash.getLong());
   }
 
-  private static UUID uuid(long version, long high, long low) {
+  static UUID uuid(long version, long high, long low) {
     return new UUID((high & ~0xF000L) | (version << 12), (low & (-1L >>> 2)) | Long.MIN_VALUE);
   }
 

@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A set of functions, operators and aggregates. It resolves calls, and is safe for all threads. */
@@ -34,6 +35,11 @@ public final class Routines {
 
   /** The functions and operators of PostgreSQL. One that we lack is not the user's mistake. */
   private static final ImmutableSet<String> POSTGRES_NAMES = readNames();
+
+  /** PostgreSQL 15 and our release 0.4.0 lack these, so applications have their own. */
+  private static final Set<String> YIELDING =
+      Set.of(
+          "uuidv4", "uuidv7", "uuid_extract_timestamp", "uuid_extract_version", "verify_functions");
 
   private record Key(String name, List<Type> arguments, boolean isOperator) {}
 
@@ -71,7 +77,13 @@ public final class Routines {
 
   /** Whether PostgreSQL has a function of this name, which may then hide those of users. */
   public static boolean isBuiltIn(String name) {
-    return POSTGRES_NAMES.contains(name) || BUILT_IN.overloads.containsKey(name);
+    return POSTGRES_NAMES.contains(name)
+        || (BUILT_IN.overloads.containsKey(name) && !isYielding(name));
+  }
+
+  /** Whether a user's function hides ours of this name. Stored texts call ours with its schema. */
+  public static boolean isYielding(String name) {
+    return YIELDING.contains(name);
   }
 
   public boolean isAggregate(String name) {

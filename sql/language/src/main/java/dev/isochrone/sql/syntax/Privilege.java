@@ -20,7 +20,10 @@ public enum Privilege {
   USAGE('U'),
   CREATE('C'),
   TEMPORARY('T'),
-  CONNECT('c');
+  CONNECT('c'),
+
+  /** Dumps of PostgreSQL 17 have it. It is never stored. */
+  MAINTAIN('m');
 
   public static final ImmutableList<Privilege> OF_COLUMNS =
       ImmutableList.of(INSERT, SELECT, UPDATE, REFERENCES);

@@ -227,7 +227,8 @@ final class TableParser {
         requireNoDefault(at);
         generation = Definition.Generation.STORED;
         defaultValue = Optional.of(source(in, ExprParser::expression));
-        in.expect(")", "stored");
+        in.expect(")");
+        in.acceptAny("stored", "virtual"); // A virtual column has the same values as a stored one.
       } else {
         generate(at, SequenceParser.generation(in));
         sequence = SequenceParser.identity(in);

@@ -17,6 +17,11 @@ public interface Environment {
 
   Instant now();
 
+  /** The time since 1970 in 4,096 steps a millisecond. In a node, each call gets a later step. */
+  default long nextTimeStep() {
+    return now().toEpochMilli() << 12;
+  }
+
   /** 64 bits from a secure source. */
   long random();
 
