@@ -6,6 +6,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.TypeName;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The functions that find and describe objects by their names and OIDs. */
@@ -30,7 +32,6 @@ final class ObjectFunctions {
           "pg_get_function_sqlbody(oid) text",
           "pg_statistics_obj_is_visible(oid) bool",
           "pg_tablespace_location(oid) text",
-          "pg_get_partkeydef(oid) text",
           "pg_get_ruledef(oid) text",
           "pg_get_ruledef(oid, bool) text",
           "pg_get_statisticsobjdef_columns(oid) text",
@@ -46,7 +47,7 @@ final class ObjectFunctions {
 
   static void define(Overloads functions) {
     UNKNOWN.forEach(signature -> functions.scalar(signature, call -> null));
-    functions.generator("pg_partition_ancestors(regclass) regclass", call -> List.of().iterator());
+
     functions.add("pg_relation_is_publishable(regclass) bool", (Long oid) -> false);
     functions.scalar(
         "pg_relation_is_updatable(regclass, bool) int4",
@@ -57,7 +58,25 @@ final class ObjectFunctions {
                     .isPresent()
                 ? ALL_WRITES
                 : 0L);
-    functions.add("pg_collation_is_visible(oid) bool", (Long oid) -> true);
+    for (String kind :
+        List.of(
+            "collation",
+            "conversion",
+            "opclass",
+            "operator",
+            "opfamily",
+            "ts_config",
+            "ts_dict",
+            "ts_parser",
+            "ts_template")) {
+      functions.add("pg_" + kind + "_is_visible(oid) bool", (Long oid) -> true);
+    }
+    functions.generator(
+        "pg_available_extensions() (name name, default_version text, comment text)",
+        call ->
+            Stream.of(Extension.values())
+                .map(each -> List.of(each.sqlName(), each.version(), each.comment()))
+                .iterator());
     functions.add("pg_size_pretty(int8) text", ObjectFunctions::prettySize);
     functions.scalar("format_type(oid, int4) text nonstrict", ObjectFunctions::formatType);
     functions.scalar("pg_get_serial_sequence(text, text) text", ObjectFunctions::serialSequence);

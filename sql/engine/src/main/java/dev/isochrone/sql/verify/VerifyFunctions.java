@@ -19,6 +19,7 @@ public final class VerifyFunctions {
   private VerifyFunctions() {}
 
   public static void define(Overloads functions) {
+    functions.generator(BodyErrors.SIGNATURE, BodyErrors::rows);
     functions.generator(
         "verify_indexes(regclass)" + RESULT, call -> checkIndexes(call, /* repairs= */ false));
     functions.generator(
@@ -52,6 +53,7 @@ public final class VerifyFunctions {
     if (context.schema().relation((int) call.integer(0)).orElse(null) instanceof Table table
         && context.store().tables().all().stream().anyMatch(table::hasDefinitionOf)) {
       context.authority().current().requireAllRows(table, Privilege.SELECT);
+      table.checkNotPartitioned("a verification");
       return table;
     }
     throw SqlState.WRONG_OBJECT_TYPE
