@@ -1,5 +1,6 @@
 package dev.isochrone.chaos.access;
 
+import java.sql.SQLException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
