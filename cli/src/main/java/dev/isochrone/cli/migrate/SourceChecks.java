@@ -101,10 +101,7 @@ final class SourceChecks {
         relationsWhere("relkind = 'r' AND " + Source.NEEDS_KEY + " AND NOT " + Source.HAS_KEY),
         "PostgreSQL can follow this table only by its primary key, because it has a virtual column, or another publication lacks some of its columns.",
         "Give it REPLICA IDENTITY DEFAULT, and a primary key that is not deferrable and has no generated column.");
-    error(
-        relationsWhere("relkind = 'p'"),
-        "The cut-over would not stop writes through a partitioned table.",
-        "Move this database with a dump: see docs/sql-dumps.md.");
+
     error(
         relationsWhere("relkind = 'r' AND relpersistence = 'u'"),
         "The changes of an unlogged table can't be followed.",

@@ -187,6 +187,37 @@ class MigrationTest {
   }
 
   @Test
+  void cutOver_partitionedTable_followsMovesAndStopsWritesThroughTheParent() throws Exception {
+    write(
+        """
+     CREATE TABLE logs (id serial, month int, PRIMARY KEY (id, month), owner int REFERENCES parent) PARTITION BY RANGE (month);
+     CREATE INDEX ON logs (owner);
+     CREATE TABLE logs_1 PARTITION OF logs FOR VALUES FROM (1) TO (2);
+     CREATE TABLE logs_2 PARTITION OF logs FOR VALUES FROM (2) TO (3);
+     CREATE TABLE logs_rest PARTITION OF logs DEFAULT;
+     CREATE TRIGGER audit AFTER INSERT ON logs FOR EACH ROW EXECUTE FUNCTION audit();
+     INSERT INTO logs (month) VALUES (1), (1), (2), (7)""");
+    List<String> phases = new ArrayList<>();
+    cutOver(
+        phase -> {
+          if (phase.equals("copied") && !phases.contains(phase)) {
+            write(
+                "TRUNCATE logs_2; UPDATE logs SET month = 2 WHERE id = 1; INSERT INTO logs (month) VALUES (1); DELETE FROM logs WHERE id = 4");
+          }
+          phases.add(phase);
+        });
+
+    assertThat(Jdbc.texts(target, "SELECT tableoid::regclass || ' ' || id FROM logs ORDER BY id"))
+        .containsExactly("logs_2 1", "logs_1 2", "logs_1 5");
+    for (String table : List.of("logs", "logs_1")) {
+      assertThatThrownBy(() -> write("DELETE FROM " + table)).hasMessageContaining("has moved");
+    }
+    assertMoved();
+    assertThat(command("--abandon").code()).isZero();
+    write("DELETE FROM logs");
+  }
+
+  @Test
   void cutOver_withStoredStylesAndAProvidersSchema_hasAllRows() throws Exception {
     write("CREATE TABLE spans (n int, span interval); INSERT INTO spans VALUES (1, '1 day')");
     write(

@@ -52,7 +52,7 @@ class PreflightTest extends TwoDatabases {
         CREATE EXTENSION seg;
         CREATE EXTENSION pg_trgm;
         CREATE TABLE cash (id serial PRIMARY KEY, a money);
-        CREATE TABLE parts (a int) PARTITION BY RANGE (a);
+        CREATE TABLE parts (a int) PARTITION BY RANGE (a, abs(a));
         CREATE UNLOGGED TABLE cache (a text);
         CREATE INDEX fuzzy ON cache USING gin (a gin_trgm_ops);
         CREATE INDEX spans ON cache (seg_size('1'::seg));
@@ -75,7 +75,7 @@ class PreflightTest extends TwoDatabases {
     assertThat(check())
         .contains(
             "error: table cash",
-            "public.parts",
+            "error: table parts",
             "error: rule cache twice",
             "error: function one()",
             "error: large objects",

@@ -1,9 +1,9 @@
 package dev.isochrone.sql.catalog;
 
-import dev.isochrone.sql.error.SqlException;
 import com.google.common.base.Ascii;
 import dev.isochrone.model.Region;
 import dev.isochrone.model.key.Key;
+import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.FunctionCall;
 import dev.isochrone.sql.function.Overloads;
