@@ -65,6 +65,7 @@ public record Backfill(Library library, Store store, Function<SqlTransaction, Co
     }
     Table table = table(tableId);
     RowWriter.checkNoView(table);
+    table.checkNotPartitioned("an undrop of rows or columns");
     if (Border.divides(table.spec())) {
       throw SqlException.notSupported(
           "an undrop of rows or columns in several residency domains; in each domain, copy them from a query AS OF SYSTEM TIME, or from a restored backup");

@@ -110,7 +110,11 @@ public final class ColumnUndrop {
   /** Undrops the last dropped column of this name. Returns notes for people. */
   public static List<String> run(Backfill backfill, int tableId, String name) {
     Table table = backfill.find(tableId);
-    if (table.column(name).isPresent()) {
+    if (table.partitionParent().isPresent()) {
+      throw SqlException.notSupported("an undrop of a column in a partition")
+          .withHint(
+              "Detach all partitions, undrop the column in each, add it to the parent, and attach them again.");
+    } else if (table.column(name).isPresent()) {
       throw SqlState.DUPLICATE_COLUMN.error(
           "%s has a column %s; if it is not the one that you want, rename that first",
           table.name(), name);

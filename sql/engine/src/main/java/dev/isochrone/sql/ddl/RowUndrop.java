@@ -95,7 +95,11 @@ public final class RowUndrop {
     Editor editor = backfill.editor();
     Edit before = editor.view();
     List<Table> tables =
-        options.isCascade() ? withChildren(before.schema(), before.current(named)) : List.of(named);
+        options.isCascade()
+            ? withChildren(before.schema(), before.current(named)).stream()
+                .filter(each -> !each.isPartitioned())
+                .toList()
+            : List.of(named);
     Map<Integer, Long> sequences = new HashMap<>();
     tables.forEach(
         table -> sequences.putAll(new RowUndrop(backfill, options, before, table).check()));

@@ -60,7 +60,7 @@ public final class PartitionMap {
             : Stream.concat(byValue.values().stream(), fallback.stream()).distinct().toList();
   }
 
-  /** A restore or the undrop of a column works on one table at a time. */
+  /** A restore works on one table at a time. */
   private static void checkComplete(Table parent) {
     if (parent.partitions().size() < parent.partitionBy().partitions().size()) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
