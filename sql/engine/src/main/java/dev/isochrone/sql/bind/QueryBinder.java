@@ -38,7 +38,7 @@ public record QueryBinder(Binding binding, Scope outer) {
         (table, scope) -> {
           throw SqlState.FEATURE_NOT_SUPPORTED
               .error("WITH clause containing a data-modifying statement must be at the top level")
-              .withHint("Subqueries, views and CREATE TABLE AS can't write.")
+              .withHint("Subqueries and views can't write.")
               .at(table.at());
         };
 

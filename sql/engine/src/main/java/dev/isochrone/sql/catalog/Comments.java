@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import dev.isochrone.sql.schema.AddOn;
 import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Index;
+import dev.isochrone.sql.schema.ObjectDefinition;
 import dev.isochrone.sql.schema.Part;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
@@ -61,8 +62,10 @@ final class Comments {
       add("pg_class", oid, 0, dump.descriptionOf(relation));
     }
     if (relation instanceof View view) {
+      add("pg_type", oid, 0, view.object().comment(ObjectDefinition.ROW_TYPE_SUBJECT));
       view.columns().forEach(each -> add("pg_class", oid, each.number(), view.comment(each)));
     } else if (relation instanceof Table table) {
+      add("pg_type", oid, 0, table.object().comment(ObjectDefinition.ROW_TYPE_SUBJECT));
       table.columns().forEach(each -> add("pg_class", oid, each.number(), table.comment(each)));
       PartRows.keys(table).forEach(key -> add("pg_constraint", key.oid(), 0, key.comment()));
       for (Part part : table.parts(Part.class)) {

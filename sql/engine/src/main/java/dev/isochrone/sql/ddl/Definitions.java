@@ -181,6 +181,15 @@ public final class Definitions {
                   () ->
                       edit.createWithoutRows(
                           name, namespace.name(), new ObjectDefinition.Namespace()));
+    } else if (comment.kind() == Kind.TYPE
+        && UserTypes.find(edit, comment.name()).isEmpty()
+        && edit.resolver()
+            .find(comment.name())
+            .filter(found -> found instanceof Table || found instanceof View)
+            .isPresent()) {
+      object =
+          edit.schema().objectWithOid(edit.resolver().relation(comment.name()).oid()).orElseThrow();
+      subject = ObjectDefinition.ROW_TYPE_SUBJECT;
     } else if (comment.kind().isType()
         || (comment.column().isPresent()
             && edit.resolver().find(comment.name()).isEmpty()

@@ -206,6 +206,8 @@ final class Indexes {
           "data type %s has no default operator class for access method \"btree\"", type);
     } else if (!hasKeys || type.storedAs().isEmpty()) {
       throw SqlException.notSupported("indexes on columns of type " + type);
+    } else if (KeyValues.needsMoreExtensions(type)) {
+      FormatChecks.require(edit.store(), FormatFeature.MORE_EXTENSIONS, "a B-tree on " + type);
     }
   }
 

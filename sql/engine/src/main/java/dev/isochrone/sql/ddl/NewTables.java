@@ -1,5 +1,6 @@
 package dev.isochrone.sql.ddl;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
@@ -9,6 +10,8 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.bind.Queries;
 import dev.isochrone.sql.bind.Residency;
+import dev.isochrone.sql.dml.Commands;
+import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Result;
 import dev.isochrone.sql.schema.Reference;
@@ -201,7 +204,11 @@ final class NewTables {
 
   static String createAs(Editor editor, Definition.CreateTableAs create, Runnable onFilled) {
     Context session = editor.context();
-    PlannedQuery query = Queries.plan(editor.library(), session, create.query(), List.of());
+    Command command =
+        create.query().with().hasWrites()
+            ? Commands.plan(editor.library(), session, create.query(), List.of())
+            : Queries.plan(editor.library(), session, create.query(), List.of());
+    PlannedQuery query = Commands.queryOf(command);
     List<Type.Field> fields =
         Views.fields(query, create.columns(), "too many column names were specified");
     // This may create the temporary schema.
@@ -217,7 +224,7 @@ final class NewTables {
           TableOptions options = TableOptions.ofTable(create.options(), session);
           Table empty = begin(edit, schema, create.name().name(), fields, options);
           MultiMasterTables.declare(edit, empty, options);
-          Residency.requireKept(query.reads(), empty);
+          Residency.requireKept(ImmutableList.copyOf(query.site().tables()), empty);
           session.functions().checkTarget(empty);
           query.site().targets().add(empty);
           session.workspace().temporary().setAction(empty, create.onCommit());
@@ -235,7 +242,7 @@ final class NewTables {
           fill(
               new RowWriter(editor.library(), after.context()),
               table,
-              query.run(session, new Object[0]));
+              command.run(session, new Object[0]));
       onFilled.run();
       return "SELECT " + count;
     } catch (RuntimeException e) {

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.dml;
 
 import dev.isochrone.sql.bind.Binding;
+import dev.isochrone.sql.bind.PlannedQuery;
 import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Library;
@@ -28,5 +29,10 @@ public final class Commands {
             context,
             parameterTypes,
             binding -> new StatementBinder(binding).bind(statement));
+  }
+
+  /** The main part of a planned query, without the writes of its {@code WITH} clause. */
+  public static PlannedQuery queryOf(Command query) {
+    return (PlannedQuery) (query instanceof WritesInWith all ? all.main() : query);
   }
 }

@@ -11,6 +11,7 @@ import dev.isochrone.model.key.KeyTuple;
 import dev.isochrone.sql.type.Interval;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.SqlArray;
+import dev.isochrone.sql.type.TsVector;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.math.BigDecimal;
@@ -47,6 +48,7 @@ public final class KeyValues {
   /** Whether a key of this type consists of the keys of its parts. Only indexes have such keys. */
   public static boolean isContainer(Type type) {
     return type.is(Types.JSONB)
+        || type.is(Types.TSVECTOR)
         || type.element().filter(each -> canIndex(each) || isContainer(each)).isPresent();
   }
 
@@ -62,6 +64,8 @@ public final class KeyValues {
       return new KeyPart.Binary(array(type.element().orElseThrow(), array));
     } else if (value instanceof Json json) {
       return new KeyPart.Binary(json(json, new ByteWriter()).toBytes());
+    } else if (value instanceof TsVector vector) {
+      return new KeyPart.Binary(new ByteWriter().string(vector.text()).toBytes());
     } else if (value instanceof BigDecimal number) {
       return new KeyPart.Binary(decimal(number));
     } else if (value instanceof Number number) {
@@ -144,5 +148,10 @@ public final class KeyValues {
     }
     // A character takes at most three bytes, which leaves a quarter for all the rest.
     return length <= KeyTuple.BYTES_MAX / 4 || KeyTuple.encode(key).length() <= KeyTuple.BYTES_MAX;
+  }
+
+  /** Whether release 0.4.0 lacks the keys of a type that it has. */
+  public static boolean needsMoreExtensions(Type type) {
+    return type.element().orElse(type).is(Types.TSVECTOR);
   }
 }

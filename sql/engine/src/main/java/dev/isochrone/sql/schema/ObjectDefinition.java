@@ -50,6 +50,9 @@ public record ObjectDefinition(
   /** Added to a subject, it gives the subject of its {@link Hints}. */
   static final int HINT_SUBJECTS = 1 << 17;
 
+  /** The subject of a comment on the row type of a table or view. */
+  public static final int ROW_TYPE_SUBJECT = UNLOGGED_SUBJECT + 1;
+
   public ObjectDefinition {
     comments = ImmutableSortedMap.copyOf(comments);
     namedIds = ImmutableSortedMap.copyOf(namedIds);
@@ -394,7 +397,17 @@ public record ObjectDefinition(
                 part ->
                     part instanceof Part.Indexed index
                         && (index.kind() == Index.Kind.EXCLUSION
+                            || hasNewKeys(index.shape())
                             || OperatorClasses.needsMoreExtensions(index.shape())));
+  }
+
+  private boolean hasNewKeys(IndexShape shape) {
+    return !shape.method().isInverted()
+        && columns().stream()
+            .anyMatch(
+                column ->
+                    KeyValues.needsMoreExtensions(column.type())
+                        && shape.plainKeys().contains(column.number()));
   }
 
   /** The id of the table with which this object is dropped. */
