@@ -120,7 +120,7 @@ class SqlCommandTest {
       String at = "127.0.0.1:" + (server.port() - NodeFile.Sql.PORT_OFFSET);
       assertThat(Command.at(at, "locality", "advise").out())
           .containsSubsequence(
-              "this node's",
+              "a guess",
               "public.t SET (locality = 'by-row');",
               "public.u SET (home_of = 'k');",
               "a row of t",
@@ -130,6 +130,13 @@ class SqlCommandTest {
               """
           "database": "a b", "advice": {"columns": ["statement", "reason"], "rows": []}, "remote_statements": {
           """);
+      sql(server, "INSERT INTO t VALUES (1);" + "SELECT FROM u;".repeat(49));
+      assertThat(Command.at(at, "locality", "advise", "--tenants", "u").out())
+          .containsSubsequence(
+              "50 recent calls",
+              "0 % are local",
+              "public.u SET (locality = 'by-row');",
+              "no condition names the home of u");
     }
   }
 

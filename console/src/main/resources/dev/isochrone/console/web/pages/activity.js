@@ -129,7 +129,8 @@ function locality(answer) {
   }
   const [advice, remote] = answer.results.map((result) => result.rows);
   return [
-    note("This counts this node's recent statements in the default database: of all users if you may monitor, else your own."),
+    note('This counts recent statements in the default database: of all users if you may monitor, else your own.'),
+    note('The proposals use the statements of all nodes. The second table lists those of this node.'),
     table(
       advice,
       [

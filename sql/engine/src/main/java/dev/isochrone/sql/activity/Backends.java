@@ -14,6 +14,13 @@ public interface Backends {
    */
   record Listing(List<Backend> backends, List<String> failures) {}
 
+  /**
+   * The statements that the nodes have observed.
+   *
+   * @param failures one text for each node that has not answered
+   */
+  record Observed(List<ObservedStatement> statements, List<String> failures) {}
+
   /** The name of this node. */
   String node();
 
@@ -26,8 +33,11 @@ public interface Backends {
   /** The sessions in the database with this OID, at the nodes that answer. */
   List<Backend> sessionsIn(int database);
 
+  /** The frequent statements in the database with this OID. */
+  Observed statementsIn(int database, boolean asksOtherRegions);
+
   /**
-   * Signals a session if the caller may. Returns false if the session has ended.
+   * * Signals a session if the caller may. Returns false if the session has ended.
    *
    * @param isPermitted whether a role of SQL permits it. Otherwise the caller needs {@code operate}
    */

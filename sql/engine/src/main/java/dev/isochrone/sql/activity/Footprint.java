@@ -1,11 +1,38 @@
 package dev.isochrone.sql.activity;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
- * The tables that a statement uses, by their OIDs.
- *
- * @param reasons why it needs other regions even if the rows that it names are here
+ * How a statement finds and writes rows, wherever these live. It names tables by their OIDs, and
+ * columns by their numbers.
  */
-public record Footprint(Set<Integer> read, Set<Integer> written, List<String> reasons) {}
+public record Footprint(List<Read> reads, List<Write> writes) {
+  public static final Footprint NONE = new Footprint(List.of(), List.of());
+
+  /** The group of the columns that must equal a constant or parameter, or one of a list. */
+  public static final int GIVEN = 0;
+
+  /**
+   * One mention of a table.
+   *
+   * @param groups by column. Columns with the same group must be equal, also those of two reads
+   * @param isByUniqueValue whether the statement gives all values of a unique index
+   */
+  public record Read(int table, Map<Integer, Integer> groups, boolean isByUniqueValue) {}
+
+  /** A lock counts as an update of no column. */
+  public enum Verb {
+    INSERT,
+    UPDATE,
+    DELETE
+  }
+
+  /**
+   * A write of one table. An update or delete also has a {@link Read}.
+   *
+   * @param columns those that get a new value other than null
+   */
+  public record Write(int table, Verb verb, Set<Integer> columns) {}
+}

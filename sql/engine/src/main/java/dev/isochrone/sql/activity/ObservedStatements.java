@@ -1,13 +1,14 @@
 package dev.isochrone.sql.activity;
 
+import com.google.common.base.Ascii;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import com.google.common.collect.Maps;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -17,42 +18,58 @@ public final class ObservedStatements {
   /** A footprint costs as much as an EXPLAIN, so it stands for this many calls. */
   private static final int CALLS_PER_FOOTPRINT = 1_000;
 
+  /** These two keep a node's list within one message. */
+  private static final int LISTED_MAX = 1_000;
+
+  private static final int SHAPE_CHARACTERS_MAX = 500;
+
   /** A statement, with all that decides which tables its names mean. */
   public record Source(String user, int database, List<String> searchPath, String shape) {}
+
+  /**
+   * What one call has shown.
+   *
+   * @param reasons why it needs other regions even if the rows that it names are here
+   */
+  public record Sample(Footprint footprint, List<String> reasons) {}
 
   /** The successful calls of one statement. */
   public static final class Observation {
     private final AtomicLong calls = new AtomicLong();
+    private final AtomicLong emptyCalls = new AtomicLong();
     private final AtomicLong roundTrips = new AtomicLong();
-    private volatile Footprint footprint = new Footprint(Set.of(), Set.of(), List.of());
+    private volatile Sample sample = new Sample(Footprint.NONE, List.of());
     private volatile long schemaVersion = -1;
 
-    void addCall(long version, Supplier<Footprint> current) {
+    void addCall(long version, Supplier<Sample> current) {
       if (calls.getAndIncrement() % CALLS_PER_FOOTPRINT == 0 || version != schemaVersion) {
-        Footprint next = current.get();
-        if (version != schemaVersion && !next.equals(footprint)) {
+        Sample next = current.get();
+        if (version != schemaVersion && !next.reasons().equals(sample.reasons())) {
           roundTrips.set(0);
         }
-        footprint = next;
+        sample = next;
         schemaVersion = version;
       }
     }
 
-    void addRoundTrips(long count) {
-      roundTrips.addAndGet(count);
+    void addResult(NodeActivity.Totals run) {
+      roundTrips.addAndGet(run.roundTrips());
+      if (run.rows() == 0) {
+        emptyCalls.incrementAndGet();
+      }
     }
 
     public long calls() {
       return calls.get();
     }
 
-    /** Those since a change of the schema last changed the footprint. */
+    /** Those since a change of the schema last changed the reasons. */
     public long roundTrips() {
       return roundTrips.get();
     }
 
-    public Footprint footprint() {
-      return footprint;
+    public List<String> reasons() {
+      return sample.reasons();
     }
   }
 
@@ -69,6 +86,30 @@ public final class ObservedStatements {
     return new HashMap<>(
         Maps.filterKeys(
             recent.asMap(), source -> source.database() == database && users.test(source.user())));
+  }
+
+  /** The most frequent statements of all users that use tables of a database. */
+  public List<ObservedStatement> list(int database) {
+    return in(database, any -> true).entrySet().stream()
+        .map(each -> describe(each.getKey(), each.getValue()))
+        .filter(each -> !each.footprint().equals(Footprint.NONE))
+        .sorted(
+            Comparator.comparingLong(ObservedStatement::calls)
+                .reversed()
+                .thenComparing(ObservedStatement::shape))
+        .limit(LISTED_MAX)
+        .toList();
+  }
+
+  private static ObservedStatement describe(Source source, Observation seen) {
+    long emptyCalls = seen.emptyCalls.get();
+    long calls = seen.calls();
+    return new ObservedStatement(
+        source.user(),
+        Ascii.truncate(source.shape(), SHAPE_CHARACTERS_MAX, "..."),
+        calls,
+        Math.min(calls, emptyCalls),
+        seen.sample.footprint());
   }
 
   void forget(String user) {

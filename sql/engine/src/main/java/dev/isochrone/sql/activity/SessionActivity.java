@@ -167,16 +167,17 @@ public final class SessionActivity {
   }
 
   /** Notes a call of the running statement. Few calls are asked for their footprint. */
-  public void observe(List<String> searchPath, long schemaVersion, Supplier<Footprint> footprint) {
+  public void observe(
+      List<String> searchPath, long schemaVersion, Supplier<ObservedStatements.Sample> sample) {
     running =
         node.observed().of(new ObservedStatements.Source(user, database, searchPath, now.shape()));
-    running.addCall(schemaVersion, footprint);
+    running.addCall(schemaVersion, sample);
   }
 
   public void count(String shape, NodeActivity.Totals run) {
     node.count(new NodeActivity.Shape(user, shape), run);
     if (running != null) {
-      running.addRoundTrips(run.roundTrips());
+      running.addResult(run);
       running = null;
     }
   }

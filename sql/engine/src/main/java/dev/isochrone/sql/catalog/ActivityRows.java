@@ -107,10 +107,17 @@ final class ActivityRows {
   }
 
   private static List<Backend> askNodes(Context context) {
-    boolean asksOtherRegions = !context.setting("isochrone.regions").equals(Optional.of("local"));
-    Backends.Listing listing = backends(context).list(asksOtherRegions);
-    listing.failures().forEach(failure -> context.notice(SqlState.WARNING.error("%s", failure)));
+    Backends.Listing listing = backends(context).list(asksOtherRegions(context));
+    warn(context, listing.failures());
     return listing.backends();
+  }
+
+  static boolean asksOtherRegions(Context context) {
+    return !context.setting("isochrone.regions").equals(Optional.of("local"));
+  }
+
+  static void warn(Context context, List<String> failures) {
+    failures.forEach(failure -> context.notice(SqlState.WARNING.error("%s", failure)));
   }
 
   static void statements(Visible visible, Rows rows) {

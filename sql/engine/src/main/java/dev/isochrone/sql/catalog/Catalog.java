@@ -67,6 +67,7 @@ public final class Catalog {
           .put("pg_stat_activity", ActivityRows::sessions)
           .put("pg_stat_statements", ActivityRows::statements)
           .put("isochrone_locality_advice", LocalityRows::advice)
+          .put("isochrone_locality_forecast", LocalityForecast::rows)
           .put("isochrone_missing_homes", LocalityRows::missingHomes)
           .put("isochrone_remote_statements", LocalityRows::remoteStatements)
           .put("pg_proc", FunctionRows::procedures)

@@ -1,8 +1,6 @@
 package dev.isochrone.sql.catalog;
 
 import dev.isochrone.model.Region;
-import dev.isochrone.model.table.HomeRule;
-import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.activity.ObservedStatements.Observation;
 import dev.isochrone.sql.activity.ObservedStatements.Source;
 import dev.isochrone.sql.plan.Context;
@@ -10,37 +8,25 @@ import dev.isochrone.sql.schema.HomeKeys;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Sequence;
 import dev.isochrone.sql.schema.Table;
-import dev.isochrone.sql.schema.Temporary;
-import dev.isochrone.sql.store.Store;
 import dev.isochrone.sql.syntax.Names;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Advice on localities, from the tables and the node's statements that the user may see. */
+/** Advice on localities, from the tables and statements that the user may see. */
 final class LocalityRows {
   private LocalityRows() {}
 
   static void advice(Visible visible, Rows rows) {
-    List<Table> tables =
-        visible.relations(Table.class).stream()
-            .filter(
-                table ->
-                    table.locality().isPresent() || canSpread(table, visible.context().store()))
-            .toList();
-    Set<Integer> oids = tables.stream().map(Table::oid).collect(Collectors.toSet());
-    List<Reference> keys =
-        tables.stream()
-            .flatMap(table -> visible.schema().referencesFrom(table).stream())
-            .filter(key -> oids.contains(key.parent().oid()))
-            .toList();
     List<Sequence> sequences =
-        visible.relations(Sequence.class).stream().filter(each -> hasOneHome(each.spec())).toList();
+        visible.relations(Sequence.class).stream()
+            .filter(each -> LocalityModel.hasOneHome(each.spec()))
+            .toList();
     int step = 0;
     for (LocalityAdvisor.Advice advice :
-        new LocalityAdvisor(keys, observed(visible).values()).advise(tables, sequences)) {
+        new LocalityAdvisor(new LocalityModel(visible), visible.context()::checkCancelled)
+            .advise(sequences)) {
       rows.add()
           .set("step", ++step)
           .set("statement", advice.statement())
@@ -97,7 +83,7 @@ final class LocalityRows {
     observed(visible)
         .forEach(
             (source, seen) -> {
-              List<String> reasons = seen.footprint().reasons();
+              List<String> reasons = seen.reasons();
               if (!reasons.isEmpty() || seen.roundTrips() > 0) {
                 rows.add()
                     .set("usename", source.user())
@@ -120,20 +106,5 @@ final class LocalityRows {
         .node()
         .observed()
         .in(visible.schema().database().oid(), ActivityRows.users(context));
-  }
-
-  private static boolean canSpread(Table table, Store store) {
-    TableSpec spec = table.spec();
-    return hasOneHome(spec)
-        && spec.attributes().isTransactional()
-        && !store.hasSubjects(spec)
-        && table.materialization().isEmpty()
-        && table.columns().stream().noneMatch(column -> column.field().isEmpty());
-  }
-
-  private static boolean hasOneHome(TableSpec spec) {
-    return spec.placement().rule() instanceof HomeRule.Pinned
-        && !spec.placement().isResidentByHome()
-        && !Temporary.has(spec);
   }
 }

@@ -4,6 +4,9 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
+import com.google.common.graph.SuccessorsFunction;
+import com.google.common.graph.Traverser;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.Table;
@@ -26,13 +29,27 @@ final class TableTrees {
   private final Set<Integer> sharedRoots = new HashSet<>();
   private final Predicate<Table> isWritten;
 
-  /** Where the keys leave a choice, it matters whether the application writes a table. */
-  TableTrees(List<Reference> keys, Predicate<Table> isWritten) {
+  /**
+   * Where the keys leave a choice, it matters whether the application writes a table.
+   *
+   * @param tenants the OID of a table that must be a root; 0 for none
+   */
+  TableTrees(List<Reference> keys, Predicate<Table> isWritten, int tenants) {
     this.isWritten = isWritten;
     incoming = Multimaps.index(keys, key -> key.parent().oid());
     outgoing = Multimaps.index(keys, key -> key.child().oid());
+    Set<Integer> belowTenants =
+        reachable(
+            tenants,
+            oid ->
+                incoming.get(oid).stream()
+                    .filter(Reference::isMandatory)
+                    .map(key -> key.child().oid())
+                    .toList());
     Comparator<Reference> strength =
         Comparator.comparing(Reference::givesHome)
+            .thenComparing(key -> key.isMandatory() && belowTenants.contains(key.parent().oid()))
+            .thenComparing(key -> key.isMandatory() && !key.parent().isGlobal())
             .thenComparing(TableTrees::cascades)
             .thenComparing(key -> columnOf(key).isNotNull())
             .thenComparingInt(key -> weight(key.parent()))
@@ -40,8 +57,8 @@ final class TableTrees {
             .thenComparing(key -> outgoing.containsKey(key.parent().oid()))
             .thenComparing(key -> isWritten.test(key.parent()));
     for (Reference key : keys.stream().sorted(strength.reversed()).toList()) {
-      if (key.key().isValid()
-          && key.childColumns().size() == 1
+      if (canGiveHomes(key)
+          && key.child().oid() != tenants
           && rootOf(key.parent()) != key.child().oid()) {
         owners.putIfAbsent(key.child().oid(), key);
       }
@@ -54,6 +71,23 @@ final class TableTrees {
         sharedRoots.add(to);
       }
     }
+    sharedRoots.addAll(
+        reachable(
+            tenants,
+            root ->
+                keys.stream()
+                    .filter(key -> rootOf(key.child()) == root)
+                    .map(key -> rootOf(key.parent()))
+                    .toList()));
+    sharedRoots.remove(tenants);
+  }
+
+  private static Set<Integer> reachable(int start, SuccessorsFunction<Integer> next) {
+    return Sets.newHashSet(Traverser.forGraph(next).breadthFirst(start));
+  }
+
+  static boolean canGiveHomes(Reference key) {
+    return key.key().isValid() && key.childColumns().size() == 1;
   }
 
   Optional<Reference> ownerOf(Table table) {
@@ -86,7 +120,7 @@ final class TableTrees {
     return key.child().columns().get(key.childColumns().get(0));
   }
 
-  private static boolean cascades(Reference key) {
+  static boolean cascades(Reference key) {
     return key.key().onDelete() == Constraint.Action.CASCADE;
   }
 

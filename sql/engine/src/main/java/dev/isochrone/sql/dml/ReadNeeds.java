@@ -255,7 +255,7 @@ final class ReadNeeds {
         .orElse(MANY);
   }
 
-  private static boolean isUnique(IndexPath path) {
+  static boolean isUnique(IndexPath path) {
     return path.isWhole() && path.index().isUnique() && !path.index().isDeferrable();
   }
 

@@ -270,16 +270,16 @@ final class WriteNeeds {
 
   private boolean isAlwaysNull(Edit edit, List<Integer> columns) {
     return edit.kind() == Kind.INSERT
-        && columns.stream()
-            .anyMatch(
-                at ->
-                    at >= 0
-                        && valuesOf(source, at).stream()
-                            .allMatch(
-                                value ->
-                                    DefaultValue.resolve(value, context)
-                                            instanceof Scalar.Constant constant
-                                        && constant.value() == null));
+        && columns.stream().anyMatch(at -> at >= 0 && isAlwaysNull(source, at, context));
+  }
+
+  /** Whether the source of an insert has only nulls for a column. */
+  static boolean isAlwaysNull(Node source, int position, Context context) {
+    return valuesOf(source, position).stream()
+        .allMatch(
+            value ->
+                DefaultValue.resolve(value, context) instanceof Scalar.Constant constant
+                    && constant.value() == null);
   }
 
   /** A parent that is found by an entry or claim takes that entry, the row, and the entry again. */

@@ -237,7 +237,9 @@ final class NestedStatements implements Host {
                 context.memory());
     if (prepared.locks().isEmpty() && command.callEffect() == CallSite.Effect.NONE) {
       return once.get();
-    } else if (command.isWrite() && settings.get(Setting.READ_ONLY).equals("on")) {
+    }
+    context.onNestedCommand(command);
+    if (command.isWrite() && settings.get(Setting.READ_ONLY).equals("on")) {
       throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
           "cannot write or lock rows in a read-only transaction");
     } else if (context.transaction().isStrong()) {

@@ -93,6 +93,9 @@ record Runner(
     }
     transactions.onQuery(command.isWrite() || nestsWrites, prepared.isOneRead());
     command.tableLevel(context.store()).ifPresent(transactions::allowLevel);
+    if (!context.nestedCommands().isEmpty()) {
+      context.nestedCommands().clear();
+    }
     Output output =
         new Forwarding(context, settings, transactions)
             .run(
@@ -133,7 +136,9 @@ record Runner(
           .observe(
               basis.searchPath(),
               basis.schema().stored().version(),
-              () -> Footprints.of(command, new Execution(context, parameters, 0)));
+              () ->
+                  Footprints.of(
+                      command, context.nestedCommands(), new Execution(context, parameters, 0)));
     }
   }
 

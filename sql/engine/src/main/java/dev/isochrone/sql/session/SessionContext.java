@@ -5,6 +5,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import dev.isochrone.hlc.TimeLimit;
 import dev.isochrone.model.Region;
 import dev.isochrone.sql.access.Authority;
@@ -14,6 +15,7 @@ import dev.isochrone.sql.catalog.Catalog;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.lock.SessionLocks;
+import dev.isochrone.sql.plan.Command;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.plan.Functions;
 import dev.isochrone.sql.plan.Library;
@@ -46,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -58,6 +61,7 @@ import org.jspecify.annotations.Nullable;
 class SessionContext implements Context {
 
   private static final Duration FUNCTION_RUN_MAX = Duration.ofSeconds(10);
+  private static final int NESTED_COMMANDS_MAX = 16;
 
   private final Store store;
   private final Engine engine;
@@ -75,6 +79,7 @@ class SessionContext implements Context {
   private final Authority authority;
   private final Map<LockName, LockMode> neededLocks = new LinkedHashMap<>();
   private final ListMultimap<Integer, Long> drawnIds = LinkedListMultimap.create();
+  private final Set<Command> nestedCommands = Sets.newIdentityHashSet();
   private Consumer<Region> homeListener = home -> {};
   private boolean hasRunElsewhere;
   private boolean isAlone;
@@ -171,6 +176,17 @@ class SessionContext implements Context {
   /** Empty without a client's session. */
   Optional<Runner> runner() {
     return runner;
+  }
+
+  /** Some of the commands that functions have run in the latest statement, for its footprint. */
+  Set<Command> nestedCommands() {
+    return nestedCommands;
+  }
+
+  void onNestedCommand(Command command) {
+    if (nestedCommands.size() < NESTED_COMMANDS_MAX) {
+      nestedCommands.add(command);
+    }
   }
 
   NestedStatements nested() {

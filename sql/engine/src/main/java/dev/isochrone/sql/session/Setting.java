@@ -123,6 +123,7 @@ record Setting(String name, String initial, UnaryOperator<String> normalize) {
               flag(PUSH_DOWN, "on"),
               choice(REGIONS, "all", "local"),
               flag(Planner.REWRITE, "on"),
+              new Setting("isochrone.tenants", "", name -> name),
               choice(Database.SURVIVE, "zone", "region"),
               choice(UNKNOWN_DATABASE, "default", "error"),
               new Setting(WRITE_CONCERN, "home", value -> WriteConcern.parse(value).toString()),

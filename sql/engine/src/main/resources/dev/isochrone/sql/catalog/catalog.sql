@@ -171,10 +171,14 @@ CREATE TABLE pg_catalog.pg_stat_statements (
   total_exec_time float8, mean_exec_time float8, max_exec_time float8, round_trips int8
 ) WITH (oid = 12999, view);
 
--- PostgreSQL lacks these two.
+-- PostgreSQL lacks these four.
 CREATE TABLE pg_catalog.isochrone_locality_advice (
   step int4, statement text, reason text
 ) WITH (oid = 12997, view);
+
+CREATE TABLE pg_catalog.isochrone_locality_forecast (
+  query text, calls int8, local_calls int8, reason text, local_calls_after_changes int8, schema_changes text[]
+) WITH (oid = 12921, view);
 
 CREATE TABLE pg_catalog.isochrone_missing_homes (
   step int4, statement text, regions text

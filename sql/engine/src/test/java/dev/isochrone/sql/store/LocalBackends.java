@@ -36,4 +36,9 @@ record LocalBackends(NodeActivity activity) implements Backends {
   public boolean signal(Backend session, Signal signal, boolean isOwn) {
     return isOwn && activity.signal(session.pid(), session.start(), signal);
   }
+
+  @Override
+  public Observed statementsIn(int database, boolean asksOtherRegions) {
+    return new Observed(activity.observed().list(database), List.of());
+  }
 }

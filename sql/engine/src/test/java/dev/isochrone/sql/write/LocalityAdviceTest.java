@@ -118,6 +118,8 @@ class LocalityAdviceTest {
         CREATE TABLE orders (id int PRIMARY KEY, buyer int NOT NULL REFERENCES "user", firm int NOT NULL REFERENCES "Firm");
         CREATE TABLE lines (product int NOT NULL REFERENCES products, o int NOT NULL REFERENCES orders);
         CREATE MATERIALIZED VIEW sold AS SELECT count(*) FROM lines;
+        CREATE TABLE logs (firm int NOT NULL REFERENCES "Firm", month int) PARTITION BY LIST (month);
+        CREATE TABLE logs_1 PARTITION OF logs FOR VALUES IN (1);
         CREATE SEQUENCE dice MAXVALUE 6 CYCLE;
         CREATE TEMP SEQUENCE scratch""");
     assertThat(followAdvice())
@@ -136,7 +138,7 @@ class LocalityAdviceTest {
   void advice_withoutForeignKeys_followsTheStatementsOfEachSchema() {
     europe.run(
         "CREATE SCHEMA a; CREATE TABLE a.t (n int); CREATE TABLE t (n int); CREATE TABLE idle (n int)");
-    america.run("TABLE t;".repeat(100) + "INSERT INTO t VALUES (1);".repeat(11));
+    america.run("TABLE t;" + "INSERT INTO t VALUES (1);".repeat(100));
     america.run("SET search_path = a;" + "TABLE t;".repeat(100));
     assertThat(followAdvice())
         .containsExactlyInAnyOrder(
@@ -166,9 +168,60 @@ class LocalityAdviceTest {
     assertThat(america.run(ADVICE)).contains(expected);
 
     america.run("CREATE TABLE payments (o int NOT NULL REFERENCES orders)");
-    america.run(
-        "INSERT INTO customers DEFAULT VALUES;".repeat(11) + "TABLE customers;".repeat(1200));
+    america.run("INSERT INTO customers DEFAULT VALUES;".repeat(11));
     assertThat(followAdvice()).contains(expected);
+  }
+
+  @Test
+  void advice_forAShopThatSeemsToOwnItsLines_keepsTheCatalogTogether() {
+    europe.run(
+        """
+      CREATE TABLE brands (id serial PRIMARY KEY);
+      CREATE TABLE products (id serial PRIMARY KEY, brand int NOT NULL REFERENCES brands);
+      CREATE TABLE pictures (product int NOT NULL REFERENCES products);
+      CREATE TABLE orders (id serial PRIMARY KEY);
+      CREATE TABLE lines (o int NOT NULL REFERENCES orders, product int NOT NULL REFERENCES products ON DELETE CASCADE)""");
+    america.run("INSERT INTO brands VALUES (1); INSERT INTO products VALUES (1, 1)");
+    assertThat(america.run("SELECT reason FROM isochrone_locality_advice"))
+        .isNotEmpty()
+        .allMatch(reason -> reason.startsWith("guess: "));
+    assertThat(america.run("TABLE isochrone_locality_forecast")).isEmpty();
+
+    america.run(
+        "INSERT INTO orders DEFAULT VALUES; INSERT INTO lines VALUES (lastval(), 1);".repeat(60));
+
+    assertThat(followAdvice())
+        .containsExactly(
+            "ALTER TABLE public.brands SET (locality = 'global');",
+            "ALTER TABLE public.products SET (locality = 'global');",
+            "ALTER TABLE public.pictures SET (locality = 'global');",
+            "ALTER TABLE public.orders SET (locality = 'by-row');",
+            "ALTER TABLE public.lines SET (home_of = 'o');");
+  }
+
+  @Test
+  void advice_withNamedTenants_makesThemTheRoot() {
+    america.run(
+        """
+      CREATE TABLE countries (id int PRIMARY KEY);
+      CREATE TABLE stores (id int PRIMARY KEY, country int NOT NULL REFERENCES countries);
+      CREATE TABLE customers (id int PRIMARY KEY, store int NOT NULL REFERENCES stores);
+      CREATE TABLE rentals (customer int NOT NULL REFERENCES customers)""");
+    assertThat(america.run(ADVICE))
+        .contains(
+            "ALTER TABLE public.stores SET (locality = 'global');",
+            "ALTER TABLE public.customers SET (locality = 'by-row');");
+    assertThat(america.stateOf("SET isochrone.tenants = 'shops';" + ADVICE)).isEqualTo("42P01");
+
+    america.run("SET isochrone.tenants = 'public.stores'");
+
+    assertThat(followAdvice())
+        .containsExactly(
+            "ALTER TABLE public.countries SET (locality = 'global');",
+            "ALTER TABLE public.stores SET (locality = 'by-row');",
+            "ALTER TABLE public.customers SET (home_of = 'store');",
+            "ALTER TABLE public.rentals SET (home_of = 'customer');");
+    assertThat(america.stateOf("SET isochrone.tenants = 'countries';" + ADVICE)).isEqualTo("22023");
   }
 
   /** Runs the proposals. Each must leave the later ones as they were. */

@@ -3,6 +3,7 @@ package dev.isochrone.zone.sql;
 import dev.isochrone.model.refusal.Outcome;
 import dev.isochrone.placement.NodeEntry;
 import dev.isochrone.sql.activity.Backend;
+import dev.isochrone.sql.activity.ObservedStatement;
 import dev.isochrone.sql.activity.Signal;
 import java.util.List;
 import java.util.OptionalInt;
@@ -15,6 +16,9 @@ public interface BackendCalls {
 
   /** The sessions in the database with this OID. */
   CompletableFuture<Outcome<List<Backend>>> listIn(NodeEntry node, int database);
+
+  /** The frequent statements in the database with this OID. */
+  CompletableFuture<Outcome<List<ObservedStatement>>> listStatements(NodeEntry node, int database);
 
   /** Completes with false if the session has ended. */
   CompletableFuture<Outcome<Boolean>> signal(NodeEntry node, Backend session, Signal signal);

@@ -12,6 +12,7 @@ import dev.isochrone.server.audit.AuditLevel;
 import dev.isochrone.sql.activity.Backend;
 import dev.isochrone.sql.activity.Backends;
 import dev.isochrone.sql.activity.LockState;
+import dev.isochrone.sql.activity.ObservedStatement;
 import dev.isochrone.sql.activity.Signal;
 import dev.isochrone.sql.pgwire.CancelKey;
 import java.util.ArrayList;
@@ -45,10 +46,9 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
   @Override
   public Listing list(boolean asksOtherRegions) {
 
-    Region own = context.gateway().localRegion();
     Map<NodeId, Outcome<List<Backend>>> answers =
         ask(
-            nodes(region -> region.equals(own) || (asksOtherRegions && isServing(region))),
+            servingNodes(asksOtherRegions),
             node -> context.backends().list(node, OptionalInt.empty()));
     Listing known = merge(answers);
     Stream<Backend> unknown =
@@ -76,6 +76,20 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
   public List<Backend> sessionsIn(int database) {
     return merge(ask(nodes(this::isServing), node -> context.backends().listIn(node, database)))
         .backends();
+  }
+
+  @Override
+  public Observed statementsIn(int database, boolean asksOtherRegions) {
+    Map<NodeId, Outcome<List<ObservedStatement>>> answers =
+        ask(
+            servingNodes(asksOtherRegions),
+            node -> context.backends().listStatements(node, database));
+    return new Observed(valuesOf(answers), failuresOf(answers, "statements"));
+  }
+
+  private Stream<NodeEntry> servingNodes(boolean hasOtherRegions) {
+    Region own = context.gateway().localRegion();
+    return nodes(region -> region.equals(own) || (hasOtherRegions && isServing(region)));
   }
 
   private boolean isServing(Region region) {
@@ -114,26 +128,33 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
   }
 
   /** Asks all at once. */
-  private Map<NodeId, Outcome<List<Backend>>> ask(
-      Stream<NodeEntry> nodes,
-      Function<NodeEntry, CompletableFuture<Outcome<List<Backend>>>> call) {
-    Map<NodeId, CompletableFuture<Outcome<List<Backend>>>> calls =
+  private <T> Map<NodeId, Outcome<T>> ask(
+      Stream<NodeEntry> nodes, Function<NodeEntry, CompletableFuture<Outcome<T>>> call) {
+    Map<NodeId, CompletableFuture<Outcome<T>>> calls =
         nodes.collect(Collectors.toMap(NodeEntry::id, call));
     return new TreeMap<>(Maps.transformValues(calls, waiter::await));
   }
 
   private static Listing merge(Map<NodeId, Outcome<List<Backend>>> answers) {
-    List<Backend> backends = new ArrayList<>();
+    return new Listing(valuesOf(answers), failuresOf(answers, "sessions"));
+  }
+
+  private static <T> List<T> valuesOf(Map<NodeId, Outcome<List<T>>> answers) {
+    List<T> values = new ArrayList<>();
+    answers.values().forEach(answer -> answer.toOptional().ifPresent(values::addAll));
+    return values;
+  }
+
+  private static <T> List<String> failuresOf(Map<NodeId, Outcome<T>> answers, String what) {
     List<String> failures = new ArrayList<>();
     answers.forEach(
         (node, answer) -> {
-          answer.toOptional().ifPresent(backends::addAll);
           if (answer instanceof Outcome.Refused<?> refused) {
             failures.add(
-                "the sessions of node %s are unknown: %s"
-                    .formatted(node, refused.refusal().message()));
+                "the %s of node %s are unknown: %s"
+                    .formatted(what, node, refused.refusal().message()));
           }
         });
-    return new Listing(backends, failures);
+    return failures;
   }
 }

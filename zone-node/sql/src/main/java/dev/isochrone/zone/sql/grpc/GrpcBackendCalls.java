@@ -3,6 +3,7 @@ package dev.isochrone.zone.sql.grpc;
 import static dev.isochrone.server.FutureOutcomes.done;
 
 import dev.isochrone.api.internal.v1.ListBackendsRequest;
+import dev.isochrone.api.internal.v1.ListStatementsRequest;
 import dev.isochrone.api.internal.v1.SignalBackendAnswer;
 import dev.isochrone.api.internal.v1.SignalBackendRequest;
 import dev.isochrone.api.internal.v1.SqlSessionsGrpc;
@@ -12,6 +13,7 @@ import dev.isochrone.server.Services;
 import dev.isochrone.server.directory.ControllerClient;
 import dev.isochrone.sql.activity.Backend;
 import dev.isochrone.sql.activity.LockState;
+import dev.isochrone.sql.activity.ObservedStatement;
 import dev.isochrone.sql.activity.Signal;
 import dev.isochrone.wire.grpc.Address;
 import dev.isochrone.wire.grpc.Channels;
@@ -68,8 +70,24 @@ record GrpcBackendCalls(Channels channels, NodeBackends own) implements BackendC
             .thenApply(outcome -> outcome.map(SignalBackendAnswer::getIsFound));
   }
 
+  @Override
+  public CompletableFuture<Outcome<List<ObservedStatement>>> listStatements(
+      NodeEntry node, int database) {
+    ListStatementsRequest request =
+        ListStatementsRequest.newBuilder().setDatabase(database).build();
+    return node.id().equals(own.node())
+        ? onListStatements(request)
+        : clientOf(node)
+            .callAny(SqlSessionsGrpc.getListStatementsMethod(), request)
+            .thenApply(outcome -> outcome.map(ObservedMessages::read));
+  }
+
   void serve(Services servers) {
     servers.add(SqlSessionsGrpc.getListBackendsMethod(), this::onList, BackendMessages::toAnswer);
+    servers.add(
+        SqlSessionsGrpc.getListStatementsMethod(),
+        this::onListStatements,
+        ObservedMessages::toAnswer);
     servers.add(
         SqlSessionsGrpc.getSignalBackendMethod(),
         this::onSignal,
@@ -86,6 +104,11 @@ record GrpcBackendCalls(Channels channels, NodeBackends own) implements BackendC
             : own.list(OptionalInt.empty()).stream()
                 .filter(backend -> !backend.locks().equals(LockState.NONE))
                 .toList());
+  }
+
+  private CompletableFuture<Outcome<List<ObservedStatement>>> onListStatements(
+      ListStatementsRequest request) {
+    return done(own.activity().observed().list(request.getDatabase()));
   }
 
   private CompletableFuture<Outcome<Boolean>> onSignal(SignalBackendRequest request) {

@@ -1,0 +1,298 @@
+package dev.isochrone.sql.advice;
+
+import com.google.common.collect.Maps;
+import dev.isochrone.sql.activity.Footprint;
+import dev.isochrone.sql.activity.Footprint.Read;
+import dev.isochrone.sql.activity.Footprint.Verb;
+import dev.isochrone.sql.activity.Footprint.Write;
+import dev.isochrone.sql.advice.Choice.Kind;
+import dev.isochrone.sql.advice.TableFacts.ForeignKey;
+import dev.isochrone.sql.advice.TableFacts.Start;
+import dev.isochrone.sql.advice.TableFacts.Unique;
+import dev.isochrone.sql.advice.Workload.Calls;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Predicts what statements need from other regions under one <b>layout</b>: a {@link Choice} for
+ * each table. They run away from the region where the tables began. The rules are those of "What
+ * stays in the region" in docs/locality.md.
+ *
+ * <p>A <b>tree</b> is a {@code by-row} table with all tables that follow it. Footprints have no
+ * values, so they can't tell whether a row is in its user's region. The model assumes that it is,
+ * unless its tree is <b>shared</b>: for each two of its inserts, more than one check of a foreign
+ * key enters or leaves the tree. Checks in a catalog don't count. So products are shared, because
+ * the lines of orders refer to them.
+ */
+public final class CostModel {
+  /** The cost of one round trip. */
+  static final long TRIP = 1_000;
+
+  /** Why a statement needs another region. */
+  public enum Cause {
+    READ_ONE_HOME(TRIP),
+    WRITE_ONE_HOME(2 * TRIP),
+    READ_ALL_HOMES(2 * TRIP),
+    WRITE_GLOBAL(6 * TRIP),
+    SHARED_ROWS(2 * TRIP),
+    ABSENT_VALUE(TRIP),
+    UNIQUE_VALUE(3 * TRIP),
+    PARENT(2 * TRIP),
+    CHILDREN(2 * TRIP),
+
+    /**
+     * The row is expected nearby, but may be another user's. So a table that is read over 120 times
+     * for each write is better global.
+     */
+    DOUBT(TRIP / 20);
+
+    final long cost;
+
+    Cause(long cost) {
+      this.cost = cost;
+    }
+  }
+
+  /**
+   * One reason for round trips.
+   *
+   * @param constraint the name of the index or foreign key, or empty
+   */
+  public record Need(Cause cause, int table, String constraint) {}
+
+  private final Workload workload;
+  private final Map<Integer, Choice> layout;
+  private final Set<Integer> sharedRoots = new HashSet<>();
+
+  public CostModel(Workload workload, Map<Integer, Choice> layout) {
+    this.workload = workload;
+    this.layout = layout;
+    Map<Integer, Long> excess = new HashMap<>();
+    workload
+        .checks()
+        .forEach(
+            (key, count) -> {
+              if (leavesTree(key) && choice(key.parent()).hasHomesByRow()) {
+                excess.merge(rootOf(key.parent()), 2 * count, Long::sum);
+              }
+              if (leavesTree(key)
+                  && choice(key.child()).hasHomesByRow()
+                  && !isCatalog(key.parent(), count)) {
+                excess.merge(rootOf(key.child()), 2 * count, Long::sum);
+              }
+            });
+    if (!excess.isEmpty()) {
+      layout.keySet().forEach(oid -> excess.merge(rootOf(oid), -workload.inserts(oid), Long::sum));
+      sharedRoots.addAll(Maps.filterValues(excess, count -> count > 0).keySet());
+      sharedRoots.remove(workload.tenants());
+    }
+  }
+
+  public Choice choice(int table) {
+    return Objects.requireNonNull(layout.get(table));
+  }
+
+  private int rootOf(int table) {
+    Choice choice = choice(table);
+    return choice.follows() ? rootOf(choice.parent()) : table;
+  }
+
+  private boolean isShared(int table) {
+    return !sharedRoots.isEmpty() && sharedRoots.contains(rootOf(table));
+  }
+
+  /** A parent that is inserted with each new tenant, such as an address, counts as in its tree. */
+  private boolean leavesTree(ForeignKey key) {
+    return rootOf(key.child()) != rootOf(key.parent())
+        && (choice(key.child()).kind() != Kind.BY_ROW
+            || workload.keysTo(key.child()).isEmpty()
+            || 2 * workload.inserts(key.parent()) < workload.checks().getOrDefault(key, 0L));
+  }
+
+  /** Whether a table has no homes by row, and far fewer inserts than its children. */
+  private boolean isCatalog(int table, long checks) {
+    return !choice(table).hasHomesByRow()
+        && workload.inserts(table) <= Math.max(Workload.SEED_WRITES_MAX, checks / 4);
+  }
+
+  /** The cost of all statements. */
+  long total() {
+    long total = 0;
+    for (Calls calls : workload.statements()) {
+      for (Need need : needsAndDoubts(calls)) {
+        total += need.cause().cost * calls.count();
+      }
+    }
+    return total;
+  }
+
+  /** Empty if the calls are local. */
+  public List<Need> needs(Calls calls) {
+    return needsAndDoubts(calls).stream()
+        .filter(need -> need.cause() != Cause.DOUBT)
+        .distinct()
+        .toList();
+  }
+
+  private List<Need> needsAndDoubts(Calls calls) {
+    List<Need> needs = new ArrayList<>();
+    List<Read> reads = calls.footprint().reads();
+    Set<Integer> known = knownGroups(reads);
+    for (Read read : reads) {
+      Choice choice = choice(read.table());
+      if (choice.kind() == Kind.ONE_HOME) {
+        needs.add(new Need(Cause.READ_ONE_HOME, read.table(), ""));
+      } else if (choice.hasHomesByRow() && !findsHome(read, known)) {
+        needs.add(new Need(Cause.READ_ALL_HOMES, read.table(), ""));
+      } else if (calls.isEmpty()
+          && reads.size() == 1
+          && choice.hasHomesByRow()
+          && asksArbiter(read)) {
+        needs.add(new Need(Cause.ABSENT_VALUE, read.table(), ""));
+      } else if (choice.hasHomesByRow()) {
+        addRow(read.table(), needs);
+      }
+    }
+    if (!calls.isEmpty()) {
+      calls.footprint().writes().forEach(write -> addWrite(write, needs));
+    }
+    return needs;
+  }
+
+  /** The groups whose values the statement gives, or takes from rows of one home. */
+  private Set<Integer> knownGroups(List<Read> reads) {
+    if (reads.size() < 2) {
+      return Set.of(Footprint.GIVEN);
+    }
+    Set<Integer> known = new HashSet<>(Set.of(Footprint.GIVEN));
+    for (int size = 0; size < known.size(); ) {
+      size = known.size();
+      for (Read read : reads) {
+        if (choice(read.table()).hasHomesByRow() && findsHome(read, known)) {
+          known.addAll(read.groups().values());
+        }
+      }
+    }
+    return known;
+  }
+
+  private boolean findsHome(Read read, Set<Integer> known) {
+    if (read.isByUniqueValue() || isKnown(read, choice(read.table()).column(), known)) {
+      return true;
+    }
+    for (Unique unique : workload.table(read.table()).uniques()) {
+      if (unique.columns().stream().allMatch(column -> isKnown(read, column, known))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isKnown(Read read, int column, Set<Integer> known) {
+    Integer group = read.groups().get(column);
+    return group != null && known.contains(group);
+  }
+
+  /** Whether only another region can tell that a unique value has no row. */
+  private boolean asksArbiter(Read read) {
+    Set<Integer> given = Set.of(Footprint.GIVEN);
+    return !isKnown(read, choice(read.table()).column(), given)
+        && workload.table(read.table()).uniques().stream()
+            .filter(
+                unique ->
+                    unique.columns().stream().allMatch(column -> isKnown(read, column, given)))
+            .noneMatch(unique -> hasNearArbiter(read.table(), unique));
+  }
+
+  /** Adds a row of a table with homes by row. */
+  private void addRow(int table, List<Need> needs) {
+    if (isShared(table)) {
+      needs.add(new Need(Cause.SHARED_ROWS, table, ""));
+    } else if (rootOf(table) != workload.tenants() && !isOwned(table)) {
+      needs.add(new Need(Cause.DOUBT, table, ""));
+    }
+  }
+
+  private boolean isOwned(int table) {
+    return workload.table(table).keys().stream()
+        .anyMatch(key -> key.cascades() && key.isFollowedBy(choice(table)));
+  }
+
+  private void addWrite(Write write, List<Need> needs) {
+    int table = write.table();
+    Kind kind = choice(table).kind();
+    if (kind == Kind.GLOBAL || kind == Kind.ONE_HOME) {
+      needs.add(
+          new Need(kind == Kind.GLOBAL ? Cause.WRITE_GLOBAL : Cause.WRITE_ONE_HOME, table, ""));
+    } else if (isShared(table)) {
+      needs.add(new Need(Cause.SHARED_ROWS, table, ""));
+    }
+    if (write.verb() == Verb.DELETE) {
+      addDelete(table, needs);
+      return;
+    }
+    for (Unique unique : workload.table(table).uniques()) {
+      if ((!Collections.disjoint(unique.columns(), write.columns())
+              || (write.verb() == Verb.INSERT && unique.columns().contains(0)))
+          && claimsFarAway(table, unique)) {
+        needs.add(new Need(Cause.UNIQUE_VALUE, table, unique.name()));
+      }
+    }
+    for (ForeignKey key : workload.table(table).keys()) {
+      if (!Collections.disjoint(key.columns(), write.columns())) {
+        addParent(key, needs);
+      }
+    }
+  }
+
+  private void addParent(ForeignKey key, List<Need> needs) {
+    Kind kind = choice(key.parent()).kind();
+    if (kind == Kind.ONE_HOME
+        || (kind != Kind.GLOBAL && (leavesTree(key) || isShared(key.parent())))) {
+      needs.add(new Need(Cause.PARENT, key.child(), key.name()));
+    } else if (kind != Kind.GLOBAL) {
+      addRow(key.parent(), needs);
+    }
+  }
+
+  private void addDelete(int table, List<Need> needs) {
+    for (Unique unique : workload.table(table).uniques()) {
+      if (unique.start() == Start.OTHER && claimsFarAway(table, unique)) {
+        needs.add(new Need(Cause.UNIQUE_VALUE, table, unique.name()));
+      }
+    }
+    for (ForeignKey key : workload.keysTo(table)) {
+      Choice child = choice(key.child());
+      if (key.isFollowedBy(child) && key.cascades()) {
+        addDelete(key.child(), needs);
+      } else if (!key.isFollowedBy(child) && (child.kind() != Kind.GLOBAL || key.cascades())) {
+        needs.add(new Need(Cause.CHILDREN, key.child(), key.name()));
+      }
+    }
+  }
+
+  private boolean claimsFarAway(int table, Unique unique) {
+    return choice(table).hasHomesByRow()
+        && !hasNearArbiter(table, unique)
+        && !(unique.mayChange() && unique.hasRemedy(choice(table)));
+  }
+
+  /** The arbiter of an id is the region that has made it, also where a child repeats the id. */
+  private boolean hasNearArbiter(int table, Unique unique) {
+    int column = choice(table).column();
+    return unique.start() == Start.OWN_ID
+        || (column != 0 && unique.columns().contains(column))
+        || (unique.start() == Start.GIVEN_ID
+            && workload.table(table).keys().stream()
+                .anyMatch(
+                    key ->
+                        key.columns().get(0).equals(unique.columns().get(0))
+                            && choice(key.parent()).hasHomesByRow()));
+  }
+}

@@ -1,0 +1,230 @@
+package dev.isochrone.sql.advice;
+
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.isochrone.sql.activity.Footprint;
+import dev.isochrone.sql.advice.Choice.Kind;
+import dev.isochrone.sql.advice.TableFacts.ForeignKey;
+import dev.isochrone.sql.advice.Workload.Calls;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Searches the cheapest layout, by iterated local search from the guess.
+ *
+ * <p>A descent changes one table at a time while that pays. It can't build or dissolve a tree,
+ * because half a tree costs more than none. So the search also jumps: it forces a choice on one
+ * table, alone or with the tables around it, descends from there, and keeps a better result.
+ *
+ * <p>The result depends only on the workload. It need not be the optimum.
+ */
+public final class LayoutSearch {
+  /** The search ends after it has judged so many statements and tables: some seconds. */
+  private static final long STEPS_MAX = 4_000_000;
+
+  /** More than any {@link Kind} costs, so that a catalog is global as a whole. */
+  private static final long LOOSE_PARENT = 6;
+
+  /** Of choices with equal round trips, the guess is best, and then an earlier one of these. */
+  private static final List<Kind> PREFERRED =
+      List.of(Kind.HOME_OF, Kind.GLOBAL, Kind.ONE_HOME, Kind.BY_ROW);
+
+  private record Layout(Map<Integer, Choice> choices, long cost) {}
+
+  private final Workload workload;
+  private final Runnable checkCancelled;
+
+  /** A new foreign key must save a round trip in each 200 calls. */
+  private final long newKeyCost;
+
+  /** The tables whose best choices depend on each other directly. */
+  private final SetMultimap<Integer, Integer> neighbours = LinkedHashMultimap.create();
+
+  private long steps;
+
+  LayoutSearch(Workload workload, Runnable checkCancelled) {
+    this.workload = workload;
+    this.checkCancelled = checkCancelled;
+    newKeyCost = CostModel.TRIP * Math.max(200, workload.calls()) / 200;
+    for (TableFacts table : workload.tables()) {
+      table.keys().forEach(key -> link(table.oid(), key.parent()));
+      table.options().stream()
+          .filter(Choice::follows)
+          .forEach(each -> link(table.oid(), each.parent()));
+    }
+    for (Calls calls : workload.statements()) {
+      List<Footprint.Read> reads = calls.footprint().reads();
+      reads.forEach(one -> reads.forEach(other -> link(one.table(), other.table())));
+    }
+  }
+
+  private void link(int one, int other) {
+    neighbours.put(one, other);
+    neighbours.put(other, one);
+  }
+
+  /** Returns the choices by OID. */
+  public static Map<Integer, Choice> run(Workload workload, Runnable checkCancelled) {
+    return new LayoutSearch(workload.withoutSeeds(), checkCancelled).search();
+  }
+
+  Map<Integer, Choice> search() {
+    Map<Integer, Choice> guess = new HashMap<>();
+    workload.tables().forEach(table -> guess.put(table.oid(), table.guess()));
+    if (workload.statements().isEmpty()) {
+      return guess;
+    }
+    List<Integer> busiestFirst =
+        workload.tables().stream()
+            .map(TableFacts::oid)
+            .sorted(Comparator.comparingLong(oid -> -workload.reads(oid) - workload.writes(oid)))
+            .toList();
+    Layout best = judge(guess);
+    for (long before = Long.MAX_VALUE; best.cost() < before; ) {
+      before = best.cost();
+      best = descend(best, busiestFirst, 0);
+      for (int table : busiestFirst) {
+        for (Choice choice : workload.table(table).options()) {
+          best = jump(best, table, choice, /* takesOthers= */ true);
+          best = jump(best, table, choice, /* takesOthers= */ false);
+        }
+      }
+    }
+    return best.choices();
+  }
+
+  private Layout jump(Layout from, int table, Choice choice, boolean takesOthers) {
+    Map<Integer, Choice> next = new HashMap<>(from.choices());
+    if (steps > STEPS_MAX || !set(next, table, choice)) {
+      return from;
+    } else if (takesOthers) {
+      takeOthers(next, table);
+    }
+    Set<Integer> around = new LinkedHashSet<>();
+    for (int changed : Maps.difference(from.choices(), next).entriesDiffering().keySet()) {
+      around.addAll(neighbours.get(changed));
+      around.add(changed);
+    }
+    Layout found = descend(descend(judge(next), around, table), List.of(table), 0);
+    return found.cost() < from.cost() ? found : from;
+  }
+
+  /**
+   * Lets all descendants follow a table, and makes the other tables global to which they refer. If
+   * the table has no homes by row, its descendants get its choice instead.
+   */
+  private void takeOthers(Map<Integer, Choice> layout, int top) {
+    Choice own = choiceOf(layout, top);
+    List<Integer> tree = new ArrayList<>(List.of(top));
+    for (int i = 0; i < tree.size(); i++) {
+      for (int child : neighbours.get(tree.get(i))) {
+        for (Choice option : workload.table(child).options()) {
+          if (option.parent() == tree.get(i)
+              && !tree.contains(child)
+              && set(layout, child, own.hasHomesByRow() ? option : own)) {
+            tree.add(child);
+          }
+        }
+      }
+    }
+    for (int member : tree) {
+      for (ForeignKey key : workload.table(member).keys()) {
+        if (!tree.contains(key.parent()) && !follows(layout, top, key.parent())) {
+          set(layout, key.parent(), Choice.GLOBAL);
+        }
+      }
+    }
+  }
+
+  /**
+   * Gives each table its best choice, and looks at the neighbours of each changed table again.
+   *
+   * @param held the OID of a table that it does not look at; 0 for none
+   */
+  private Layout descend(Layout from, Collection<Integer> tables, int held) {
+    Layout best = from;
+    Set<Integer> open = new LinkedHashSet<>(tables);
+    while (!open.isEmpty() && steps <= STEPS_MAX) {
+      int table = open.iterator().next();
+      Layout before = best;
+      for (Choice choice : table == held ? List.<Choice>of() : workload.table(table).options()) {
+        Map<Integer, Choice> next = new HashMap<>(before.choices());
+        if (!choice.equals(next.get(table))
+            && set(next, table, choice)
+            && Objects.equals(next.get(held), before.choices().get(held))) {
+          Layout tried = judge(next);
+          best = tried.cost() < best.cost() ? tried : best;
+        }
+      }
+      if (best.cost() < before.cost()) {
+        open.addAll(neighbours.get(table));
+      }
+      open.remove(table);
+    }
+    return best;
+  }
+
+  /**
+   * Changes a table, and keeps the layout valid: a new parent gets homes by row, and the children
+   * of a table without them get their own. Returns false, and changes nothing, if that is
+   * impossible.
+   */
+  @CanIgnoreReturnValue
+  private boolean set(Map<Integer, Choice> layout, int table, Choice choice) {
+    if (!workload.table(table).options().contains(choice)
+        || (choice.follows() && follows(layout, choice.parent(), table))
+        || (choice.follows()
+            && !choiceOf(layout, choice.parent()).hasHomesByRow()
+            && !set(layout, choice.parent(), Choice.BY_ROW))) {
+      return false;
+    }
+    layout.put(table, choice);
+    if (!choice.hasHomesByRow()) {
+      layout.replaceAll((oid, own) -> own.parent() == table ? Choice.BY_ROW : own);
+    }
+    return true;
+  }
+
+  private static boolean follows(Map<Integer, Choice> layout, int table, int ancestor) {
+    int parent = choiceOf(layout, table).parent();
+    return parent == ancestor || (parent != 0 && follows(layout, parent, ancestor));
+  }
+
+  private static Choice choiceOf(Map<Integer, Choice> layout, int table) {
+    return Objects.requireNonNull(layout.get(table));
+  }
+
+  private Layout judge(Map<Integer, Choice> layout) {
+    checkCancelled.run();
+    steps += workload.statements().size() + layout.size();
+    return new Layout(layout, cost(layout));
+  }
+
+  /** The round trips, and a few thousandths of one that decide where statements don't. */
+  long cost(Map<Integer, Choice> layout) {
+    long cost = new CostModel(workload, layout).total();
+    for (TableFacts table : workload.tables()) {
+      Choice choice = choiceOf(layout, table.oid());
+      if (!choice.equals(table.guess())) {
+        cost += table.lacksKeyFor(choice) ? newKeyCost : 1 + PREFERRED.indexOf(choice.kind());
+      }
+      for (ForeignKey key : table.keys()) {
+        if (choice.kind() == Kind.GLOBAL
+            && choiceOf(layout, key.parent()).kind() != Kind.GLOBAL
+            && workload.writes(key.parent()) == 0) {
+          cost += LOOSE_PARENT;
+        }
+      }
+    }
+    return cost;
+  }
+}

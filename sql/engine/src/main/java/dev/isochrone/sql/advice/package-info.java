@@ -1,0 +1,9 @@
+/**
+ * Chooses the localities with which a {@link Workload} needs the fewest round trips between
+ * regions. It is pure: it reads no schema, clock or store. {@link CostModel} has the cost model,
+ * and {@link LayoutSearch} the search. The alternatives are in docs/adr/0221.
+ */
+@NullMarked
+package dev.isochrone.sql.advice;
+
+import org.jspecify.annotations.NullMarked;
