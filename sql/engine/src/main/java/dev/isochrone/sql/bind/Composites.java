@@ -182,6 +182,8 @@ public record Composites(ExprBinder exprs) {
   private static Type elementType(Scalar array) {
     if (array instanceof Scalar.Special element && element.form() == Form.SUBSCRIPT) {
       throw SqlException.notSupported("arrays of several dimensions");
+    } else if (array.type().is(Types.HSTORE)) {
+      throw SqlException.notSupported("subscripts of hstore").withHint("Use -> and ||.");
     }
     return array
         .type()

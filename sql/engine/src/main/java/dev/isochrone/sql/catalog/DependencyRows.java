@@ -14,7 +14,7 @@ import dev.isochrone.sql.schema.SqlColumn;
 import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
-import dev.isochrone.sql.type.Types;
+import dev.isochrone.sql.type.Type;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -97,9 +97,11 @@ record DependencyRows(Visible visible, Rows rows) {
     Dependencies graph = visible.schema().dependencies();
     add(own, new Address("pg_namespace", visible.namespace(object.schema())), 'n');
     graph.queryOf(object).ifPresent(view -> add(ruleOf(view.oid()), own, 'i'));
-    if (object.definition().body() == Extension.CITEXT) {
-      add(new Address("pg_type", Types.CITEXT.oid()), own, 'e');
-      add(new Address("pg_type", Types.CITEXT.arrayOid()), own, 'e');
+    if (object.definition().body() instanceof Extension extension) {
+      for (Type type : extension.types()) {
+        add(new Address("pg_type", type.oid()), own, 'e');
+        add(new Address("pg_type", type.arrayOid()), own, 'e');
+      }
     }
     for (Dependency edge : graph.of(object)) {
       if (edge.kind() != Dependency.Kind.OWNED && edge.kind() != Dependency.Kind.FOREIGN_KEY) {

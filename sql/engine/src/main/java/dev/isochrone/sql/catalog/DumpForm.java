@@ -9,7 +9,6 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.schema.EntryCodec;
-import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Reference;
 import dev.isochrone.sql.schema.Relation;
@@ -19,6 +18,7 @@ import dev.isochrone.sql.schema.SqlObject;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.schema.UserFunction;
 import dev.isochrone.sql.syntax.PlacementComment;
+import dev.isochrone.sql.type.Types;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +57,8 @@ record DumpForm(Visible visible) {
 
   /**
    * The result of {@code current_schemas}, which becomes the search path of a restore. Our texts
-   * qualify neither the operators of citext, without which PostgreSQL would compare cases, nor
-   * functions that share a built-in name.
+   * qualify neither the operators of extensions (without citext's, PostgreSQL would compare cases),
+   * nor functions that share a built-in name.
    */
   List<String> path(boolean withImplicit) {
     if (!isOn()) {
@@ -66,7 +66,8 @@ record DumpForm(Visible visible) {
     }
     Stream<SqlObject> unqualified =
         Stream.concat(
-            visible.schema().extension(Extension.CITEXT).stream(),
+            Types.OF_EXTENSIONS.stream()
+                .flatMap(type -> visible.schema().objectWithOid(type.oid()).stream()),
             visible.schema().functions().stream()
                 .filter(function -> Routines.isBuiltIn(function.name()))
                 .map(UserFunction::object));

@@ -5,6 +5,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.schema.Dependencies;
+import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.Relation;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
@@ -91,6 +92,7 @@ record ObjectNames(Visible visible) {
         visible
             .schema()
             .objectWithOid(type.catalogOid())
+            .filter(owner -> !(owner.definition().body() instanceof Extension))
             .map(SqlObject::name)
             .orElse(type.element().orElse(type).name());
     return firstOnPath(each -> type(each, name).isPresent())

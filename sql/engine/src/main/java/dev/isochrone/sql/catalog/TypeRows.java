@@ -7,7 +7,6 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import dev.isochrone.sql.schema.Extension;
 import dev.isochrone.sql.schema.IndexMethod;
 import dev.isochrone.sql.schema.Schema;
 import dev.isochrone.sql.schema.SqlObject;
@@ -50,10 +49,12 @@ final class TypeRows {
     for (SqlObject object : visible.objects()) {
       visible.type(object.oid()).ifPresent(type -> addDefined(visible, rows, object, type));
     }
-    visible
-        .schema()
-        .extension(Extension.CITEXT)
-        .ifPresent(object -> addDefined(visible, rows, object, Types.CITEXT));
+    for (Type type : Types.OF_EXTENSIONS) {
+      visible
+          .schema()
+          .objectWithOid(type.oid())
+          .ifPresent(object -> addDefined(visible, rows, object, type));
+    }
   }
 
   private static void addDefined(Visible visible, Rows rows, SqlObject object, Type type) {

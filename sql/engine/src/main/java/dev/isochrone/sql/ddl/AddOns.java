@@ -50,9 +50,7 @@ final class AddOns {
     }
     FormatChecks.require(edit.store(), extension.feature(), "the extension \"" + name + "\"");
     String schema = edit.namespaceFor(create.name()).name();
-    if (extension == Extension.CITEXT) {
-      UserTypes.checkFree(edit, schema, name);
-    }
+    extension.types().forEach(type -> UserTypes.checkFree(edit, schema, type.name()));
     SqlObject object = store(edit, schema, "sql_extension_", name, extension);
     edit.put(object.spec(), object.definition().withComment(0, Optional.of(extension.comment())));
   }

@@ -160,6 +160,9 @@ final class IndexShapes {
         key.operatorClass()
             .filter(
                 name ->
+                    !OperatorClasses.withoutEffect(method, bound.type()).equals(Optional.of(name)))
+            .filter(
+                name ->
                     !name.equals(OperatorClasses.defaultOf(bound.type()))
                         || (method == IndexMethod.GIST && name.equals("inet_ops"))));
   }
@@ -183,7 +186,7 @@ final class IndexShapes {
             FormatFeature.MORE_EXTENSIONS,
             "a key of type " + type + " in this index");
         edit.notice(
-            "a key of type %s has no effect in a %s index; a B-tree can search it"
+            "a key of type %s has no effect in a %s index; a B-tree serves its comparisons"
                 .formatted(type, method));
       }
       return;

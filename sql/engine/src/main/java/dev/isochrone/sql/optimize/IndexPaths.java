@@ -129,6 +129,11 @@ final class IndexPaths {
       List<Scalar> sides = call.operands();
       if (sides.size() == 2 && !call.isVolatile() && Portable.is(call.routine())) {
         String operator = call.routine().name();
+        if (SEARCH_MIRRORS.containsKey(operator)
+            && sides.get(0).type().element().isPresent()
+                != sides.get(1).type().element().isPresent()) {
+          continue; // An array of ltree has such operators with a single path.
+        }
         searches.add(new IndexPath.Search(position(keys, sides.get(0)), operator, sides.get(1)));
         searches.addAll(similarities(keys, call));
         searches.add(

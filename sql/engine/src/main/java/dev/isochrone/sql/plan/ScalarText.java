@@ -237,7 +237,7 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
 
   /** A user's type may need its schema. */
   private String typeName(Type type) {
-    return (type.isUserDefined() || type.element().orElse(type).is(Types.CITEXT))
+    return (type.isUserDefined() || type.isOfExtension())
         ? environment.nameOf(Types.REGTYPE.oid(), type.catalogOid())
         : type.displayName();
   }

@@ -19,6 +19,7 @@ import dev.isochrone.sql.syntax.QualifiedName;
 import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Styles;
+import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import dev.isochrone.sql.workspace.Workspace;
 import java.time.Instant;
@@ -118,8 +119,13 @@ public class StoredContext implements Context {
   public String nameOf(int regTypeOid, long oid) {
     Optional<SqlObject> owner = schema.objectWithOid((int) oid);
     if (regTypeOid == Types.REGTYPE.oid() && owner.isPresent()) {
-      return SqlObject.textOf(Mention.Kind.TYPE, owner.get().schema(), owner.get().name())
-          + ((oid == owner.get().oid() || oid == Types.CITEXT.oid()) ? "" : "[]");
+      Optional<Type> ofExtension =
+          Types.withOid((int) oid).map(type -> type.element().orElse(type));
+      return SqlObject.textOf(
+              Mention.Kind.TYPE,
+              owner.get().schema(),
+              ofExtension.map(Type::name).orElse(owner.get().name()))
+          + (oid == ofExtension.map(Type::oid).orElse(owner.get().oid()) ? "" : "[]");
     }
     return schema
         .relation((int) oid)

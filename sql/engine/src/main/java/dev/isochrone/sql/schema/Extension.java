@@ -3,6 +3,9 @@ package dev.isochrone.sql.schema;
 import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.function.Routines;
 import dev.isochrone.sql.syntax.QualifiedName;
+import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,6 +18,8 @@ public enum Extension implements AddOn {
   BTREE_GIST("btree_gist", "1.7", "support for indexing common datatypes in GiST"),
   CITEXT("citext", "1.6", "data type for case-insensitive character strings"),
   FUZZYSTRMATCH("fuzzystrmatch", "1.1", "determine similarities and distance between strings"),
+  HSTORE("hstore", "1.8", "data type for storing sets of (key, value) pairs"),
+  LTREE("ltree", "1.2", "data type for hierarchical tree-like structures"),
   PG_TRGM("pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams"),
   PGCRYPTO("pgcrypto", "1.3", "cryptographic functions"),
   UNACCENT("unaccent", "1.1", "text search dictionary that removes accents"),
@@ -49,6 +54,21 @@ public enum Extension implements AddOn {
     return isAlsoInCatalog
         ? function.schema().map(any -> name)
         : Optional.of(sqlName + "." + name).filter(Routines::isBuiltIn);
+  }
+
+  /** The extension that has a type, or the elements of an array type. */
+  static Optional<Extension> of(Type type) {
+    Type plain = type.element().orElse(type);
+    return Stream.of(values()).filter(each -> each.types().stream().anyMatch(plain::is)).findAny();
+  }
+
+  public List<Type> types() {
+    return switch (this) {
+      case CITEXT -> List.of(Types.CITEXT);
+      case HSTORE -> List.of(Types.HSTORE);
+      case LTREE -> List.of(Types.LTREE, Types.LQUERY);
+      default -> List.of();
+    };
   }
 
   /** What a cluster needs to store it. */

@@ -68,6 +68,9 @@ public final class OperatorClasses {
    */
   public static Optional<Extension> checkInverted(
       IndexMethod method, Type type, Optional<String> name) {
+    if (withoutEffect(method, type).filter(own -> name.orElse(own).equals(own)).isPresent()) {
+      return Optional.empty();
+    }
     String standard = defaultOf(type);
     String wanted =
         name.map(
@@ -96,6 +99,17 @@ public final class OperatorClasses {
       throw SqlException.notSupported("indexes on columns of type " + type);
     }
     return isOfTrigrams ? Optional.of(Extension.PG_TRGM) : Optional.empty();
+  }
+
+  /** The default class of a type that PostgreSQL can search with this method, and we can't. */
+  public static Optional<String> withoutEffect(IndexMethod method, Type type) {
+    boolean hasClass =
+        switch (method) {
+          case GIN -> type.is(Types.HSTORE);
+          case GIST -> type.is(Types.HSTORE) || type.element().orElse(type).is(Types.LTREE);
+          default -> false;
+        };
+    return hasClass ? Optional.of(method + "_" + type.name() + SUFFIX) : Optional.empty();
   }
 
   public static SqlException undefined(IndexMethod method, Type type, Optional<String> name) {

@@ -354,11 +354,11 @@ public final class Schema {
 
   /** The object that defines a relation or an enum type. For an index, that is its table. */
   public Optional<SqlObject> objectWithOid(int oid) {
-    if (oid == Types.CITEXT.oid() || oid == Types.CITEXT.arrayOid()) {
-      return extension(Extension.CITEXT);
-    }
     return oid < SqlObject.FIRST_OID
-        ? Optional.empty()
+        ? Types.withOid(oid)
+            .filter(Type::isOfExtension)
+            .flatMap(Extension::of)
+            .flatMap(this::extension)
         : definitions.withOid(SqlObject.oidOfOwner(oid));
   }
 
@@ -450,9 +450,11 @@ public final class Schema {
 
   /** A {@link UserType}, or the row type of a table or view. */
   public Optional<Type> type(String schema, String name) {
-    if (name.equals(Types.CITEXT.name())
-        && extension(Extension.CITEXT).filter(found -> found.schema().equals(schema)).isPresent()) {
-      return Optional.of(Types.CITEXT);
+    for (Type type : Types.OF_EXTENSIONS) {
+      if (name.equals(type.name())
+          && objectWithOid(type.oid()).filter(found -> found.schema().equals(schema)).isPresent()) {
+        return Optional.of(type);
+      }
     }
     return named(schema, name)
         .filter(object -> object.name().equals(name))

@@ -216,7 +216,7 @@ INSERT INTO pg_opclass (oid, opcname, opcfamily, opcintype) VALUES
   (10088, 'jsonb_ops', 4033, 3802), (10028, 'name_ops', 1994, 19),
   (3125, 'numeric_ops', 1988, 1700), (1981, 'oid_ops', 1989, 26),
   (10032, 'oidvector_ops', 1991, 30), (10034, 'record_ops', 2994, 2249),
-  (16002, 'citext_ops', 16003, 16000),
+  (16002, 'citext_ops', 16003, 16000), (16110, 'ltree_ops', 16111, 16100),
   (3126, 'text_ops', 1994, 25), (10038, 'time_ops', 1996, 1083), (3128, 'timestamp_ops', 434, 1114),
   (3127, 'timestamptz_ops', 434, 1184), (10065, 'uuid_ops', 2968, 2950),
   (10002, 'bit_ops', 423, 1560), (10043, 'varbit_ops', 2002, 1562), (10015, 'inet_ops', 1974, 869),

@@ -37,6 +37,8 @@ final class BuiltIns {
     BitFunctions.define(overloads);
     JsonbFunctions.define(overloads);
     JsonPathFunctions.define(overloads);
+    LtreeFunctions.define(overloads);
+    HstoreFunctions.define(overloads);
     GeneralAggregates.define(overloads);
   }
 }

@@ -42,6 +42,8 @@ final class Comparisons {
           "bool",
           "bpchar",
           "citext",
+          "ltree",
+          "hstore",
           "char",
           "bytea",
           "tsvector",

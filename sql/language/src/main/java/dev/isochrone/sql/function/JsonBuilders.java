@@ -3,6 +3,7 @@ package dev.isochrone.sql.function;
 import com.google.common.collect.ImmutableSet;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.type.Environment;
+import dev.isochrone.sql.type.Hstore;
 import dev.isochrone.sql.type.Json;
 import dev.isochrone.sql.type.JsonWriter;
 import dev.isochrone.sql.type.SqlArray;
@@ -63,6 +64,8 @@ public final class JsonBuilders {
   public static String value(Type type, @Nullable Object value, Environment environment) {
     if (value == null || value instanceof Boolean) {
       return String.valueOf(value);
+    } else if (value instanceof Hstore map) {
+      return map.json();
     } else if (isContainer(type)) {
       return container(type, value, ",", environment);
     }
@@ -82,7 +85,10 @@ public final class JsonBuilders {
   static String key(Type type, @Nullable Object key, Environment environment) {
     if (key == null) {
       throw SqlState.INVALID_PARAMETER_VALUE.error("null value not allowed for object key");
-    } else if (isContainer(type) || type.is(Types.JSON) || type.is(Types.JSONB)) {
+    } else if (isContainer(type)
+        || type.is(Types.JSON)
+        || type.is(Types.JSONB)
+        || type.is(Types.HSTORE)) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "key value must be scalar, not array, composite, or json");
     }

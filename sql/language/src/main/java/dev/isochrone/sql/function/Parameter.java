@@ -14,8 +14,10 @@ sealed interface Parameter {
   }
 
   static Type type(String name) {
-    if (name.equals(Types.CITEXT.name())) {
-      return Types.CITEXT;
+    for (Type type : Types.OF_EXTENSIONS) {
+      if (name.equals(type.name())) {
+        return type;
+      }
     }
     return name.endsWith("[]")
         ? type(name.substring(0, name.length() - 2)).array()
@@ -24,6 +26,10 @@ sealed interface Parameter {
 
   default boolean is(Type type) {
     return this instanceof Concrete concrete && concrete.type().is(type);
+  }
+
+  default boolean isOfExtension() {
+    return this instanceof Concrete concrete && concrete.type().isOfExtension();
   }
 
   default char category() {

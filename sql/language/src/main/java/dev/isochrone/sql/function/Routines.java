@@ -117,8 +117,7 @@ public final class Routines {
   }
 
   private Routine resolve(Key call) {
-    List<Match> best =
-        Resolution.best(overloads.get(call.name()), call.arguments(), call.isOperator());
+    List<Match> best = Resolution.best(candidates(call), call.arguments(), call.isOperator());
     if (best.size() == 1) {
       return best.get(0).toRoutine(call.arguments());
     } else if (best.isEmpty()) {
@@ -127,6 +126,20 @@ public final class Routines {
     throw SqlState.AMBIGUOUS_FUNCTION
         .error("%s", describe(call, "is not unique"))
         .withHint("Could not choose a best candidate. You might need to add explicit type casts.");
+  }
+
+  /**
+   * An operator of an extension needs an operand with a type of an extension. Otherwise it would
+   * make operators of untyped literals ambiguous, even in a database without the extension.
+   */
+  private List<Overload> candidates(Key call) {
+    List<Overload> all = overloads.get(call.name());
+    return !call.isOperator() || call.arguments().stream().anyMatch(Type::isOfExtension)
+        ? all
+        : all.stream()
+            .filter(
+                each -> each.signature().parameters().stream().noneMatch(Parameter::isOfExtension))
+            .toList();
   }
 
   private static Optional<Routine> asCast(Key call) {

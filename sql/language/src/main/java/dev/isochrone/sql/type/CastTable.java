@@ -211,6 +211,17 @@ final class CastTable {
   }
 
   private void addJson() {
+    add(
+        Types.TEXT.array(),
+        Types.HSTORE,
+        EXPLICIT,
+        (value, environment) -> Hstore.of(((SqlArray) value).elements()));
+    add(Types.HSTORE, Types.JSON, EXPLICIT, (value, environment) -> ((Hstore) value).json());
+    add(
+        Types.HSTORE,
+        Types.JSONB,
+        EXPLICIT,
+        (value, environment) -> Json.parse(((Hstore) value).json()));
     add(Types.JSON, Types.JSONB, ASSIGNMENT, (value, environment) -> Json.parse((String) value));
     add(Types.JSONB, Types.JSON, ASSIGNMENT, (value, environment) -> ((Json) value).format());
     add(

@@ -73,6 +73,13 @@ public final class Type {
         || (element != null && element.isUserDefined());
   }
 
+  /** Whether it is one of {@link Types#OF_EXTENSIONS}, or an array of one. */
+  public boolean isOfExtension() {
+    return element != null
+        ? element.isOfExtension()
+        : Types.OF_EXTENSIONS.stream().anyMatch(this::is);
+  }
+
   /** Whether it is a row with a name: that of a table, a view or {@code CREATE TYPE}. */
   public boolean isComposite() {
     return category() == 'C';

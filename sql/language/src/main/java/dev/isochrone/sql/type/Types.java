@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * strings, "char", json, enums   String        timestamptz   Instant
  * jsonb                          Json          interval      Interval
  * arrays, int2vector, oidvector  SqlArray      record        List
- * bit, varbit, macaddr           String        inet, cidr    Inet
+ * bit, varbit, macaddr, ltree    String        inet, cidr    Inet
  * </pre>
  *
  * <p>A numeric's scale is its display scale, and never negative. {@link Times} describes infinity
@@ -52,9 +52,17 @@ public final class Types {
       base(1042, 1014, "bpchar", "character", -1, 'S', TextCodec.PADDED);
   public static final Type NAME = base(19, 1003, "name", 64, 'S', TextCodec.NAME);
 
-  /** Not one of {@link #all}: its name is in the schema of its extension. */
   public static final Type CITEXT =
       base(16_000, 16_001, "citext", -1, 'S', CollatedCodec.of(TextCodec.FOLDED, Optional.empty()));
+
+  public static final Type LTREE = base(16_100, 16_101, "ltree", -1, 'U', new Ltrees.PathCodec());
+  public static final Type LQUERY =
+      base(16_102, 16_103, "lquery", -1, 'U', new PatternCodec(Lquery::new));
+  public static final Type HSTORE = base(16_104, 16_105, "hstore", -1, 'U', new HstoreCodec());
+
+  /** They are not among {@link #all}: their names are in the schemas of their extensions. */
+  public static final ImmutableList<Type> OF_EXTENSIONS =
+      ImmutableList.of(CITEXT, LTREE, LQUERY, HSTORE);
 
   public static final Type CHAR = base(18, 1002, "char", "\"char\"", 1, 'Z', new CharCodec());
   public static final Type BYTEA = base(17, 1001, "bytea", -1, 'U', new ByteaCodec());
@@ -160,7 +168,9 @@ public final class Types {
 
   /** See {@link Type#needsMoreExtensions}. */
   static final ImmutableSet<Integer> SINCE_MORE_EXTENSIONS =
-      Stream.of(JSONPATH).map(Type::oid).collect(ImmutableSet.toImmutableSet());
+      Stream.of(JSONPATH, LTREE, LQUERY, HSTORE)
+          .map(Type::oid)
+          .collect(ImmutableSet.toImmutableSet());
 
   private static final ImmutableList<Type> ALL =
       Stream.concat(
@@ -205,7 +215,9 @@ public final class Types {
           .collect(ImmutableList.toImmutableList());
   private static final ImmutableMap<String, Type> BY_NAME = Maps.uniqueIndex(ALL, Type::name);
   private static final ImmutableMap<Integer, Type> BY_OID =
-      Maps.uniqueIndex(Iterables.concat(ALL, List.of(CITEXT, CITEXT.array())), Type::oid);
+      Maps.uniqueIndex(
+          Iterables.concat(ALL, OF_EXTENSIONS, Iterables.transform(OF_EXTENSIONS, Type::array)),
+          Type::oid);
 
   /** The types of PostgreSQL's manual that we lack. */
   private static final ImmutableSet<String> MISSING =
@@ -294,7 +306,7 @@ public final class Types {
   }
 
   static boolean isRegistered(Type type) {
-    return REGISTERED.containsKey(type.oid());
+    return REGISTERED.containsKey(type.oid()) || SINCE_MORE_EXTENSIONS.contains(type.oid());
   }
 
   private static Type pseudo(int oid, String name) {

@@ -237,7 +237,9 @@ class PostgresComparisonTest {
     return Routines.BUILT_IN.overloads().stream()
         .filter(overload -> !overload.signature().isVolatile())
         .filter(overload -> !overload.signature().name().contains("."))
-        .filter(overload -> !overload.signature().parameters().contains(Parameter.named("citext")))
+        .filter(
+            overload ->
+                overload.signature().parameters().stream().noneMatch(Parameter::isOfExtension))
         .filter(overload -> !NOT_CALLED.matcher(overload.signature().name()).matches())
         .filter(
             overload -> overload.signature().name().matches(System.getProperty("routines", ".*")))
