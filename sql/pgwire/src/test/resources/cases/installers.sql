@@ -123,3 +123,9 @@ SELECT pg_relation_size('users') > 0, pg_total_relation_size('users') = pg_table
 SELECT numbackends > 0, xact_commit >= 0, xact_rollback >= 0 FROM pg_stat_database WHERE datname = current_database() AND pg_relation_is_updatable('users', true) = 28;
 --> ?column? bool | ?column? bool | ?column? bool
 --> t | t | t
+CREATE EXTENSION pgstattuple;
+--> CREATE EXTENSION
+SELECT tuple_count > 0 FROM pgstattuple('pg_class');
+--> ?column? bool
+--> t
+--! ERROR 0A000

@@ -107,6 +107,10 @@ SELECT path FROM nodes WHERE path > 'a.b' AND path <= 'a_b' ORDER BY path DESC;
 --> a.b.c
 --> a.b.b.d
 SELECT path FROM nodes WHERE path >= 'a.b' AND path < 'a.b0' ORDER BY path;
+--> path other
+--> a.b
+--> a.b.b.d
+--> a.b.c
 SELECT q, ARRAY(SELECT path FROM nodes WHERE path ~ q::lquery ORDER BY path) FROM unnest(ARRAY['*', 'a', 'a.*', '*.b', '*.b.*', '*{2}', 'a.*{1,2}', '*{,1}', 'a*', 'a@.*', '*.b*@', '*.red%', '*.box_BIG%@', '*.bo_r%*', '*.bo%', 'a|b.*', '!a.*', 'a.!b|c.*', 'a.b{2}.*', 'a.b{,}.c|d', '!b{1,}', '*.!b.*', 'a{0}.*', '*.a.*.b']) q;
 --> q text | array other
 --> !a.* | {A.Big_red_box,a0.b,a_b,ab,b.a.b}
@@ -180,7 +184,8 @@ SELECT lca('a.b.c', 'a.b.d.e'), lca('a.b', 'a.b'), lca('a', 'b'), lca('a.b', '')
 --> lca other | lca other | lca other | lca other | lca other | lca other | lca other
 --> a.b | a | '' | NULL | a | a.b | NULL
 SELECT 'a' || 'b', 'a' ~ 'a';
---> ERROR 42725
+--> ?column? text | ?column? bool
+--> ab | t
 DROP EXTENSION ltree;
 --> ERROR 2BP01
 DROP EXTENSION ltree CASCADE;

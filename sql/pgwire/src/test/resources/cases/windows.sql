@@ -82,3 +82,74 @@ SELECT ntile(0) OVER () FROM a;
 --> ERROR 22014
 SELECT n, rank() OVER (ORDER BY id) FROM a GROUP BY n;
 --> ERROR 42803
+
+-- EXCLUDE
+CREATE TABLE steps (id int PRIMARY KEY, level int);
+--> CREATE TABLE
+INSERT INTO steps VALUES (1, 1), (2, 2), (3, 2), (4, 2), (5, 4), (6, 5), (7, 5);
+--> INSERT 0 7
+SELECT id, sum(1 << id) OVER (ORDER BY id ROWS UNBOUNDED PRECEDING EXCLUDE CURRENT ROW), sum(1 << id) OVER (ORDER BY id ROWS UNBOUNDED PRECEDING EXCLUDE GROUP), sum(1 << id) OVER (ORDER BY id ROWS UNBOUNDED PRECEDING EXCLUDE TIES) FROM steps ORDER BY id;
+--> id int4 | sum int8 | sum int8 | sum int8
+--> 1 | NULL | NULL | 2
+--> 2 | 2 | 2 | 6
+--> 3 | 6 | 6 | 14
+--> 4 | 14 | 14 | 30
+--> 5 | 30 | 30 | 62
+--> 6 | 62 | 62 | 126
+--> 7 | 126 | 126 | 254
+SELECT id, sum(1 << id) OVER (ORDER BY level RANGE BETWEEN 1 PRECEDING AND 1 FOLLOWING EXCLUDE CURRENT ROW), sum(1 << id) OVER (ORDER BY level RANGE BETWEEN 1 PRECEDING AND 1 FOLLOWING EXCLUDE GROUP), sum(1 << id) OVER (ORDER BY level RANGE BETWEEN 1 PRECEDING AND 1 FOLLOWING EXCLUDE TIES) FROM steps ORDER BY id;
+--> id int4 | sum int8 | sum int8 | sum int8
+--> 1 | 28 | 28 | 30
+--> 2 | 26 | 2 | 6
+--> 3 | 22 | 2 | 10
+--> 4 | 14 | 2 | 18
+--> 5 | 192 | 192 | 224
+--> 6 | 160 | 32 | 96
+--> 7 | 96 | 32 | 160
+SELECT id, sum(1 << id) OVER (ORDER BY level GROUPS BETWEEN 1 FOLLOWING AND 2 FOLLOWING EXCLUDE CURRENT ROW), sum(1 << id) OVER (ORDER BY level GROUPS BETWEEN 1 FOLLOWING AND 2 FOLLOWING EXCLUDE GROUP), sum(1 << id) OVER (ORDER BY level GROUPS BETWEEN 1 FOLLOWING AND 2 FOLLOWING EXCLUDE TIES) FROM steps ORDER BY id;
+--> id int4 | sum int8 | sum int8 | sum int8
+--> 1 | 60 | 60 | 60
+--> 2 | 224 | 224 | 224
+--> 3 | 224 | 224 | 224
+--> 4 | 224 | 224 | 224
+--> 5 | 192 | 192 | 192
+--> 6 | NULL | NULL | NULL
+--> 7 | NULL | NULL | NULL
+SELECT id, sum(1 << id) OVER (ORDER BY level RANGE BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING EXCLUDE CURRENT ROW), sum(1 << id) OVER (ORDER BY level RANGE BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING EXCLUDE GROUP), sum(1 << id) OVER (ORDER BY level RANGE BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING EXCLUDE TIES) FROM steps ORDER BY id;
+--> id int4 | sum int8 | sum int8 | sum int8
+--> 1 | 252 | 252 | 254
+--> 2 | 250 | 226 | 230
+--> 3 | 246 | 226 | 234
+--> 4 | 238 | 226 | 242
+--> 5 | 222 | 222 | 254
+--> 6 | 190 | 62 | 126
+--> 7 | 126 | 62 | 190
+SELECT level, first_value(level) OVER w, nth_value(level, 3) OVER w, last_value(level) OVER w, count(*) OVER w FROM steps WINDOW w AS (ORDER BY level GROUPS BETWEEN CURRENT ROW AND 1 FOLLOWING EXCLUDE CURRENT ROW) ORDER BY id;
+--> level int4 | first_value int4 | nth_value int4 | last_value int4 | count int8
+--> 1 | 2 | 2 | 2 | 3
+--> 2 | 2 | 4 | 4 | 3
+--> 2 | 2 | 4 | 4 | 3
+--> 2 | 2 | 4 | 4 | 3
+--> 4 | 5 | NULL | 5 | 2
+--> 5 | 5 | NULL | 5 | 1
+--> 5 | 5 | NULL | 5 | 1
+SELECT level, first_value(level) OVER w, nth_value(level, 3) OVER w, last_value(level) OVER w, count(*) OVER w FROM steps WINDOW w AS (ORDER BY level GROUPS BETWEEN CURRENT ROW AND 1 FOLLOWING EXCLUDE GROUP) ORDER BY id;
+--> level int4 | first_value int4 | nth_value int4 | last_value int4 | count int8
+--> 1 | 2 | 2 | 2 | 3
+--> 2 | 4 | NULL | 4 | 1
+--> 2 | 4 | NULL | 4 | 1
+--> 2 | 4 | NULL | 4 | 1
+--> 4 | 5 | NULL | 5 | 2
+--> 5 | NULL | NULL | NULL | 0
+--> 5 | NULL | NULL | NULL | 0
+SELECT level, first_value(level) OVER w, nth_value(level, 3) OVER w, last_value(level) OVER w, count(*) OVER w FROM steps WINDOW w AS (ORDER BY level GROUPS BETWEEN CURRENT ROW AND 1 FOLLOWING EXCLUDE TIES) ORDER BY id;
+--> level int4 | first_value int4 | nth_value int4 | last_value int4 | count int8
+--> 1 | 1 | 2 | 2 | 4
+--> 2 | 2 | NULL | 4 | 2
+--> 2 | 2 | NULL | 4 | 2
+--> 2 | 2 | NULL | 4 | 2
+--> 4 | 4 | 5 | 5 | 3
+--> 5 | 5 | NULL | 5 | 1
+--> 5 | 5 | NULL | 5 | 1
+SELECT sum(id) OVER (ROWS CURRENT ROW EXCLUDE OTHERS) FROM steps;
+--> ERROR 42601

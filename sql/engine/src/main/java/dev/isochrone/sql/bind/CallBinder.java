@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,6 +33,8 @@ record CallBinder(ExprBinder exprs) {
   /** Older nodes could not compute these in a fragment, an index or a check. */
   private static final Set<String> SINCE_MORE_EXTENSIONS =
       Set.of("normalize", "is_normalized", "pgcrypto.crypt", "pgcrypto.gen_salt");
+
+  private static final Pattern REGRESSION = Pattern.compile("corr|covar_.*|regr_.*");
 
   private static final Set<String> SCHEMAS = Set.of("pg_catalog", "information_schema");
   private static final Map<String, Form> CHOICES =
@@ -81,6 +84,9 @@ record CallBinder(ExprBinder exprs) {
   private Scalar builtIn(Expr.Call written) {
     Expr.Call call = exprs.binding().resolver().within(exprs.scope()).throughExtensions(written);
     String name = call.name().name();
+    if (SINCE_MORE_EXTENSIONS.contains(name) || Routines.isYielding(name) || REGRESSION.matcher(name).matches()) {
+      exprs.binding().resolver().requireMoreExtensions("the function " + name);
+    }
     if (!call.name().schema().stream().allMatch(SCHEMAS::contains)) {
       throw SqlState.UNDEFINED_FUNCTION.error("function %s does not exist", call.name());
     } else if (call.over().isPresent()) {
@@ -96,9 +102,6 @@ record CallBinder(ExprBinder exprs) {
       throw SqlState.WRONG_OBJECT_TYPE.error("window function %s requires an OVER clause", name);
     } else if (exprs.binding().routines().isAggregate(name)) {
       return aggregate(call);
-    }
-    if (SINCE_MORE_EXTENSIONS.contains(name) || Routines.isYielding(name)) {
-      exprs.binding().resolver().requireMoreExtensions("the function " + name);
     }
     Scalar scalar = function(name, exprs.bind(new Arguments(call.arguments()).forBuiltIn(name)));
     requirePlain(call);

@@ -2,20 +2,16 @@ package dev.isochrone.sql.bind;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import dev.isochrone.sql.error.SqlException;
-import dev.isochrone.sql.operator.Expand;
 import dev.isochrone.sql.operator.Filter;
 import dev.isochrone.sql.operator.WindowCall;
 import dev.isochrone.sql.operator.Windowing;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
-import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Query;
-import dev.isochrone.sql.type.Types;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -129,33 +125,7 @@ final class SelectBinder {
             : new Windowing(node, windows, List.copyOf(calls.windowCalls().values()));
   }
 
-  /**
-   * Adds the generators that these scalars read and that have no node yet. Those in the arguments
-   * of others come first.
-   */
   private void expand(List<? extends Scalar> users, UnaryOperator<Scalar> rewrite) {
-    Map<Scalar, ValueSlot> waiting = calls.generators();
-    while (true) {
-      Set<ValueSlot> needed = Scalars.slots(users);
-      Lists.reverse(List.copyOf(waiting.keySet())).stream()
-          .filter(call -> needed.contains(waiting.get(call)))
-          .forEachOrdered(call -> needed.addAll(Scalars.slots(call)));
-      List<Scalar> ready =
-          waiting.keySet().stream()
-              .filter(
-                  call ->
-                      needed.contains(waiting.get(call))
-                          && !Scalars.readsAny(call, waiting.values()))
-              .toList();
-      if (ready.isEmpty()) {
-        return;
-      }
-      node =
-          new Expand(
-              node,
-              ready.stream().map(rewrite).toList(),
-              ready.stream().map(waiting::remove).toList(),
-              binding.slot(Types.INT8, ""));
-    }
+    node = calls.expand(binding, node, users, rewrite);
   }
 }

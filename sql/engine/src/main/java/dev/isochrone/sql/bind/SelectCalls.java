@@ -1,19 +1,23 @@
 package dev.isochrone.sql.bind;
 
+import com.google.common.collect.Lists;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.AggregateCall;
+import dev.isochrone.sql.operator.Expand;
 import dev.isochrone.sql.operator.WindowCall;
 import dev.isochrone.sql.plan.Node;
 import dev.isochrone.sql.plan.Scalar;
 import dev.isochrone.sql.plan.Scalars;
 import dev.isochrone.sql.plan.ValueSlot;
 import dev.isochrone.sql.syntax.Window;
+import dev.isochrone.sql.type.Types;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * The calls of one {@code SELECT} that nodes of their own compute. Its expressions read their
@@ -49,7 +53,7 @@ public record SelectCalls(
     }
   }
 
-  SelectCalls(Node from, Map<String, Window> windows) {
+  public SelectCalls(Node from, Map<String, Window> windows) {
     this(
         Set.copyOf(from.outputs()),
         windows,
@@ -63,6 +67,37 @@ public record SelectCalls(
     if (!generators.isEmpty()
         && !Collections.disjoint(Scalars.slots(operands), generators.values())) {
       throw Kind.GENERATOR.misplacedIn(construct);
+    }
+  }
+
+  /**
+   * Adds the generators that these scalars read and that have no node yet. Those in the arguments
+   * of others come first.
+   */
+  public Node expand(
+      Binding binding, Node input, List<? extends Scalar> users, UnaryOperator<Scalar> rewrite) {
+    Node node = input;
+    while (true) {
+      Set<ValueSlot> needed = Scalars.slots(users);
+      Lists.reverse(List.copyOf(generators.keySet())).stream()
+          .filter(call -> needed.contains(generators.get(call)))
+          .forEachOrdered(call -> needed.addAll(Scalars.slots(call)));
+      List<Scalar> ready =
+          generators.keySet().stream()
+              .filter(
+                  call ->
+                      needed.contains(generators.get(call))
+                          && !Scalars.readsAny(call, generators.values()))
+              .toList();
+      if (ready.isEmpty()) {
+        return node;
+      }
+      node =
+          new Expand(
+              node,
+              ready.stream().map(rewrite).toList(),
+              ready.stream().map(generators::remove).toList(),
+              binding.slot(Types.INT8, ""));
     }
   }
 }

@@ -18,8 +18,10 @@ import dev.isochrone.sql.syntax.Expr;
 import dev.isochrone.sql.syntax.Parser;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -106,11 +108,17 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
     }
     Optional<Collation> common = Collation.common(Coercions.types(operands));
     UnaryOperator<Type> collated = type -> type.withCollation(common.or(type::collation));
+    List<Type> types = new ArrayList<>();
+    Iterator<Scalar> given = operands.iterator();
+    for (FunctionDefinition.Parameter each : definition.parameters()) {
+      Type declared = collated.apply(choice.types().apply(each.type())).asColumn();
+      Type passed =
+          (each.mode().isInput() || definition.isProcedure()) ? given.next().type() : declared;
+      types.add(each.type().is(Types.RECORD) ? passed : declared);
+    }
     return new UserCall(
         choice.function(),
-        definition.parameters().stream()
-            .map(each -> collated.apply(choice.types().apply(each.type())).asColumn())
-            .toList(),
+        types,
         collated.apply(definition.result(choice.types())),
         operands,
         defaulted,

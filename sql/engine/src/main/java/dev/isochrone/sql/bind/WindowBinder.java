@@ -25,7 +25,8 @@ record WindowBinder(ExprBinder exprs) {
       new Window.Frame(
           Window.Unit.RANGE,
           new Window.Bound(Window.Bound.Kind.UNBOUNDED_PRECEDING, Optional.empty()),
-          new Window.Bound(Window.Bound.Kind.CURRENT_ROW, Optional.empty()));
+          new Window.Bound(Window.Bound.Kind.CURRENT_ROW, Optional.empty()),
+          Window.Exclusion.NO_OTHERS);
 
   WindowCall bind(Expr.Call call) {
     String name = call.name().name();
@@ -57,6 +58,8 @@ record WindowBinder(ExprBinder exprs) {
     Window.Frame frame = window.frame().orElse(DEFAULT_FRAME);
     if (frame.unit() == Window.Unit.GROUPS && order.isEmpty()) {
       throw SqlState.WINDOWING_ERROR.error("GROUPS mode requires an ORDER BY clause");
+    } else if (frame.exclusion() != Window.Exclusion.NO_OTHERS) {
+      exprs.binding().resolver().requireMoreExtensions("EXCLUDE in a window frame");
     }
     return new WindowCall(
         function,
@@ -68,7 +71,8 @@ record WindowBinder(ExprBinder exprs) {
         new WindowCall.Frame(
             frame.unit(),
             bound(frame.unit(), frame.start(), order),
-            bound(frame.unit(), frame.end(), order)));
+            bound(frame.unit(), frame.end(), order),
+            frame.exclusion()));
   }
 
   static Type resultType(WindowCall call) {

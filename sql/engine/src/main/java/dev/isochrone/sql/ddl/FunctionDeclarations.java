@@ -1,10 +1,12 @@
 package dev.isochrone.sql.ddl;
 
 import com.google.common.collect.Streams;
+import dev.isochrone.model.FormatFeature;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.schema.FunctionDefinition;
 import dev.isochrone.sql.schema.UserFunction;
+import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Control;
 import dev.isochrone.sql.syntax.Definition;
 import dev.isochrone.sql.syntax.FunctionSignature;
@@ -87,13 +89,20 @@ final class FunctionDeclarations {
             || definition.inputs().stream()
                 .anyMatch(each -> Types.POLYMORPHIC.contains(each.type())),
         "cannot determine result data type");
+    if (definition.takesRecord()) {
+      require(!create.isSql(), "SQL functions cannot have arguments of type record");
+      FormatChecks.require(
+          edit.store(), FormatFeature.MORE_EXTENSIONS, "a parameter of the type record");
+    }
     return withOptions(edit, definition, create.options());
   }
 
   private static void check(
       FunctionDefinition.Parameter next, List<FunctionDefinition.Parameter> earlier) {
     ParameterMode mode = next.mode();
-    if (next.type().category() == 'P' && !Types.POLYMORPHIC.contains(next.type())) {
+    if (next.type().category() == 'P'
+        && !Types.POLYMORPHIC.contains(next.type())
+        && !(next.type().is(Types.RECORD) && !mode.isOutput())) {
       throw SqlException.notSupported("a parameter of the type " + next.type())
           .withHint("Use anyelement.");
     } else if (earlier.size() >= (mode.isInput() ? INPUTS_MAX : PARAMETERS_MAX)) {

@@ -153,6 +153,13 @@ final class IndexShapes {
             ? Optional.empty()
             : Optional.of(textOf(bound, "expression"));
     checkKey(edit, method, bound.type(), key.operatorClass());
+    // ALTER ATTRIBUTE can change a type that only functions use.
+    if (bound.type().contains(Type::isComposite)
+        && Scalars.parts(bound.scalar())
+            .anyMatch(
+                part -> part instanceof UserCall && part.type().contains(Type::isComposite))) {
+      throw SqlException.notSupported("an index on the composite result of a function");
+    }
     return new IndexShape.Term(
         expression.isPresent() ? 0 : table.columns().get(bound.columns().first()).number(),
         expression,
@@ -177,6 +184,7 @@ final class IndexShapes {
       Edit edit, IndexMethod method, Type type, Optional<String> operatorClass) {
     if (method.isInverted()) {
       Optional<Extension> needed = OperatorClasses.checkInverted(method, type, operatorClass);
+      Indexes.checkComposites(edit, type);
       if (needed.isPresent() && edit.schema().extension(needed.get()).isEmpty()) {
         throw OperatorClasses.undefined(method, type, operatorClass)
             .withHint("Run CREATE EXTENSION " + needed.get().sqlName() + ".");

@@ -209,6 +209,18 @@ final class Indexes {
     } else if (KeyValues.needsMoreExtensions(type)) {
       FormatChecks.require(edit.store(), FormatFeature.MORE_EXTENSIONS, "a B-tree on " + type);
     }
+    checkComposites(edit, type);
+  }
+
+  /** The row type of a table can change, and its keys would not follow. */
+  static void checkComposites(Edit edit, Type type) {
+    if (type.contains(
+        part -> part.isComposite() && edit.schema().relation(part.oid()).isPresent())) {
+      throw SqlException.notSupported("indexes on the row type of a table or view");
+    } else if (type.contains(Type::isComposite)) {
+      FormatChecks.require(
+          edit.store(), FormatFeature.MORE_EXTENSIONS, "an index on a composite value");
+    }
   }
 
   /** Encryption covers keys only in runs. */

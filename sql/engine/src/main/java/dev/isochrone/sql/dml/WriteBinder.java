@@ -14,6 +14,7 @@ import dev.isochrone.sql.bind.QueryBinder;
 import dev.isochrone.sql.bind.Residency;
 import dev.isochrone.sql.bind.Rows;
 import dev.isochrone.sql.bind.Scope;
+import dev.isochrone.sql.bind.SelectCalls;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import dev.isochrone.sql.operator.Filter;
@@ -39,6 +40,7 @@ import dev.isochrone.sql.syntax.Write;
 import dev.isochrone.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -211,11 +213,12 @@ final class WriteBinder {
         && values.rows().get(0).stream()
             .noneMatch(each -> each instanceof Expr.Star || each instanceof Expr.AllFields)) {
       List<Integer> positions = positions(insert, values.rows().get(0).size());
-      List<List<Scalar>> rows =
-          values.rows().stream().map(row -> assigned(insert, positions, row)).toList();
-      if (rows.size() == 1) { // Its values can use currval() of the defaults before them.
-        return new Values(slots, List.of(row(positions, rows.get(0))));
+      if (values.rows().size() == 1) {
+        return onlyRow(insert, slots, positions, values.rows().get(0));
       }
+      ExprBinder exprs = new ExprBinder(binding, outer, "VALUES");
+      List<List<Scalar>> rows =
+          values.rows().stream().map(row -> assigned(insert, positions, row, exprs)).toList();
       List<ValueSlot> given = newSlots(positions);
       return new Project(new Values(given, rows), slots, row(positions, given));
     }
@@ -230,6 +233,19 @@ final class WriteBinder {
     return new Project(rows.node(), slots, row(positions, given));
   }
 
+  /** Its values can use currval() of the defaults before them, and functions that return rows. */
+  private Node onlyRow(
+      Write.Insert insert, List<ValueSlot> slots, List<Integer> positions, List<Expr> written) {
+    Node once = new Values(List.of(), List.of(List.of()));
+    SelectCalls calls = new SelectCalls(once, Map.of());
+    ExprBinder exprs =
+        new ExprBinder(binding, outer, "VALUES", calls, Set.of(SelectCalls.Kind.GENERATOR));
+    List<Scalar> row = row(positions, assigned(insert, positions, written, exprs));
+    return calls.generators().isEmpty()
+        ? new Values(slots, List.of(row))
+        : new Project(calls.expand(binding, once, row, scalar -> scalar), slots, row);
+  }
+
   private List<ValueSlot> newSlots(List<Integer> positions) {
     return positions.stream()
         .map(target.scan().outputs()::get)
@@ -238,11 +254,11 @@ final class WriteBinder {
   }
 
   /** In plain {@code VALUES}, each value gets the type of its column by itself. */
-  private List<Scalar> assigned(Write.Insert insert, List<Integer> positions, List<Expr> row) {
+  private List<Scalar> assigned(
+      Write.Insert insert, List<Integer> positions, List<Expr> row, ExprBinder exprs) {
     if (row.size() != positions.size()) {
       throw SqlState.SYNTAX_ERROR.error("VALUES lists must all be the same length");
     }
-    ExprBinder exprs = new ExprBinder(binding, outer, "VALUES");
     return Streams.zip(
             positions.stream(),
             row.stream(),

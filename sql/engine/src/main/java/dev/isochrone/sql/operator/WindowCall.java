@@ -22,7 +22,7 @@ public record WindowCall(
     List<SortKey> order,
     Frame frame) {
   /** The rows of its partition that a row's call sees. */
-  public record Frame(Window.Unit unit, Bound start, Bound end) {}
+  public record Frame(Window.Unit unit, Bound start, Bound end, Window.Exclusion exclusion) {}
 
   /**
    * An end of a frame.
@@ -57,6 +57,6 @@ public record WindowCall(
         change.apply(filter),
         partitionBy.stream().map(change).toList(),
         order.stream().map(key -> key.with(change.apply(key.value()))).toList(),
-        new Frame(frame.unit, frame.start.map(change), frame.end.map(change)));
+        new Frame(frame.unit, frame.start.map(change), frame.end.map(change), frame.exclusion));
   }
 }

@@ -1,6 +1,7 @@
 package dev.isochrone.sql.operator;
 
 import dev.isochrone.sql.error.SqlState;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -37,10 +38,7 @@ public enum WindowFunction {
           rows.argument(0, 0) instanceof Long tiles ? tile(row, rows.size(), tiles) : null;
       case LAG, LEAD -> neighbour(rows, row);
       case FIRST_VALUE -> nth(rows, row, 1);
-      case LAST_VALUE ->
-          rows.frameEnd(row) > rows.frameStart(row)
-              ? rows.argument(rows.frameEnd(row) - 1, 0)
-              : null;
+      case LAST_VALUE -> last(rows, rows.frame(row));
       case NTH_VALUE -> rows.argument(row, 1) instanceof Long n ? nth(rows, row, n) : null;
     };
   }
@@ -71,7 +69,17 @@ public enum WindowFunction {
       throw SqlState.INVALID_ARGUMENT_FOR_NTH_VALUE.error(
           "argument of nth_value must be greater than zero");
     }
-    long wanted = rows.frameStart(row) + n - 1;
-    return wanted < rows.frameEnd(row) ? rows.argument((int) wanted, 0) : null;
+    long skipped = n - 1;
+    for (WindowPartition.Span span : rows.frame(row)) {
+      if (span.start() + skipped < span.end()) {
+        return rows.argument(span.start() + (int) skipped, 0);
+      }
+      skipped -= span.end() - span.start();
+    }
+    return null;
+  }
+
+  private static @Nullable Object last(WindowPartition rows, List<WindowPartition.Span> frame) {
+    return frame.isEmpty() ? null : rows.argument(frame.get(frame.size() - 1).end() - 1, 0);
   }
 }

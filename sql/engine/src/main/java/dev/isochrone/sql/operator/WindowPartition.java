@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * group. Its methods overwrite the current row.
  */
 final class WindowPartition {
+  /** The rows from {@code start} to before {@code end}. */
+  record Span(int start, int end) {}
+
   private final WindowCall call;
 
   /** Each row ends with the number of its group. */
@@ -76,28 +80,35 @@ final class WindowPartition {
   @Nullable Object result(int row) {
     return call.function().isPresent()
         ? call.function().get().evaluate(this, row)
-        : aggregate(frameStart(row), frameEnd(row));
+        : aggregate(frame(row));
   }
 
-  private @Nullable Object aggregate(int start, int end) {
+  private @Nullable Object aggregate(List<Span> frame) {
     Routine routine = call.aggregate().orElseThrow();
-    if (accumulator == null || start != from || end < to) {
+    Span first = frame.isEmpty() ? new Span(from, from) : frame.get(0);
+    if (accumulator == null || first.start != from || first.end < to) {
       accumulator = ((Routine.Aggregate) routine.body()).start(run.environment());
       accumulated.clear();
-      from = start;
-      to = start;
+      from = first.start;
+      to = first.start;
     }
-    for (; to < end; to++) {
-      run.environment().checkCancelled();
-      if (Boolean.TRUE.equals(evaluate(to, call.filter()))) {
-        Object[] arguments = run.evaluate(call.arguments());
-        if (!Scalar.Call.isSkipped(routine, arguments)) {
-          accumulator.add(arguments);
-          accumulated.add(accumulator.bytes() - accumulated.bytes());
+    Accumulator current = accumulator;
+    for (Span span : frame) {
+      for (to = Math.max(to, span.start); to < span.end; to++) {
+        run.environment().checkCancelled();
+        if (Boolean.TRUE.equals(evaluate(to, call.filter()))) {
+          Object[] arguments = run.evaluate(call.arguments());
+          if (!Scalar.Call.isSkipped(routine, arguments)) {
+            current.add(arguments);
+            accumulated.add(current.bytes() - accumulated.bytes());
+          }
         }
       }
     }
-    return accumulator.result();
+    if (frame.size() > 1) { // The next row can't continue a frame with a gap.
+      accumulator = null;
+    }
+    return current.result();
   }
 
   int size() {
@@ -128,13 +139,22 @@ final class WindowPartition {
     return evaluate(row, call.arguments().get(position));
   }
 
-  int frameStart(int row) {
-    return edge(call.frame().start(), row, 0);
-  }
-
-  /** The position after the frame's last row. */
-  int frameEnd(int row) {
-    return edge(call.frame().end(), row, 1);
+  /** The spans of a row's frame, in order. None is empty. */
+  List<Span> frame(int row) {
+    int start = edge(call.frame().start(), row, 0);
+    int end = edge(call.frame().end(), row, 1);
+    Window.Exclusion exclusion = call.frame().exclusion();
+    if (exclusion == Window.Exclusion.NO_OTHERS) {
+      return start < end ? List.of(new Span(start, end)) : List.of();
+    }
+    boolean isAlone = exclusion == Window.Exclusion.CURRENT_ROW;
+    return Stream.of(
+            new Span(0, isAlone ? row : firstPeer(row)),
+            new Span(row, exclusion == Window.Exclusion.TIES ? row + 1 : row),
+            new Span(isAlone ? row + 1 : afterPeers(row), size()))
+        .map(kept -> new Span(Math.max(start, kept.start), Math.min(end, kept.end)))
+        .filter(span -> span.start < span.end)
+        .toList();
   }
 
   private int edge(WindowCall.Bound bound, int row, int after) {

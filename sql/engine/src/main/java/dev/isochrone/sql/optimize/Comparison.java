@@ -119,10 +119,13 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
           ? plain(operands.get(0), PathBound.LIKE, pattern)
           : Optional.empty();
     } else if (Form.IS_NULL.isOf(condition) || Form.IS_NOT_NULL.isOf(condition)) {
-      return plain(
-          operands.get(0),
-          Form.IS_NULL.isOf(condition) ? IS_NULL : IS_NOT_NULL,
-          Scalar.Constant.TRUE);
+      // For a row, these test its fields.
+      return operands.get(0).type().isRow()
+          ? Optional.empty()
+          : plain(
+              operands.get(0),
+              Form.IS_NULL.isOf(condition) ? IS_NULL : IS_NOT_NULL,
+              Scalar.Constant.TRUE);
     } else if (!Form.NOT.isOf(condition)) {
       return plain(condition, "=", Scalar.Constant.TRUE);
     }

@@ -22,6 +22,7 @@ public enum Extension implements AddOn {
   LTREE("ltree", "1.2", "data type for hierarchical tree-like structures"),
   PG_TRGM("pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams"),
   PGCRYPTO("pgcrypto", "1.3", "cryptographic functions"),
+  PGSTATTUPLE("pgstattuple", "1.5", "show tuple-level statistics"),
   UNACCENT("unaccent", "1.1", "text search dictionary that removes accents"),
   UUID_OSSP("uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)");
 

@@ -52,6 +52,10 @@ public record FunctionDefinition(
     return parameters.stream().filter(each -> each.mode().isOutput()).toList();
   }
 
+  public boolean takesRecord() {
+    return parameters.stream().anyMatch(each -> each.type().is(Types.RECORD));
+  }
+
   /** The parameters that take the arguments of a call. */
   public List<Parameter> arguments() {
     return isProcedure ? parameters : inputs();

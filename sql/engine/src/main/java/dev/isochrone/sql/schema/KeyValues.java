@@ -16,6 +16,8 @@ import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts SQL values to components of keys. Equal values get equal components, and the components
@@ -49,7 +51,12 @@ public final class KeyValues {
   public static boolean isContainer(Type type) {
     return type.is(Types.JSONB)
         || type.is(Types.TSVECTOR)
-        || type.element().filter(each -> canIndex(each) || isContainer(each)).isPresent();
+        || type.element().filter(KeyValues::hasKey).isPresent()
+        || (type.isComposite() && type.fields().stream().allMatch(field -> hasKey(field.type())));
+  }
+
+  private static boolean hasKey(Type type) {
+    return canIndex(type) || isContainer(type);
   }
 
   public static KeyPart encode(Type type, Object value) {
@@ -62,6 +69,12 @@ public final class KeyValues {
           type.is(Types.BPCHAR) ? CharMatcher.is(' ').trimTrailingFrom(text) : text);
     } else if (value instanceof SqlArray array) {
       return new KeyPart.Binary(array(type.element().orElseThrow(), array));
+    } else if (value instanceof List<?> row) {
+      ByteWriter out = new ByteWriter();
+      for (int i = 0; i < row.size(); i++) {
+        out.bytes(part(type.fields().get(i).type(), row.get(i)));
+      }
+      return new KeyPart.Binary(out.toBytes());
     } else if (value instanceof Json json) {
       return new KeyPart.Binary(json(json, new ByteWriter()).toBytes());
     } else if (value instanceof TsVector vector) {
@@ -95,13 +108,12 @@ public final class KeyValues {
 
   private static Bytes array(Type element, SqlArray array) {
     ByteWriter out = new ByteWriter().u32(array.lowerBound());
-    array
-        .elements()
-        .forEach(
-            each ->
-                out.bytes(
-                    each == null ? Bytes.EMPTY : KeyTuple.encode(Key.of(encode(element, each)))));
+    array.elements().forEach(each -> out.bytes(part(element, each)));
     return out.toBytes();
+  }
+
+  private static Bytes part(Type type, @Nullable Object value) {
+    return value == null ? Bytes.EMPTY : KeyTuple.encode(Key.of(encode(type, value)));
   }
 
   private static ByteWriter json(Json json, ByteWriter out) {
@@ -152,6 +164,6 @@ public final class KeyValues {
 
   /** Whether release 0.4.0 lacks the keys of a type that it has. */
   public static boolean needsMoreExtensions(Type type) {
-    return type.element().orElse(type).is(Types.TSVECTOR);
+    return type.contains(each -> each.is(Types.TSVECTOR) || each.isComposite());
   }
 }

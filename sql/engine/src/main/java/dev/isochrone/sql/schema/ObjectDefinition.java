@@ -390,7 +390,8 @@ public record ObjectDefinition(
             && extension.feature() == FormatFeature.MORE_EXTENSIONS)
         || columns().stream().anyMatch(column -> column.type().needsMoreExtensions())
         || (body instanceof FunctionDefinition function
-            && function.types().stream().anyMatch(Type::needsMoreExtensions))
+            && (function.takesRecord()
+                || function.types().stream().anyMatch(Type::needsMoreExtensions)))
         || shape().stream()
             .flatMap(table -> table.parts().stream())
             .anyMatch(

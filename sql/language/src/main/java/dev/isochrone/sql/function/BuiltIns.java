@@ -10,6 +10,7 @@ final class BuiltIns {
     FloatFunctions.define(overloads);
     NumericFunctions.define(overloads);
     Statistics.define(overloads);
+    Regression.define(overloads);
     Series.define(overloads);
     NumberPrinter.define(overloads);
     TimeFunctions.define(overloads);

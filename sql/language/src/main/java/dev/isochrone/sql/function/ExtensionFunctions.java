@@ -37,6 +37,17 @@ final class ExtensionFunctions {
   private ExtensionFunctions() {}
 
   static void define(Overloads o) {
+    // They describe PostgreSQL's pages, which we don't have.
+    for (String name :
+        List.of(
+            "pgstattuple",
+            "pgstattuple_approx",
+            "pgstatindex",
+            "pgstatginindex",
+            "pgstathashindex",
+            "pg_relpages")) {
+      o.lacking("pgstattuple." + name + "(any)");
+    }
     defineUuids(o);
     for (String type : List.of("text", "bytea")) {
       o.add(

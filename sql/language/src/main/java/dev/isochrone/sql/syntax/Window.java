@@ -16,7 +16,15 @@ public record Window(
     List<Expr> partitionBy,
     List<Query.SortKey> orderBy,
     Optional<Frame> frame) {
-  public record Frame(Unit unit, Bound start, Bound end) {}
+  public record Frame(Unit unit, Bound start, Bound end, Exclusion exclusion) {}
+
+  /** What {@code EXCLUDE} removes from a frame. A group is the row with its ties. */
+  public enum Exclusion {
+    NO_OTHERS,
+    CURRENT_ROW,
+    GROUP,
+    TIES
+  }
 
   public enum Unit {
     ROWS,

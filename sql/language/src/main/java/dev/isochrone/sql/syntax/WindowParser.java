@@ -75,9 +75,19 @@ final class WindowParser {
     if (start.kind().compareTo(end.kind()) > 0) {
       throw SqlState.WINDOWING_ERROR.error("frame cannot end before it starts").at(at);
     }
-    in.accept("exclude", "no", "others");
-    in.refuse("EXCLUDE in a window frame", "exclude");
-    return new Window.Frame(unit, start, end);
+    return new Window.Frame(unit, start, end, exclusion(in));
+  }
+
+  private static Window.Exclusion exclusion(Tokens in) {
+    if (!in.accept("exclude") || in.accept("no", "others")) {
+      return Window.Exclusion.NO_OTHERS;
+    } else if (in.accept("current", "row")) {
+      return Window.Exclusion.CURRENT_ROW;
+    } else if (in.accept("group")) {
+      return Window.Exclusion.GROUP;
+    }
+    in.expect("ties");
+    return Window.Exclusion.TIES;
   }
 
   private static Window.Bound bound(Tokens in) {
