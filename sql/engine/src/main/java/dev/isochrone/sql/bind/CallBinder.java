@@ -84,7 +84,9 @@ record CallBinder(ExprBinder exprs) {
   private Scalar builtIn(Expr.Call written) {
     Expr.Call call = exprs.binding().resolver().within(exprs.scope()).throughExtensions(written);
     String name = call.name().name();
-    if (SINCE_MORE_EXTENSIONS.contains(name) || Routines.isYielding(name) || REGRESSION.matcher(name).matches()) {
+    if (SINCE_MORE_EXTENSIONS.contains(name)
+        || Routines.isYielding(name)
+        || REGRESSION.matcher(name).matches()) {
       exprs.binding().resolver().requireMoreExtensions("the function " + name);
     }
     if (!call.name().schema().stream().allMatch(SCHEMAS::contains)) {
