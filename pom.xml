@@ -46,12 +46,14 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
+    <!-- For the client and the modules that it needs, because programs that use released clients must keep working on their Java. -->
+    <isochrone.client.release>17</isochrone.client.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
     <!-- What every JVM that runs Isochrone needs; the launcher, surefire and the manifest say the same (docs/adr/0004). -->
-    <isochrone.jvm.flags>--add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</isochrone.jvm.flags>
+    <isochrone.jvm.flags>--add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</isochrone.jvm.flags>
     <tests.jvm.flags>${isochrone.jvm.flags} -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -XX:MetaspaceSize=256m -Xmn256m -Xms1g -Xmx3g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm.flags>
 
     <!-- Modules that have benchmarks say false; jmh is a regular expression over their names. -->
@@ -61,7 +63,7 @@
     <!-- The client and the modules that it needs say false: their release has jars of sources and Javadoc. -->
     <isochrone.sources.skip>true</isochrone.sources.skip>
 
-    <!-- The JDK from which the release's Java is made: 25, even if an older one builds. -->
+    <!-- The JDK from which the release's Java is made. -->
     <isochrone.runtime>${java.home}</isochrone.runtime>
 
     <!-- true: a test that finds no Toxiproxy, or no Go, fails instead of being skipped. -->
@@ -80,59 +82,55 @@
     <!-- The class archive takes 18 s, and pays where tests start many servers. -->
     <isochrone.archive.skip>true</isochrone.archive.skip>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
-    <byte-buddy.version>1.18.17</byte-buddy.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
     <jimfs.version>1.3.2</jimfs.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <checker-qual.version>3.55.1</checker-qual.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <commons-codec.version>1.22.0</commons-codec.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <!-- The last Error Prone compiled for 17; its annotations go with Guava's need. -->
-    <error-prone.version>2.42.0</error-prone.version>
-    <error-prone-annotations.version>2.52.0</error-prone-annotations.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The newest generator whose executable is published; runs with the runtime above. -->
-    <grpc-generator.version>1.83.1</grpc-generator.version>
-    <gson.version>2.14.0</gson.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
+    <grpc.version>1.86.0</grpc.version>
+    <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jetbrains-annotations.version>26.0.2</jetbrains-annotations.version>
-    <jline.version>3.24.1</jline.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jetbrains-annotations.version>26.1.0</jetbrains-annotations.version>
+    <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <kafka.version>4.4.0</kafka.version>
-    <kotlin.version>2.4.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <lincheck.version>3.7</lincheck.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <icu.version>79.1</icu.version>
-    <nimbus.version>10.10</nimbus.version>
-    <nullaway.version>0.13.8</nullaway.version>
+    <nimbus.version>10.11.2</nimbus.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <password4j.version>1.8.4</password4j.version>
-    <hikaricp.version>6.3.0</hikaricp.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
-    <tpch.version>1.2</tpch.version>
+    <tpch.version>1.4</tpch.version>
     <picocli.version>4.7.7</picocli.version>
-    <progressbar.version>0.10.1</progressbar.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <ratis.version>3.3.0</ratis.version>
+    <progressbar.version>0.10.2</progressbar.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <ratis.version>3.3.1</ratis.version>
     <lucene.version>9.12.3</lucene.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <scram.version>3.4</scram.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <tink.version>1.24.0</tink.version>
     <toxiproxy-java.version>2.1.11</toxiproxy-java.version>
     <xodus.version>2.0.1</xodus.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
   </properties>
 
   <dependencyManagement>
@@ -600,7 +598,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${error-prone-annotations.version}</version>
+        <version>${error-prone.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
@@ -694,22 +692,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -719,7 +717,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -732,7 +730,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.3</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
@@ -742,10 +740,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <banDuplicatePomDependencyVersions/>
                 <requireUpperBoundDeps/>
@@ -767,7 +765,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat>
@@ -785,7 +783,8 @@
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-cast</arg>
+            <!-- Generated code has casts and falls through. Error Prone finds the latter in ours. -->
+            <arg>-Xlint:all,-processing,-serial,-classfile,-cast,-fallthrough</arg>
             <arg>-Werror</arg>
           </compilerArgs>
           <annotationProcessorPaths>
@@ -809,7 +808,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.6</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Test JVMs live for seconds: the second compiler costs more than it gives. -->
           <argLine>${tests.jvm.flags} -XX:TieredStopAtLevel=1</argLine>
@@ -934,7 +933,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <configuration>
               <skipSource>${isochrone.sources.skip}</skipSource>
             </configuration>
@@ -949,7 +948,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
+            <version>3.12.0</version>
             <configuration>
               <skip>${isochrone.sources.skip}</skip>
               <!-- No other build checks comments, and protoc copies some, so a flaw in one must not stop a release. -->
@@ -976,7 +975,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.1</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>benchmarks</id>

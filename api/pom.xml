@@ -14,6 +14,7 @@
 
   <properties>
     <isochrone.sources.skip>false</isochrone.sources.skip>
+    <maven.compiler.release>${isochrone.client.release}</maven.compiler.release>
   </properties>
 
   <dependencies>
@@ -58,15 +59,15 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <protoc>${protobuf.version}</protoc>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc-generator.version}</version>
+              <version>${grpc.version}</version>
               <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
         </configuration>
         <executions>

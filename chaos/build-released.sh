@@ -3,7 +3,7 @@
 # launcher `isochrone`. The build stays in the user's cache directory, for all clones. The file `releases` lists the versions.
 #
 #   build-released.sh VERSION
-#   JAVA_HOME   the JDK to use (17 or newer); by default the one on the PATH
+#   JAVA_HOME   the JDK to use (25 or newer); by default the one on the PATH
 #
 # Exits with status 3 if the version is not built yet, and this clone does not contain its commit.
 set -euo pipefail

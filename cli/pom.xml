@@ -172,7 +172,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.1</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>install-for-the-launcher</id>
@@ -238,7 +238,7 @@
           <plugin>
             <groupId>com.google.cloud.tools</groupId>
             <artifactId>jib-maven-plugin</artifactId>
-            <version>3.5.2</version>
+            <version>3.5.4</version>
             <dependencies>
               <dependency>
                 <groupId>com.google.cloud.tools</groupId>

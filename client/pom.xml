@@ -14,6 +14,7 @@
 
   <properties>
     <isochrone.sources.skip>false</isochrone.sources.skip>
+    <maven.compiler.release>${isochrone.client.release}</maven.compiler.release>
   </properties>
 
   <dependencies>

@@ -7,7 +7,7 @@ cd "$(dirname "$0")"
 node=${XDG_CACHE_HOME:-$HOME/.cache}/isochrone/tools/node
 PATH=$PATH:$node/bin
 command -v npm >/dev/null || micromamba create --yes --quiet --prefix "$node" --channel conda-forge nodejs >&2 || {
-  echo "check.sh: npm or micromamba is required. On Debian: apt-get install npm" >&2
+  echo "check.sh: install Node.js 26 with npm, or micromamba." >&2
   exit 3
 }
 npm install --silent --ignore-scripts --no-audit --no-fund --no-package-lock

@@ -25,7 +25,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>preact</artifactId>
-      <version>10.27.2</version>
+      <version>10.28.0</version>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>

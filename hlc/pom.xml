@@ -15,6 +15,7 @@
   <properties>
     <isochrone.jmh.skip>false</isochrone.jmh.skip>
     <isochrone.sources.skip>false</isochrone.sources.skip>
+    <maven.compiler.release>${isochrone.client.release}</maven.compiler.release>
   </properties>
 
   <dependencies>

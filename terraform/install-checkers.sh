@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs linters for the Terraform files and their scripts. tflint (needs Go 1.25 or newer; takes three minutes) and checkov (needs
+# Installs linters for the Terraform files and their scripts. tflint (needs Go 1.27 or newer; takes three minutes) and checkov (needs
 # Python 3.9 or newer; takes half a minute) go to chaos/.tools, where the tests search. shellcheck is installed with apt if it is missing.
 # Tools that are already installed in the right version stay. Exits with status 3 if a program for the installation is missing.
 set -euo pipefail

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# install-peers.sh etcd|nats: builds that server for measure-peers.sh, unless it exists, and prints its directory. Needs Go 1.26, and
+# install-peers.sh etcd|nats: builds that server for measure-peers.sh, unless it exists, and prints its directory. Needs Go 1.27, and
 # takes some minutes.
 set -euo pipefail
 etcd=3.7.3 nats=2.15.2

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the Toxiproxy server for the drills as chaos/.tools/toxiproxy-server, unless one is already available. The launcher
-# and the tests look for it there. Needs Go 1.23 or newer and takes about 30 seconds. Prints the path of the server. Exits with
+# and the tests look for it there. Needs Go 1.27 or newer and takes about 30 seconds. Prints the path of the server. Exits with
 # status 3 if Go is missing.
 set -euo pipefail
 version=2.12.0
@@ -20,7 +20,7 @@ if [ -x "$program" ] && "$program" -version | grep -q "version $version"; then
   exit
 fi
 command -v go >/dev/null || {
-  echo "install-toxiproxy.sh: Go is required to build Toxiproxy. Install Go 1.23 or newer (on Debian: apt-get install golang), or set TOXIPROXY_SERVER to the path of a server." >&2
+  echo "install-toxiproxy.sh: Go is required to build Toxiproxy. Install Go 1.27 or newer, or set TOXIPROXY_SERVER to the path of a server." >&2
   exit 3
 }
 work=$(mktemp -d)

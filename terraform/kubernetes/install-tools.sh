@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the tools that test the chart and the alerts into chaos/.tools, where the tests search:
-# - Helm: needs Go 1.26 or newer; takes three to five minutes on two cores
+# - Helm: needs Go 1.27 or newer; takes three to five minutes on two cores
 # - promtool: from Debian's package if apt is available, otherwise compiled with Go
 # - kubernetes-validate, which contains the schemas of the Kubernetes API: needs Python 3.10 or newer
 # Tools that are already installed in the right version stay, and promtool in any version. Exits with status 3 if a program for the

@@ -57,7 +57,7 @@ compile() {
     find "$root/$module"/{src/main/java,target/generated-sources/protobuf} -name '*.java' 2>/dev/null || true
   done | sed 's/.*/"&"/' >"$target/sources"
   # For such a short run, the JVM is faster with only its first compiler (C1).
-  "$java_home/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --release 17 -encoding UTF-8 -parameters -proc:none -nowarn \
+  "$java_home/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --release 25 -encoding UTF-8 -parameters -proc:none -nowarn \
     -cp "$target/lib/*" -d "$classes" "@$target/sources"
   version=$(sed -n 's|.*<version>\(.*\)</version>.*|\1|p' "$root/pom.xml" | head -n 1)
   echo "Implementation-Version: $version" >"$target/manifest"
@@ -66,8 +66,8 @@ compile() {
   rm -rf "$classes"
 }
 
-[ -x "$java_home/bin/javac" ] || die "$java_home has no compiler, and Isochrone is not built yet. Install a whole JDK 17 or newer (on Debian: openjdk-17-jdk-headless), or set JAVA_HOME to one."
-command -v mvn >/dev/null || die "Isochrone is not built yet, and Maven, which builds it, is not on the PATH. Install Maven 3.8 or newer (on Debian: apt-get install maven), then run this again."
+[ -x "$java_home/bin/javac" ] || die "$java_home has no compiler, and Isochrone is not built yet. Install a whole JDK 25 or newer, such as Temurin, or set JAVA_HOME to one."
+command -v mvn >/dev/null || die "Isochrone is not built yet, and Maven, which builds it, is not on the PATH. Install Maven 3.10 or newer, then run this again."
 rm -rf "$target"
 mkdir -p "$target"
 started=$target/started

@@ -15,11 +15,8 @@ class_path=$(echo "$target"/isochrone-cli-*.jar)$(echo "$jars" | sed "s|:lib/|:$
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-# The launcher uses compact object headers from Java 25 on, and the archive must agree.
-headers=-XX:+UseCompactObjectHeaders
-"$java" $headers -version >/dev/null 2>&1 || headers=
-# Runs the demo with few rows, because it loads the same classes as a server.
-"$java" $headers --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED \
+# Runs the demo with few rows, because it loads the same classes as a server. The object headers must be those of the launcher.
+"$java" -XX:+UseCompactObjectHeaders --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED \
   -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 -Djava.io.tmpdir="$work" \
   -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit="$archive.$$" -Xlog:cds=off -Xlog:cds+dynamic=off \
   -cp "$class_path" dev.isochrone.cli.Main demo --exit --short --population 400000 --port 0 >"$work/out" 2>&1 &&

@@ -16,12 +16,8 @@ if [ -z "$output" ]; then
 fi
 
 # The first line has the modules that jdeps reports, except java.desktop, which is optional for the libraries that refer to it.
-# Others are only loaded by name: SASL for Kafka, elliptic curves for TLS, and random generators, which later JDKs have in
-# java.base. jcmd and the flight recorder are for operators.
+# Kafka loads SASL only by name. jcmd and the flight recorder are for operators.
 modules=java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.management,jdk.unsupported
-modules+=,java.security.sasl,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.net
-case $("$java_home/bin/java" --list-modules) in
-  *jdk.random@*) modules+=,jdk.random ;;
-esac
+modules+=,java.security.sasl,jdk.jcmd,jdk.jfr,jdk.net
 
 "$java_home/bin/jlink" --output "$output" --add-modules "$modules" --strip-debug --no-header-files --no-man-pages

@@ -64,16 +64,12 @@ train() {
 
 # The JVM compares the times of the jars with those in its cache, so they get the times that the tarball and the image give them.
 touch --date="$time" "$release"/lib/*
-if "$release/runtime/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null 2>&1; then
-  echo "Training the ahead-of-time caches, for about five minutes"
-  train commands command.aot
-  train servers server.aot
-  mv "$work"/*.aot "$release"
-  rm -r "$target/release/training"
-else
-  echo "This release starts more slowly than it could, because its Java is older than 25. Set -Disochrone.runtime to a JDK 25."
-  "$release/runtime/bin/java" -Xshare:dump >/dev/null # class data archive of the JDK
-fi
+"$release/runtime/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null # class data archive of the JDK
+echo "Training the ahead-of-time caches, for about five minutes"
+train commands command.aot
+train servers server.aot
+mv "$work"/*.aot "$release"
+rm -r "$target/release/training"
 
 tar --create --gzip --file "$target/$name-linux-$(uname -m).tar.gz" --directory "$target/release" \
   --sort=name --owner=0 --group=0 --numeric-owner --mode=u+w,go=u-w --mtime="$time" "$name"

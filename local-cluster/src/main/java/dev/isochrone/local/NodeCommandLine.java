@@ -41,8 +41,6 @@ public record NodeCommandLine(
   private static final String ARCHIVE = "-XX:SharedArchiveFile=";
   private static final String AOT_CACHE = "-XX:AOTCache=";
   private static final String NODE = "{node}";
-  private static final int SUN_MISC_UNSAFE_SINCE = 23;
-  private static final int COMPACT_HEADERS_SINCE = 25;
 
   public NodeCommandLine {
     jvmOptions = List.copyOf(jvmOptions);
@@ -99,12 +97,8 @@ public record NodeCommandLine(
     command.add("--enable-native-access=ALL-UNNAMED");
     int cores = Math.max(2, Runtime.getRuntime().availableProcessors());
     command.add("-Djava.util.concurrent.ForkJoinPool.common.parallelism=" + cores);
-    if (Runtime.version().feature() >= SUN_MISC_UNSAFE_SINCE) {
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
-    if (Runtime.version().feature() >= COMPACT_HEADERS_SINCE) {
-      command.add("-XX:+UseCompactObjectHeaders");
-    }
+    command.add("--sun-misc-unsafe-memory-access=allow");
+    command.add("-XX:+UseCompactObjectHeaders");
     archive.map(NodeCommandLine::archiveOptions).ifPresent(command::addAll);
     command.add("-Xmx1g");
     command.add("-XX:-UsePerfData");

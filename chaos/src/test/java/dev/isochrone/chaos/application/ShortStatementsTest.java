@@ -59,7 +59,8 @@ class ShortStatementsTest {
       INSERT INTO products SELECT g, 'product ' || g, 0.99 FROM generate_series(1, 100) g;
       INSERT INTO customers SELECT g, 'user' || g || '@example.org' FROM generate_series(1, 60) g;
       INSERT INTO orders (customer_id, status) SELECT g % 60 + 1, 'paid' FROM generate_series(1, 360) g;
-      INSERT INTO lines (order_id, product_id) SELECT (g + 1) / 2, g % 100 + 1 FROM generate_series(1, 720) g""";
+      INSERT INTO lines (order_id, product_id) SELECT (g + 1) / 2, g % 100 + 1 FROM generate_series(1, 720) g\
+      """;
 
   /**
    * The work of all nodes together.
@@ -167,7 +168,7 @@ class ShortStatementsTest {
         Thread.getAllStackTraces().keySet().stream()
             .filter(each -> each.getName().equals(name))
             .collect(MoreCollectors.onlyElement())
-            .getId();
+            .threadId();
     var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
     long least = Long.MAX_VALUE;
     for (int n = 1; n <= RUNS; n++) {

@@ -159,7 +159,7 @@ class LauncherBuildTest extends LauncherFixture {
     Run run = isochrone(Map.of("PATH", pathWithoutMaven()), "demo");
 
     assertThat(run.status()).isEqualTo(1);
-    assertThat(run.err()).contains("Install Maven 3.8 or newer");
+    assertThat(run.err()).contains("Install Maven 3.10 or newer");
   }
 
   @Test

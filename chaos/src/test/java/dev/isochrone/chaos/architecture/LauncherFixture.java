@@ -21,7 +21,7 @@ abstract class LauncherFixture {
       """
       if [ "$1" = -XshowSettings:properties ]; then
         echo "    java.home = $FAKE_HOME" >&2
-        echo "    java.specification.version = ${FAKE_VERSION:-17}" >&2
+        echo "    java.specification.version = ${FAKE_VERSION:-25}" >&2
       else
         for argument in "$@"; do printf '<%s>\\n' "$argument"; done
         printf '%s' "${LC_ALL:-}" >"$FAKE_HOME/locale"

@@ -27,16 +27,10 @@ class LauncherTest extends LauncherFixture {
         .contains("<--enable-native-access=ALL-UNNAMED>")
         .containsPattern("<-Djava.util.concurrent.ForkJoinPool.common.parallelism=[2-9]\\d*>")
         .contains("<-Xmx4g>\n<-Dx=y>\n<-cp>\n")
-        .doesNotContain("unsafe");
+        .contains("<--sun-misc-unsafe-memory-access=allow>");
     assertThat(run.out())
         .contains(
             "<%1$s/isochrone-cli-1.jar:%1$s/lib/hlc.jar:%1$s/lib/model.jar>".formatted(build()));
-  }
-
-  @Test
-  void start_onJava23_allowsUnsafe() throws Exception {
-    assertThat(isochrone(Map.of("FAKE_VERSION", "23"), "demo").out())
-        .contains("<--sun-misc-unsafe-memory-access=allow>");
   }
 
   /**
@@ -44,7 +38,7 @@ class LauncherTest extends LauncherFixture {
    * bash.
    */
   @ParameterizedTest
-  @CsvSource({"17,get", "25,get", "25,node", "25,scan", "25,dev"})
+  @CsvSource({"26,get", "25,get", "25,node", "25,scan", "25,dev"})
   void start_release_usesSameFlagsAsCheckout(String version, String command) throws Exception {
     Path release = createRelease(version);
     Files.createFile(installMavenBuild().resolve("isochrone.jsa"));
@@ -134,7 +128,7 @@ class LauncherTest extends LauncherFixture {
 
     isochrone(environment, "get");
     String ofCheckout = Files.readString(home.resolve("locale"));
-    run(createRelease("17").resolve("isochrone"), environment, "get");
+    run(createRelease("25").resolve("isochrone"), environment, "get");
 
     assertThat(ofCheckout).isEqualTo(expected);
     assertThat(home.resolve("locale")).hasContent(expected);
@@ -160,10 +154,10 @@ class LauncherTest extends LauncherFixture {
 
   @Test
   void start_oldJava_failsWithMessage() throws Exception {
-    Run run = isochrone(Map.of("FAKE_VERSION", "11"), "demo");
+    Run run = isochrone(Map.of("FAKE_VERSION", "21"), "demo");
 
     assertThat(run.status()).isEqualTo(1);
-    assertThat(run.err()).contains("is Java 11; Isochrone needs 17 or newer");
+    assertThat(run.err()).contains("is Java 21; Isochrone needs 25 or newer");
     assertThat(run.out()).isEmpty();
   }
 

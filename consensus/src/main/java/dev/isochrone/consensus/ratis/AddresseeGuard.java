@@ -16,7 +16,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects messages for another member that had this address before. Ratis 3.3.0 does not check the
+ * Rejects messages for another member that had this address before. Ratis 3.3.1 does not check the
  * addressee, so a former leader could count the answers of a replaced disk as votes. Thread-safe.
  */
 final class AddresseeGuard implements ServerInterceptor {

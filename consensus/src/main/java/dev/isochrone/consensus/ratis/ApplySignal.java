@@ -6,7 +6,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * The signal that tells a member's apply thread about committed entries. Ratis 3.3.0 keeps it to
+ * The signal that tells a member's apply thread about committed entries. Ratis 3.3.1 keeps it to
  * itself, so this class uses reflection.
  */
 final class ApplySignal {

@@ -10,7 +10,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
  * entries that it contains. The member may commit up to the last of those, or nothing if there are
  * none (Raft, figure 2, AppendEntries, rule 5).
  *
- * <p>Ratis 3.3.0 treats entry 0 as shared in this case and commits one entry too many, even if a
+ * <p>Ratis 3.3.1 treats entry 0 as shared in this case and commits one entry too many, even if a
  * former leader wrote it. Its leaders send such heartbeats to members that were down or have not
  * answered yet. A member that was elected first and reached no other member then applied its own
  * entry 0, and rejected the entries of all later leaders.

@@ -89,19 +89,18 @@ final class CutLogGuard implements ServerInterceptor {
 
   /** Deletes the notes, and what was set aside, of the members with a checkpoint after the cut. */
   void deleteOutdated() {
-    logs.forEach(
-        (group, log) -> {
-          try {
-            LogPosition checkpoint = log.state().checkpointedUpTo();
-            if (CutNote.read(log.directory()).filter(n -> n.isOvercomeBy(checkpoint)).isPresent()) {
-              new LogRepair(log.directory()).deleteAside();
-              CutNote.delete(log.directory());
-              logs.remove(group, log);
-            }
-          } catch (IOException e) {
-            LOG.debug("{}: damaged segments are deleted later", group, e);
-          }
-        });
+    logs.forEach((group, log) -> {
+      try {
+        LogPosition checkpoint = log.state().checkpointedUpTo();
+        if (CutNote.read(log.directory()).filter(n -> n.isOvercomeBy(checkpoint)).isPresent()) {
+          new LogRepair(log.directory()).deleteAside();
+          CutNote.delete(log.directory());
+          logs.remove(group, log);
+        }
+      } catch (IOException e) {
+        LOG.debug("{}: damaged segments are deleted later", group, e);
+      }
+    });
   }
 
   /**

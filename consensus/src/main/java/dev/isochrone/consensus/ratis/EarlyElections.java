@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets a follower stand for election after the shortest timeout, if its leader's stream has ended.
- * Ratis 3.3.0 looks at the silence only once in each random timeout, so it can take twice the
+ * Ratis 3.3.1 looks at the silence only once in each random timeout, so it can take twice the
  * longest one.
  *
  * <p>Only the time of that look changes. The follower must have heard no leader for the shortest

@@ -51,6 +51,14 @@ record GroupFiles(Path directory, GroupId id) {
     return root().resolve("current");
   }
 
+  /**
+   * Deletes Ratis' copy of the members that the last start has named. Ratis would refuse a start
+   * with other members, and would use the copy for a start without any.
+   */
+  void forgetFounders() throws IOException {
+    Files.deleteIfExists(log().resolve("raft-meta.bootstrap"));
+  }
+
   boolean hasVotes() {
     return Files.exists(log().resolve(VOTES));
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Passes the requests of other members to a group one at a time, holds votes back while a leader
  * can have a lease, and rejects requests of leaders while the group is starting.
  *
- * <p>Ratis 3.3.0 checks an append request under one lock and appends its entries under another. If
+ * <p>Ratis 3.3.1 checks an append request under one lock and appends its entries under another. If
  * it voted in between, it would acknowledge entries that the next leader does not have, and they
  * would be lost. If it appended the entries of the next leader in between, it would overwrite them.
  *

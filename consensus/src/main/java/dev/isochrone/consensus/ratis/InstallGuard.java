@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets Ratis continue with an installed state when any leader sends a message.
  *
- * <p>Ratis 3.3.0 notices that a state was installed only when a leader repeats its request to
+ * <p>Ratis 3.3.1 notices that a state was installed only when a leader repeats its request to
  * install it, and rejects all entries until then. If the leader died, the next one may have all
  * entries that this member needs, so it never sends such a request. Or its log begins earlier, and
  * Ratis rejects its request. Therefore this interceptor repeats the request before it passes the

@@ -7,7 +7,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 /**
  * Lets a new member vote as soon as its log names it.
  *
- * <p>In Ratis 3.3.0 it begins to vote with a later message of the leader. If the leader died in
+ * <p>In Ratis 3.3.1 it begins to vote with a later message of the leader. If the leader died in
  * between, the others could need the vote of the new member and never get it. Thread-safe.
  */
 final class JoiningGuard extends RequestGuard {

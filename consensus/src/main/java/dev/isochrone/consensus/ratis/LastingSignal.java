@@ -8,7 +8,7 @@ import org.apache.ratis.util.AwaitForSignal;
 /**
  * Wakes one thread, even if that thread begins to wait only after the signal.
  *
- * <p>The threads of Ratis 3.3.0 look for work and then wait, and its own class drops a signal
+ * <p>The threads of Ratis 3.3.1 look for work and then wait, and its own class drops a signal
  * between the two. A committed entry then waits 100 ms until it is applied, and a new entry waits
  * for the next heartbeat until it is sent.
  */

@@ -37,14 +37,13 @@ final class LogShelves {
 
   /** Deletes a few of the segments that a checkpoint has passed. */
   void deleteOutdated() {
-    shelves.forEach(
-        (id, shelved) -> {
-          try {
-            shelved.shelf().deleteBefore(shelved.state().checkpointedUpTo().index());
-          } catch (IOException e) {
-            LOG.warn("{}: an old log segment was not deleted; it stays until a restart", id, e);
-          }
-        });
+    shelves.forEach((id, shelved) -> {
+      try {
+        shelved.shelf().deleteBefore(shelved.state().checkpointedUpTo().index());
+      } catch (IOException e) {
+        LOG.warn("{}: an old log segment was not deleted; it stays until a restart", id, e);
+      }
+    });
   }
 
   /** Leaves a log that earlier releases can read. Ratis must have closed it. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Corrects the match index that a follower reports after a reconnect, so that the leader knows
- * exactly which entries are on this member's disk. Ratis 3.3.0 does not ensure this:
+ * exactly which entries are on this member's disk. Ratis 3.3.1 does not ensure this:
  *
  * <ul>
  *   <li>It acknowledges repeated entries immediately, even if their first write has not reached the

@@ -107,19 +107,17 @@ final class MemberChanges {
   private CompletableFuture<Optional<String>> submitOnOtherThread(SetConfigurationRequest request) {
     CompletableFuture<Optional<String>> outcome = new CompletableFuture<>();
     try {
-      executor.execute(
-          () -> {
-            try {
-              var unused =
-                  server
-                      .setConfigurationAsync(request)
-                      .whenComplete(
-                          (reply, error) ->
-                              outcome.completeAsync(() -> problem(reply, error), executor));
-            } catch (IOException | RuntimeException e) {
-              outcome.complete(Optional.of(e.toString()));
-            }
-          });
+      executor.execute(() -> {
+        try {
+          var unused =
+              server
+                  .setConfigurationAsync(request)
+                  .whenComplete((reply, error) ->
+                      outcome.completeAsync(() -> problem(reply, error), executor));
+        } catch (IOException | RuntimeException e) {
+          outcome.complete(Optional.of(e.toString()));
+        }
+      });
     } catch (RejectedExecutionException e) {
       outcome.complete(Optional.of("closed"));
     }
@@ -129,7 +127,7 @@ final class MemberChanges {
   /**
    * The members after the next step. One joins or one leaves, this member last.
    *
-   * <p>Two steps at once would not be safe. While members change, Ratis 3.3.0 needs a majority of
+   * <p>Two steps at once would not be safe. While members change, Ratis 3.3.1 needs a majority of
    * both sets, but a newly elected leader at once counts only the next set. Majorities of sets that
    * differ in one member overlap all the same.
    */

@@ -24,7 +24,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
  * Keeps a follower from going back to former members: docs/adr/0107. If it were elected, it would
- * undo committed changes. Ratis 3.3.0 forgets:
+ * undo committed changes. Ratis 3.3.1 forgets:
  *
  * <ul>
  *   <li>the changes in a request that also replaces entries of a former leader;
@@ -105,10 +105,14 @@ final class MembersGuard implements ServerInterceptor {
     return member.getInfo().getLastAppliedIndex() >= Math.max(heard, log.getLastCommittedIndex());
   }
 
-  /** Reads Ratis' file of members, because Ratis ignores a failure to write it. */
+  /** Reads Ratis' file of members, because only the leader hears of a failure to write it. */
   private static boolean hasStored(RaftServer.Division member, LogEntryProto members) {
-    return LogProtoUtils.toRaftConfiguration(members)
-        .equals(((RaftStorageImpl) member.getRaftStorage()).readRaftConfiguration());
+    try {
+      return LogProtoUtils.toRaftConfiguration(members)
+          .equals(((RaftStorageImpl) member.getRaftStorage()).readRaftConfiguration());
+    } catch (IOException unreadable) {
+      return false;
+    }
   }
 
   private void guard(AppendEntriesRequestProto append, Runnable ratis) {

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Replaces connections to other nodes that died without an error, for example because a firewall
  * drops their packets.
  *
- * <p>Ratis 3.3.0 has one connection to each node and sends no keep-alives. It notices a dead one
+ * <p>Ratis 3.3.1 has one connection to each node and sends no keep-alives. It notices a dead one
  * when TCP gives up, after up to 15 minutes. If connecting fails, gRPC waits up to two minutes
  * before it tries again. So this class asks each node regularly, and makes Ratis open a new
  * connection if no answer arrives.
@@ -108,14 +108,12 @@ final class PeerProbe {
             .getServerRpc()
             .async()
             .readIndexAsync(question)
-            .whenComplete(
-                (reply, error) -> {
-                  // Ratis refuses with INTERNAL. Other errors come from this side.
-                  if (error == null
-                      || Status.fromThrowable(error).getCode() == Status.Code.INTERNAL) {
-                    connection.onAnswer();
-                  }
-                });
+            .whenComplete((reply, error) -> {
+              // Ratis refuses with INTERNAL. Other errors come from this side.
+              if (error == null || Status.fromThrowable(error).getCode() == Status.Code.INTERNAL) {
+                connection.onAnswer();
+              }
+            });
   }
 
   private void replace(RaftPeerId peer) {

@@ -58,11 +58,10 @@ final class PendingProposals<P extends Proposal> {
     CompletableFuture<?> unused =
         pendingProposal
             .outcome()
-            .whenComplete(
-                (outcome, none) -> {
-                  pending.remove(pendingProposal.callId());
-                  release(size);
-                });
+            .whenComplete((outcome, none) -> {
+              pending.remove(pendingProposal.callId());
+              release(size);
+            });
     if (closed) { // close() may have run before the proposal was in the map
       fail(pendingProposal, "closed");
     }

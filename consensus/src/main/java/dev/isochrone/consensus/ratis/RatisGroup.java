@@ -282,9 +282,8 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
     try {
       return server
           .transferLeadershipAsync(request)
-          .handle(
-              (reply, error) ->
-                  error == null && reply.isSuccess() && leader().equals(Optional.of(to)));
+          .handle((reply, error) ->
+              error == null && reply.isSuccess() && leader().equals(Optional.of(to)));
     } catch (IOException e) {
       LOG.warn("{}: could not transfer the leadership to {}", id, to, e);
       return CompletableFuture.completedFuture(false);
@@ -292,7 +291,7 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
   }
 
   /**
-   * Gives up the leadership if no majority has answered recently. Ratis 3.3.0 checks this only if
+   * Gives up the leadership if no majority has answered recently. Ratis 3.3.1 checks this only if
    * nothing was appended for an election timeout. Under load, a leader without a majority would
    * keep the leadership, and its proposals would wait.
    */

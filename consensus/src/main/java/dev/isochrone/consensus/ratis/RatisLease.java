@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Tells whether a leader holds its lease. Ratis 3.3.0 keeps that to itself, so this class uses
+ * Tells whether a leader holds its lease. Ratis 3.3.1 keeps that to itself, so this class uses
  * reflection.
  *
  * <p>A read request would not do. Without a lease, Ratis confirms a read by heartbeats, and then

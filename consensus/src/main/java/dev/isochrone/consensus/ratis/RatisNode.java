@@ -366,6 +366,7 @@ public final class RatisNode implements AutoCloseable {
   /** Synchronized, because the new group reads its segment size from the server's properties. */
   private synchronized void add(RaftGroupId id, GroupFiles files, List<Member> founders)
       throws IOException {
+    files.forgetFounders();
     List<Member> members = files.hasLeft() ? List.of() : founders;
     RaftGroup group = RaftGroup.valueOf(id, members.stream().map(RatisNode::peer).toList());
     RatisSettings.segmentSize(server.getProperties(), segmentSizes.assign(id));

@@ -96,7 +96,7 @@ final class RatisSettings {
     // A damaged log stops the member. The other policy silently drops acknowledged entries.
     RaftServerConfigKeys.Log.setCorruptionPolicy(properties, CorruptionPolicy.EXCEPTION);
     // With this option, a follower confuses two requests that begin at the same index, and
-    // acknowledges entries of the longer one that it has not stored (Ratis 3.3.0).
+    // acknowledges entries of the longer one that it has not stored (Ratis 3.3.1).
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);

@@ -336,20 +336,18 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
     runningInstall = firstInLog;
     return serializedState
         .install(leader, this::prepareFor)
-        .thenApply(
-            installed -> {
-              LogPosition at =
-                  installed.orElseThrow(
-                      () -> new IllegalStateException("no state available from " + leader));
-              unfinishedInstall = firstInLog;
-              return TermIndex.valueOf(at.term(), at.index());
-            })
-        .whenComplete(
-            (at, failure) -> {
-              if (failure != null) {
-                runningInstall = null;
-              }
-            });
+        .thenApply(installed -> {
+          LogPosition at =
+              installed.orElseThrow(
+                  () -> new IllegalStateException("no state available from " + leader));
+          unfinishedInstall = firstInLog;
+          return TermIndex.valueOf(at.term(), at.index());
+        })
+        .whenComplete((at, failure) -> {
+          if (failure != null) {
+            runningInstall = null;
+          }
+        });
   }
 
   /** Makes the members and the log fit a state, before it is installed: docs/adr/0108. */

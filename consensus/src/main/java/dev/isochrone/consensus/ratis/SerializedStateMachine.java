@@ -223,21 +223,19 @@ final class SerializedStateMachine<P extends Proposal> {
   CompletableFuture<Optional<LogPosition>> install(MemberId leader, Preparation preparation) {
     CompletableFuture<Optional<LogPosition>> installed = new CompletableFuture<>();
     try {
-      executor.execute(
-          () -> {
-            try {
-              Optional<LogPosition> at = installFrom(leader, preparation);
-              if (at.isPresent()) {
-                installed.complete(at);
-              } else {
-                // Ratis retries immediately after the answer, so delay it to spare the leader.
-                installed.completeOnTimeout(
-                    at, FETCH_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
-              }
-            } catch (RuntimeException | Error e) {
-              installed.completeExceptionally(e);
-            }
-          });
+      executor.execute(() -> {
+        try {
+          Optional<LogPosition> at = installFrom(leader, preparation);
+          if (at.isPresent()) {
+            installed.complete(at);
+          } else {
+            // Ratis retries immediately after the answer, so delay it to spare the leader.
+            installed.completeOnTimeout(at, FETCH_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+          }
+        } catch (RuntimeException | Error e) {
+          installed.completeExceptionally(e);
+        }
+      });
     } catch (RejectedExecutionException closed) {
       installed.complete(Optional.empty());
     }

@@ -20,7 +20,7 @@ import org.apache.ratis.util.Timestamp;
 /**
  * Holds back all other requests to a group until a request that replaces entries is answered.
  *
- * <p>Ratis 3.3.0 replaces entries in memory at once, but lowers its flush index only when the disk
+ * <p>Ratis 3.3.1 replaces entries in memory at once, but lowers its flush index only when the disk
  * follows. In between, {@link MatchIndexGuard} would report the new entries as stored. Must run
  * inside {@link GroupGate}. Thread-safe.
  */

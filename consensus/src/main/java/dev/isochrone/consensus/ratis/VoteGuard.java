@@ -29,7 +29,7 @@ import org.apache.ratis.util.LifeCycle;
 
 /**
  * Makes the vote of a member count that was away while its group began or changed: docs/adr/0053.
- * Raft needs these votes, but Ratis 3.3.0 withholds them:
+ * Raft needs these votes, but Ratis 3.3.1 withholds them:
  *
  * <ul>
  *   <li>A candidate ignores a vote from an empty log, which it takes for a lost disk. So the answer

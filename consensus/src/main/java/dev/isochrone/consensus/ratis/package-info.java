@@ -1,5 +1,5 @@
 /**
- * An implementation of groups on Apache Ratis 3.3.0. No other package of the repository imports
+ * An implementation of groups on Apache Ratis 3.3.1. No other package of the repository imports
  * Ratis, and no Ratis type is visible outside.
  *
  * <p>The adapter translates, and decides only what Ratis leaves open: whether a proposal was

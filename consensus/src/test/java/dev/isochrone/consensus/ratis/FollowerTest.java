@@ -386,11 +386,10 @@ class FollowerTest {
       }
       await()
           .atMost(PATIENCE)
-          .until(
-              () -> {
-                leader.announce(announced, 10);
-                return known.isOvertaken(earlier);
-              });
+          .until(() -> {
+            leader.announce(announced, 10);
+            return known.isOvertaken(earlier);
+          });
     }
   }
 
@@ -413,11 +412,10 @@ class FollowerTest {
       assertThat(leader.reply().getNextIndex()).isEqualTo(2);
       await()
           .atMost(PATIENCE)
-          .until(
-              () -> {
-                leader.requestInstall(TERM, 0, Optional.of(change(9, two)));
-                return own.installs() == 1;
-              });
+          .until(() -> {
+            leader.requestInstall(TERM, 0, Optional.of(change(9, two)));
+            return own.installs() == 1;
+          });
 
       assertThat(group.members()).containsExactlyInAnyOrderElementsOf(two);
     }
@@ -501,11 +499,10 @@ class FollowerTest {
   private boolean isAnyCallAtTheGate() {
     String threads = "raft-call-" + members.get(0).id();
     return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false))
-        .anyMatch(
-            thread ->
-                thread.getThreadName().startsWith(threads)
-                    && thread.getLockOwnerId() >= 0
-                    && String.valueOf(thread.getLockName()).contains("ReentrantLock"));
+        .anyMatch(thread ->
+            thread.getThreadName().startsWith(threads)
+                && thread.getLockOwnerId() >= 0
+                && String.valueOf(thread.getLockName()).contains("ReentrantLock"));
   }
 
   /**
@@ -613,10 +610,9 @@ class FollowerTest {
   }
 
   private static GroupContext singleMemberContext() {
-    return contextWith(
-        member -> {
-          throw new IOException("there are no other members");
-        });
+    return contextWith(member -> {
+      throw new IOException("there are no other members");
+    });
   }
 
   private static GroupContext contextWith(StateTransfer transfer) {
@@ -630,13 +626,12 @@ class FollowerTest {
 
   private static List<LogEntryProto> entries(long term, int count) {
     return IntStream.range(0, count)
-        .mapToObj(
-            index ->
-                LogEntryProto.newBuilder()
-                    .setTerm(term)
-                    .setIndex(index)
-                    .setMetadataEntry(MetadataProto.newBuilder())
-                    .build())
+        .mapToObj(index ->
+            LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setMetadataEntry(MetadataProto.newBuilder())
+                .build())
         .toList();
   }
 

@@ -75,11 +75,10 @@ class GroupGateTest {
     ServerCall.Listener<Object> listener =
         gate.interceptCall(new NoCall(), new Metadata(), (call, headers) -> server(processing));
     Thread thread =
-        new Thread(
-            () -> {
-              listener.onMessage(request);
-              listener.onHalfClose();
-            });
+        new Thread(() -> {
+          listener.onMessage(request);
+          listener.onHalfClose();
+        });
     thread.start();
     return thread;
   }

@@ -334,10 +334,9 @@ class MemberChangesTest {
         nodes.members().stream().filter(member -> target.contains(member.id())).toList();
     return leader
         .changeMembers(members)
-        .thenCompose(
-            problem ->
-                problem.isEmpty() && leader.settledMembers().equals(Optional.of(target))
-                    ? CompletableFuture.completedFuture(null)
-                    : replace(harness, leaves, joins));
+        .thenCompose(problem ->
+            problem.isEmpty() && leader.settledMembers().equals(Optional.of(target))
+                ? CompletableFuture.completedFuture(null)
+                : replace(harness, leaves, joins));
   }
 }

@@ -214,12 +214,11 @@ class OfflineLogTest {
   private List<RecordingStateMachine.AppliedEntry> read(long from) throws IOException {
     return log()
         .entries(from)
-        .map(
-            entry ->
-                new RecordingStateMachine.AppliedEntry(
-                    entry.position(),
-                    TestProposal.stamp(entry.bytes()),
-                    TestProposal.text(entry.bytes())))
+        .map(entry ->
+            new RecordingStateMachine.AppliedEntry(
+                entry.position(),
+                TestProposal.stamp(entry.bytes()),
+                TestProposal.text(entry.bytes())))
         .toList();
   }
 

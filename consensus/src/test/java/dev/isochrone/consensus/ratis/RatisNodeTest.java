@@ -186,6 +186,17 @@ class RatisNodeTest {
   }
 
   @Test
+  void join_againBeforeAnyElection_takesTheNewMembers() throws IOException {
+    Member absent = new Member(new MemberId("absent"), "127.0.0.1", TestPorts.free());
+    node.join(id, List.of(config.listen(), absent), new RecordingStateMachine(), ALONE).close();
+
+    Group<TestProposal> group =
+        node.join(id, List.of(config.listen()), new RecordingStateMachine(), ALONE);
+
+    until(group::isLeader);
+  }
+
+  @Test
   void join_stateWithoutLog_fails() throws IOException {
     RecordingStateMachine stateMachine = new RecordingStateMachine();
     Group<TestProposal> group = node.join(id, List.of(config.listen()), stateMachine, ALONE);

@@ -105,17 +105,9 @@ class RatisSettingsTest {
 
   @Test
   void config_invalidLimits_areRejected() {
-    assertThatThrownBy(
-            () ->
-                new RatisConfig(
-                    config.listen(),
-                    config.directory(),
-                    config.groups(),
-                    1,
-                    1,
-                    1,
-                    1,
-                    Optional.empty()))
+    assertThatThrownBy(() ->
+            new RatisConfig(
+                config.listen(), config.directory(), config.groups(), 1, 1, 1, 1, Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("pendingBytesMax");
   }

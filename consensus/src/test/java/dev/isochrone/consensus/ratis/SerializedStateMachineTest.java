@@ -97,10 +97,9 @@ class SerializedStateMachineTest {
     assertThat(stopped).succeedsWithin(Duration.ofMinutes(1));
     assertThat(member.isStopped()).isTrue();
     assertThat(log.list)
-        .noneMatch(
-            line ->
-                line.getLevel().equals(Level.ERROR)
-                    && line.getFormattedMessage().startsWith(GROUP.toString()));
+        .noneMatch(line ->
+            line.getLevel().equals(Level.ERROR)
+                && line.getFormattedMessage().startsWith(GROUP.toString()));
     member.endClose();
   }
 

@@ -88,11 +88,10 @@ class SilentConnectionTest {
       }
     }
     return nodes.members().stream()
-        .map(
-            member -> {
-              SilencingProxy proxy = to.get(member.id());
-              return proxy == null ? member : new Member(member.id(), member.host(), proxy.port());
-            })
+        .map(member -> {
+          SilencingProxy proxy = to.get(member.id());
+          return proxy == null ? member : new Member(member.id(), member.host(), proxy.port());
+        })
         .toList();
   }
 
@@ -104,10 +103,9 @@ class SilentConnectionTest {
 
     await("a leader that reaches a majority")
         .atMost(PATIENCE)
-        .until(
-            () ->
-                groups.keySet().stream()
-                    .anyMatch(member -> group(member).isLeader() && isApplied(member, "after")));
+        .until(() ->
+            groups.keySet().stream()
+                .anyMatch(member -> group(member).isLeader() && isApplied(member, "after")));
   }
 
   @Test
@@ -118,10 +116,9 @@ class SilentConnectionTest {
     isolate(away);
     await("the leader misses the member")
         .atMost(PATIENCE)
-        .until(
-            () ->
-                group(leader()).status().role() instanceof MemberStatus.Leader role
-                    && role.unresponsive().containsKey(away));
+        .until(() ->
+            group(leader()).status().role() instanceof MemberStatus.Leader role
+                && role.unresponsive().containsKey(away));
     assertThat(isApplied(leader(), "during")).isTrue();
 
     proxies.values().forEach(to -> to.values().forEach(SilencingProxy::mend));
@@ -142,11 +139,10 @@ class SilentConnectionTest {
     await("the leader steps down")
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              var unused = group(leader).propose(new TestProposal("load"));
-              return !group(leader).isLeader();
-            });
+        .until(() -> {
+          var unused = group(leader).propose(new TestProposal("load"));
+          return !group(leader).isLeader();
+        });
   }
 
   /** Once Ratis had confirmed a read by heartbeats, it confirmed all until the next commit. */
@@ -181,14 +177,12 @@ class SilentConnectionTest {
   }
 
   private void isolate(MemberId member) {
-    proxies.forEach(
-        (from, to) ->
-            to.forEach(
-                (target, proxy) -> {
-                  if (from.equals(member) || target.equals(member)) {
-                    proxy.cut();
-                  }
-                }));
+    proxies.forEach((from, to) ->
+        to.forEach((target, proxy) -> {
+          if (from.equals(member) || target.equals(member)) {
+            proxy.cut();
+          }
+        }));
   }
 
   /** Each member leads once, and so connects to the others. */
@@ -199,10 +193,9 @@ class SilentConnectionTest {
           .until(() -> leader().equals(member) || group(leader()).transfer(member).join());
       await(member + " is connected")
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  Objects.requireNonNull(proxies.get(member)).values().stream()
-                      .allMatch(SilencingProxy::isConnected));
+          .until(() ->
+              Objects.requireNonNull(proxies.get(member)).values().stream()
+                  .allMatch(SilencingProxy::isConnected));
     }
   }
 

@@ -82,11 +82,10 @@ class VoteGuardTest {
     Group<TestProposal> first = join(id, 0, "012", new RecordingStateMachine());
     RecordingStateMachine second = new RecordingStateMachine();
     List<Group<TestProposal>> groups = List.of(first, join(id, 1, "012", second));
-    until(
-        () -> {
-          groups.forEach(group -> group.propose(new TestProposal("a")).join());
-          return !second.texts().isEmpty();
-        });
+    until(() -> {
+      groups.forEach(group -> group.propose(new TestProposal("a")).join());
+      return !second.texts().isEmpty();
+    });
     boolean firstLeads = first.isLeader();
     groups.get(firstLeads ? 0 : 1).close();
     Group<TestProposal> survivor = groups.get(firstLeads ? 1 : 0);

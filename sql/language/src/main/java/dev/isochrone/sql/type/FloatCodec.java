@@ -81,7 +81,7 @@ enum FloatCodec implements Codec<Number> {
 
   /**
    * Finds the shortest decimal that is strictly nearer to a positive number than to its neighbors.
-   * The text of JDK 17 is not always that, but it is if it has few digits and a moderate size.
+   * Java's text is not always that, but it is if it has few digits and a moderate size.
    */
   private BigDecimal shortest(double number) {
     float single = (float) number;
