@@ -36,11 +36,10 @@ final class AnswerHeaderWire {
             .setRequestId(header.requestId());
     header
         .version()
-        .ifPresent(
-            version ->
-                proto
-                    .setVersion(VersionWire.toProto(version))
-                    .setVersionHlc(version.stamp().at().packed()));
+        .ifPresent(version ->
+            proto
+                .setVersion(VersionWire.toProto(version))
+                .setVersionHlc(version.stamp().at().packed()));
     header.leader().ifPresent(leader -> proto.setLeader(EndpointWire.toProto(leader)));
     return proto.build();
   }

@@ -111,23 +111,20 @@ public final class AnswerWire {
   }
 
   public static Outcome<OpenedSession> fromProto(OpenSessionAnswer answer) {
-    return FieldPath.toOutcome(
-        () -> {
-          FieldPath session = FieldPath.of("session");
-          session.require(answer.getSession() != 0, "missing");
-          HlcTimestamp opened =
-              FieldPath.of("session_time")
-                  .construct(() -> new HlcTimestamp(answer.getSessionTime()));
-          return new OpenedSession(
-              AnswerHeaderWire.read(answer.getHeader()), answer.getSession(), opened);
-        });
+    return FieldPath.toOutcome(() -> {
+      FieldPath session = FieldPath.of("session");
+      session.require(answer.getSession() != 0, "missing");
+      HlcTimestamp opened =
+          FieldPath.of("session_time").construct(() -> new HlcTimestamp(answer.getSessionTime()));
+      return new OpenedSession(
+          AnswerHeaderWire.read(answer.getHeader()), answer.getSession(), opened);
+    });
   }
 
   public static Outcome<WriteAnswer> fromProto(PutAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            readWriteAnswer(
-                AnswerHeaderWire.read(answer.getHeader()), answer.hasKey(), answer.getKey()));
+    return FieldPath.toOutcome(() ->
+        readWriteAnswer(
+            AnswerHeaderWire.read(answer.getHeader()), answer.hasKey(), answer.getKey()));
   }
 
   /** Reads the answer to a write. It contains a key only if the request's key was incomplete. */

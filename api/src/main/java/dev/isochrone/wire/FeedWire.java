@@ -57,15 +57,14 @@ public final class FeedWire {
    */
   public static Outcome<FeedRequest> fromProto(
       ReadFeedRequest request, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () ->
-            new FeedRequest(
-                HeaderWire.read(request.getHeader(), FieldPath.of("header"), requestIds),
-                RequestWire.table(request.getTable()),
-                scope(request),
-                start(request),
-                FieldPath.of("limit").nonNegative(request.getLimit()),
-                Duration.ofMillis(Integer.toUnsignedLong(request.getWaitMillis()))));
+    return FieldPath.toOutcome(() ->
+        new FeedRequest(
+            HeaderWire.read(request.getHeader(), FieldPath.of("header"), requestIds),
+            RequestWire.table(request.getTable()),
+            scope(request),
+            start(request),
+            FieldPath.of("limit").nonNegative(request.getLimit()),
+            Duration.ofMillis(Integer.toUnsignedLong(request.getWaitMillis()))));
   }
 
   private static FeedScope scope(ReadFeedRequest request) throws RefusedException {
@@ -119,16 +118,15 @@ public final class FeedWire {
   }
 
   public static Outcome<FeedPage> fromProto(ReadFeedAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new FeedPage(
-                FieldPath.of("change").list(answer.getChangeList(), FeedWire::change),
-                ProtoBytes.fromProto(answer.getToken()),
-                FieldPath.of("up_to_hlc").hlc(answer.getUpToHlc()),
-                answer.getResolved(),
-                new AnswerHeader.Served(
-                    FieldPath.of("region").region(answer.getRegion()),
-                    FieldPath.of("node").node(answer.getNode()))));
+    return FieldPath.toOutcome(() ->
+        new FeedPage(
+            FieldPath.of("change").list(answer.getChangeList(), FeedWire::change),
+            ProtoBytes.fromProto(answer.getToken()),
+            FieldPath.of("up_to_hlc").hlc(answer.getUpToHlc()),
+            answer.getResolved(),
+            new AnswerHeader.Served(
+                FieldPath.of("region").region(answer.getRegion()),
+                FieldPath.of("node").node(answer.getNode()))));
   }
 
   private static RowChange change(ReadFeedAnswer.Change change, FieldPath path)

@@ -81,15 +81,14 @@ public final class HeaderWire {
     Optional<SessionSequence> session = session(header, path);
     String id = header.getRequestId().isEmpty() ? requestIds.get() : header.getRequestId();
     return path.field("request_id")
-        .construct(
-            () ->
-                new RequestHeader(
-                    RequestId.of(id),
-                    callerRegion,
-                    header.getNoForward(),
-                    routedBy,
-                    session,
-                    Optional.empty()));
+        .construct(() ->
+            new RequestHeader(
+                RequestId.of(id),
+                callerRegion,
+                header.getNoForward(),
+                routedBy,
+                session,
+                Optional.empty()));
   }
 
   /** Reads the header of a read or write, which may contain a session token. */
@@ -140,13 +139,12 @@ public final class HeaderWire {
     }
     return Optional.of(
         path.field("session")
-            .construct(
-                () ->
-                    new SessionSequence(
-                        header.getSession(),
-                        new HlcTimestamp(header.getSessionTime()),
-                        header.getSequence(),
-                        header.getLowestUnanswered())));
+            .construct(() ->
+                new SessionSequence(
+                    header.getSession(),
+                    new HlcTimestamp(header.getSessionTime()),
+                    header.getSequence(),
+                    header.getLowestUnanswered())));
   }
 
   /**

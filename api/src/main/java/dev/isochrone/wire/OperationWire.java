@@ -74,14 +74,12 @@ public final class OperationWire {
     RowWrite first = request.rows().get(0);
     if (request.rows().size() > 1 || (first.patch().isPresent() && first.context().isPresent())) {
       return RequestWire.toWrite(request, header)
-          .flatMap(
-              write ->
-                  checkSize(write.getSerializedSize(), Operation.newBuilder().setWrite(write)));
+          .flatMap(write ->
+              checkSize(write.getSerializedSize(), Operation.newBuilder().setWrite(write)));
     } else if (request.rows().get(0).patch().isPresent()) {
       return RequestWire.toPatch(request, header)
-          .flatMap(
-              patch ->
-                  checkSize(patch.getSerializedSize(), Operation.newBuilder().setPatch(patch)));
+          .flatMap(patch ->
+              checkSize(patch.getSerializedSize(), Operation.newBuilder().setPatch(patch)));
     } else if (request.rows().get(0).document().isPresent()) {
       return RequestWire.toPut(request, header).map(put -> Operation.newBuilder().setPut(put));
     }
@@ -130,10 +128,9 @@ public final class OperationWire {
       OperationAnswer answer, SharedHeader shared, RequestId requestId) {
     return switch (answer.getAnswerCase()) {
       case GET ->
-          FieldPath.toOutcome(
-              () ->
-                  AnswerWire.read(
-                      answer.getGet(), header(answer.getGet().getHeader(), shared, requestId)));
+          FieldPath.toOutcome(() ->
+              AnswerWire.read(
+                  answer.getGet(), header(answer.getGet().getHeader(), shared, requestId)));
       case REFUSED -> Outcome.refused(RefusalWire.fromProto(answer.getRefused()));
       case PUT, DELETE, WRITE, ANSWER_NOT_SET -> wrongKind();
     };

@@ -85,19 +85,17 @@ public final class RefusalWire {
     if (!refusal.getShowsCurrent()) {
       return Optional.empty();
     }
-    return FieldPath.toOutcome(
-            () ->
-                new CurrentRow(
-                    refusal.getCurrentVersion().isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(
-                            VersionWire.read(
-                                refusal.getCurrentVersion(), FieldPath.of("current_version"))),
-                    refusal.getCurrentRow().isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(
-                            DocumentWire.shown(
-                                refusal.getCurrentRow(), FieldPath.of("current_row")))))
+    return FieldPath.toOutcome(() ->
+            new CurrentRow(
+                refusal.getCurrentVersion().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(
+                        VersionWire.read(
+                            refusal.getCurrentVersion(), FieldPath.of("current_version"))),
+                refusal.getCurrentRow().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(
+                        DocumentWire.shown(refusal.getCurrentRow(), FieldPath.of("current_row")))))
         .toOptional();
   }
 

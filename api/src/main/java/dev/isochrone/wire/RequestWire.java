@@ -57,19 +57,18 @@ public final class RequestWire {
         row.document()
             .orElseThrow(() -> new IllegalArgumentException("the write is a delete, not a put"));
     return DocumentWire.toPacked(document)
-        .map(
-            packed -> {
-              PutRequest.Builder put =
-                  PutRequest.newBuilder()
-                      .setHeader(header)
-                      .setTable(request.table().toString())
-                      .setKey(KeyWire.toProto(row.key()))
-                      .setDocument(packed);
-              condition(row.condition()).ifPresent(put::setCondition);
-              row.context().map(RequestWire::context).ifPresent(put::setCausalContext);
-              WriteConcernWire.toProto(request.concern()).ifPresent(put::setConcern);
-              return put.build();
-            });
+        .map(packed -> {
+          PutRequest.Builder put =
+              PutRequest.newBuilder()
+                  .setHeader(header)
+                  .setTable(request.table().toString())
+                  .setKey(KeyWire.toProto(row.key()))
+                  .setDocument(packed);
+          condition(row.condition()).ifPresent(put::setCondition);
+          row.context().map(RequestWire::context).ifPresent(put::setCausalContext);
+          WriteConcernWire.toProto(request.concern()).ifPresent(put::setConcern);
+          return put.build();
+        });
   }
 
   /**
@@ -98,20 +97,19 @@ public final class RequestWire {
       WriteRequest request, dev.isochrone.api.v1.RequestHeader header) {
     RowWrite row = singleRow(request);
     Patch patch = row.patch().orElseThrow();
-    return FieldPath.toOutcome(
-        () -> {
-          PatchRequest.Builder proto =
-              PatchRequest.newBuilder()
-                  .setHeader(header)
-                  .setTable(request.table().toString())
-                  .setKey(KeyWire.toProto(row.key()))
-                  .setSet(DocumentWire.toPacked(patch.assigned()).orThrow())
-                  .setRemove(DocumentWire.toPacked(patch.removed()).orThrow())
-                  .setAdd(DocumentWire.toPacked(patch.added()).orThrow());
-          condition(row.condition()).ifPresent(proto::setCondition);
-          WriteConcernWire.toProto(request.concern()).ifPresent(proto::setConcern);
-          return proto.build();
-        });
+    return FieldPath.toOutcome(() -> {
+      PatchRequest.Builder proto =
+          PatchRequest.newBuilder()
+              .setHeader(header)
+              .setTable(request.table().toString())
+              .setKey(KeyWire.toProto(row.key()))
+              .setSet(DocumentWire.toPacked(patch.assigned()).orThrow())
+              .setRemove(DocumentWire.toPacked(patch.removed()).orThrow())
+              .setAdd(DocumentWire.toPacked(patch.added()).orThrow());
+      condition(row.condition()).ifPresent(proto::setCondition);
+      WriteConcernWire.toProto(request.concern()).ifPresent(proto::setConcern);
+      return proto.build();
+    });
   }
 
   /**
@@ -124,32 +122,31 @@ public final class RequestWire {
 
   static Outcome<dev.isochrone.api.v1.WriteRequest> toWrite(
       WriteRequest request, dev.isochrone.api.v1.RequestHeader header) {
-    return FieldPath.toOutcome(
-        () -> {
-          dev.isochrone.api.v1.WriteRequest.Builder write =
-              dev.isochrone.api.v1.WriteRequest.newBuilder()
-                  .setHeader(header)
-                  .setBlock(request.isBlock())
-                  .setTable(request.table().toString());
-          WriteConcernWire.toProto(request.concern()).ifPresent(write::setConcern);
-          for (RowWrite row : request.rows()) {
+    return FieldPath.toOutcome(() -> {
+      dev.isochrone.api.v1.WriteRequest.Builder write =
+          dev.isochrone.api.v1.WriteRequest.newBuilder()
+              .setHeader(header)
+              .setBlock(request.isBlock())
+              .setTable(request.table().toString());
+      WriteConcernWire.toProto(request.concern()).ifPresent(write::setConcern);
+      for (RowWrite row : request.rows()) {
 
-            dev.isochrone.api.v1.RowWrite.Builder proto =
-                write.addRowBuilder().setKey(KeyWire.toProto(row.key()));
-            condition(row.condition()).ifPresent(proto::setCondition);
-            row.context().map(RequestWire::context).ifPresent(proto::setCausalContext);
-            if (row.document().isPresent()) {
-              proto.setDocument(DocumentWire.toPacked(row.document().get()).orThrow());
-            } else if (row.patch().isPresent()) {
-              Patch patch = row.patch().get();
-              proto
-                  .setDocument(DocumentWire.toPacked(patch.assigned()).orThrow())
-                  .setRemove(DocumentWire.toPacked(patch.removed()).orThrow())
-                  .setAdd(DocumentWire.toPacked(patch.added()).orThrow());
-            }
-          }
-          return write.build();
-        });
+        dev.isochrone.api.v1.RowWrite.Builder proto =
+            write.addRowBuilder().setKey(KeyWire.toProto(row.key()));
+        condition(row.condition()).ifPresent(proto::setCondition);
+        row.context().map(RequestWire::context).ifPresent(proto::setCausalContext);
+        if (row.document().isPresent()) {
+          proto.setDocument(DocumentWire.toPacked(row.document().get()).orThrow());
+        } else if (row.patch().isPresent()) {
+          Patch patch = row.patch().get();
+          proto
+              .setDocument(DocumentWire.toPacked(patch.assigned()).orThrow())
+              .setRemove(DocumentWire.toPacked(patch.removed()).orThrow())
+              .setAdd(DocumentWire.toPacked(patch.added()).orThrow());
+        }
+      }
+      return write.build();
+    });
   }
 
   private static RowWrite singleRow(WriteRequest request) {
@@ -187,39 +184,37 @@ public final class RequestWire {
   }
 
   public static Outcome<WriteRequest> fromProto(PutRequest put, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () -> {
-          RowWrite row =
-              new RowWrite(
-                  KeyWire.read(put.getKey(), KEY),
-                  Optional.of(DocumentWire.read(put.getDocument(), FieldPath.of("document"))),
-                  condition(put.getCondition(), CONDITION),
-                  context(put.getCausalContext(), CONTEXT));
-          return new WriteRequest(
-              HeaderWire.readWithSessionToken(put.getHeader(), HEADER, requestIds),
-              table(put.getTable()),
-              List.of(row),
-              WriteConcernWire.read(put.getConcern()));
-        });
+    return FieldPath.toOutcome(() -> {
+      RowWrite row =
+          new RowWrite(
+              KeyWire.read(put.getKey(), KEY),
+              Optional.of(DocumentWire.read(put.getDocument(), FieldPath.of("document"))),
+              condition(put.getCondition(), CONDITION),
+              context(put.getCausalContext(), CONTEXT));
+      return new WriteRequest(
+          HeaderWire.readWithSessionToken(put.getHeader(), HEADER, requestIds),
+          table(put.getTable()),
+          List.of(row),
+          WriteConcernWire.read(put.getConcern()));
+    });
   }
 
   public static Outcome<WriteRequest> fromProto(PatchRequest request, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () -> {
-          Patch patch =
-              new Patch(
-                  fields(request.getSet(), "set"),
-                  fields(request.getRemove(), "remove"),
-                  fields(request.getAdd(), "add"));
-          RowWrite row =
-              RowWrite.patch(KeyWire.read(request.getKey(), KEY), patch)
-                  .onlyIf(condition(request.getCondition(), CONDITION));
-          return new WriteRequest(
-              HeaderWire.readWithSessionToken(request.getHeader(), HEADER, requestIds),
-              table(request.getTable()),
-              List.of(row),
-              WriteConcernWire.read(request.getConcern()));
-        });
+    return FieldPath.toOutcome(() -> {
+      Patch patch =
+          new Patch(
+              fields(request.getSet(), "set"),
+              fields(request.getRemove(), "remove"),
+              fields(request.getAdd(), "add"));
+      RowWrite row =
+          RowWrite.patch(KeyWire.read(request.getKey(), KEY), patch)
+              .onlyIf(condition(request.getCondition(), CONDITION));
+      return new WriteRequest(
+          HeaderWire.readWithSessionToken(request.getHeader(), HEADER, requestIds),
+          table(request.getTable()),
+          List.of(row),
+          WriteConcernWire.read(request.getConcern()));
+    });
   }
 
   private static Document fields(dev.isochrone.api.v1.Document part, String name)
@@ -230,37 +225,35 @@ public final class RequestWire {
   }
 
   public static Outcome<WriteRequest> fromProto(DeleteRequest delete, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () -> {
-          RowWrite row =
-              new RowWrite(
-                  KeyWire.read(delete.getKey(), KEY),
-                  Optional.empty(),
-                  condition(delete.getCondition(), CONDITION),
-                  context(delete.getCausalContext(), CONTEXT));
-          return new WriteRequest(
-              HeaderWire.readWithSessionToken(delete.getHeader(), HEADER, requestIds),
-              table(delete.getTable()),
-              List.of(row),
-              WriteConcernWire.read(delete.getConcern()));
-        });
+    return FieldPath.toOutcome(() -> {
+      RowWrite row =
+          new RowWrite(
+              KeyWire.read(delete.getKey(), KEY),
+              Optional.empty(),
+              condition(delete.getCondition(), CONDITION),
+              context(delete.getCausalContext(), CONTEXT));
+      return new WriteRequest(
+          HeaderWire.readWithSessionToken(delete.getHeader(), HEADER, requestIds),
+          table(delete.getTable()),
+          List.of(row),
+          WriteConcernWire.read(delete.getConcern()));
+    });
   }
 
   public static Outcome<WriteRequest> fromProto(
       dev.isochrone.api.v1.WriteRequest write, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () -> {
-          int n = write.getRowCount();
-          ROW.require(
-              n >= 1 && n <= WriteRequest.ROWS_MAX, "a write must have 1 to 4,096 rows, not " + n);
-          List<RowWrite> rows = ROW.list(write.getRowList(), RequestWire::row);
-          return new WriteRequest(
-              HeaderWire.readWithSessionToken(write.getHeader(), HEADER, requestIds),
-              table(write.getTable()),
-              rows,
-              WriteConcernWire.read(write.getConcern()),
-              write.getBlock());
-        });
+    return FieldPath.toOutcome(() -> {
+      int n = write.getRowCount();
+      ROW.require(
+          n >= 1 && n <= WriteRequest.ROWS_MAX, "a write must have 1 to 4,096 rows, not " + n);
+      List<RowWrite> rows = ROW.list(write.getRowList(), RequestWire::row);
+      return new WriteRequest(
+          HeaderWire.readWithSessionToken(write.getHeader(), HEADER, requestIds),
+          table(write.getTable()),
+          rows,
+          WriteConcernWire.read(write.getConcern()),
+          write.getBlock());
+    });
   }
 
   private static RowWrite row(dev.isochrone.api.v1.RowWrite row, FieldPath path)
@@ -285,15 +278,13 @@ public final class RequestWire {
 
   /** Reads a get. {@link GetRequest#getPacked} decides the form of the document in the answer. */
   public static Outcome<ReadRequest> fromProto(GetRequest get, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () -> {
-          RequestHeader header =
-              HeaderWire.readWithSessionToken(get.getHeader(), HEADER, requestIds);
-          TableName table = table(get.getTable());
-          KeyForm key = KeyWire.read(get.getKey(), KEY);
-          Optional<ReadLevel> level = ReadLevelWire.read(get.getConsistency(), CONSISTENCY);
-          return new ReadRequest(header, table, key, level);
-        });
+    return FieldPath.toOutcome(() -> {
+      RequestHeader header = HeaderWire.readWithSessionToken(get.getHeader(), HEADER, requestIds);
+      TableName table = table(get.getTable());
+      KeyForm key = KeyWire.read(get.getKey(), KEY);
+      Optional<ReadLevel> level = ReadLevelWire.read(get.getConsistency(), CONSISTENCY);
+      return new ReadRequest(header, table, key, level);
+    });
   }
 
   /** Reads the field {@code table} of a request. */

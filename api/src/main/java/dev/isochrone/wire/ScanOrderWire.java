@@ -46,10 +46,9 @@ public final class ScanOrderWire {
     return new ScanRequest.Part(
         part.getPartition(),
         part.getKeysList().stream()
-            .map(
-                keys ->
-                    new StoredKeyRange(
-                        ProtoBytes.fromProto(keys.getFrom()), ProtoBytes.fromProto(keys.getTo())))
+            .map(keys ->
+                new StoredKeyRange(
+                    ProtoBytes.fromProto(keys.getFrom()), ProtoBytes.fromProto(keys.getTo())))
             .toList());
   }
 

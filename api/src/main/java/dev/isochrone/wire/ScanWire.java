@@ -63,24 +63,23 @@ public final class ScanWire {
    */
   public static Outcome<ScanRequest> fromProto(
       dev.isochrone.api.v1.ScanRequest scan, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () ->
-            new ScanRequest(
-                HeaderWire.readWithSessionToken(scan.getHeader(), HEADER, requestIds),
-                RequestWire.table(scan.getTable()),
-                new ScanRange(
-                    bound(scan.getPrefix(), FieldPath.of("prefix")),
-                    bound(scan.getFrom(), FieldPath.of("from")),
-                    bound(scan.getTo(), FieldPath.of("to"))),
-                ReadLevelWire.read(scan.getConsistency(), FieldPath.of("consistency")),
-                new ScanRequest.Limits(
-                    FieldPath.of("limit").nonNegative(scan.getLimit()),
-                    FieldPath.of("page_rows").nonNegative(scan.getPageRows())),
-                resume(scan.getResumeToken()),
-                FieldPath.of("domain").optional(scan.getDomain(), DomainName::new),
-                Optional.empty(),
-                scan.getPacked() && !scan.getHeader().getSqlColumns(),
-                /* filter= */ Bytes.EMPTY));
+    return FieldPath.toOutcome(() ->
+        new ScanRequest(
+            HeaderWire.readWithSessionToken(scan.getHeader(), HEADER, requestIds),
+            RequestWire.table(scan.getTable()),
+            new ScanRange(
+                bound(scan.getPrefix(), FieldPath.of("prefix")),
+                bound(scan.getFrom(), FieldPath.of("from")),
+                bound(scan.getTo(), FieldPath.of("to"))),
+            ReadLevelWire.read(scan.getConsistency(), FieldPath.of("consistency")),
+            new ScanRequest.Limits(
+                FieldPath.of("limit").nonNegative(scan.getLimit()),
+                FieldPath.of("page_rows").nonNegative(scan.getPageRows())),
+            resume(scan.getResumeToken()),
+            FieldPath.of("domain").optional(scan.getDomain(), DomainName::new),
+            Optional.empty(),
+            scan.getPacked() && !scan.getHeader().getSqlColumns(),
+            /* filter= */ Bytes.EMPTY));
   }
 
   /** Converts a bound. */
@@ -189,12 +188,11 @@ public final class ScanWire {
 
   /** Reads a page. */
   public static Outcome<ScanPage<ScannedRow>> fromProto(dev.isochrone.api.v1.ScanPage page) {
-    return FieldPath.toOutcome(
-        () -> {
-          List<ScannedRow> rows = ROW.list(page.getRowList(), ScanWire::row);
-          return new ScanPage<>(
-              header(page.getHeader()), rows, ProtoBytes.fromProto(page.getResumeToken()));
-        });
+    return FieldPath.toOutcome(() -> {
+      List<ScannedRow> rows = ROW.list(page.getRowList(), ScanWire::row);
+      return new ScanPage<>(
+          header(page.getHeader()), rows, ProtoBytes.fromProto(page.getResumeToken()));
+    });
   }
 
   private static ScannedRow row(dev.isochrone.api.v1.ScanPage.Row row, FieldPath path)

@@ -28,16 +28,14 @@ public record StreamHeader(Optional<Region> callerRegion, boolean noForward, Str
   }
 
   public static Outcome<StreamHeader> fromProto(Operations.Opening opening) {
-    return FieldPath.toOutcome(
-        () -> {
-          FieldPath path = FieldPath.of("opening");
-          Optional<Region> region =
-              path.field("caller_region").optional(opening.getCallerRegion(), Region::new);
-          return path.field("request_caller")
-              .construct(
-                  () ->
-                      new StreamHeader(region, opening.getNoForward(), opening.getRequestCaller()));
-        });
+    return FieldPath.toOutcome(() -> {
+      FieldPath path = FieldPath.of("opening");
+      Optional<Region> region =
+          path.field("caller_region").optional(opening.getCallerRegion(), Region::new);
+      return path.field("request_caller")
+          .construct(
+              () -> new StreamHeader(region, opening.getNoForward(), opening.getRequestCaller()));
+    });
   }
 
   public Operations.Opening toProto() {

@@ -176,17 +176,16 @@ public final class TransactionWire {
   }
 
   public static Outcome<List<TransactionStatus>> fromProto(ListTransactionsAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            FieldPath.of("transaction")
-                .list(
-                    answer.getTransactionList(),
-                    (entry, path) ->
-                        new TransactionStatus(
-                            entry.getId(),
-                            path.field("age_millis").millis(entry.getAgeMillis()),
-                            entry.getState(),
-                            entry.getInDoubt(),
-                            entry.getReason())));
+    return FieldPath.toOutcome(() ->
+        FieldPath.of("transaction")
+            .list(
+                answer.getTransactionList(),
+                (entry, path) ->
+                    new TransactionStatus(
+                        entry.getId(),
+                        path.field("age_millis").millis(entry.getAgeMillis()),
+                        entry.getState(),
+                        entry.getInDoubt(),
+                        entry.getReason())));
   }
 }

@@ -34,14 +34,13 @@ public final class VersionsWire {
    */
   public static Outcome<VersionsRequest> fromProto(
       ListVersionsRequest request, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () ->
-            new VersionsRequest(
-                HeaderWire.read(request.getHeader(), FieldPath.of("header"), requestIds),
-                RequestWire.table(request.getTable()),
-                KeyWire.read(request.getKey(), FieldPath.of("key")),
-                version(request.getBefore(), FieldPath.of("before")),
-                FieldPath.of("limit").nonNegative(request.getLimit())));
+    return FieldPath.toOutcome(() ->
+        new VersionsRequest(
+            HeaderWire.read(request.getHeader(), FieldPath.of("header"), requestIds),
+            RequestWire.table(request.getTable()),
+            KeyWire.read(request.getKey(), FieldPath.of("key")),
+            version(request.getBefore(), FieldPath.of("before")),
+            FieldPath.of("limit").nonNegative(request.getLimit())));
   }
 
   public static ListVersionsAnswer toProto(VersionPage page, boolean packed) {
@@ -62,13 +61,12 @@ public final class VersionsWire {
   }
 
   public static Outcome<VersionPage> fromProto(ListVersionsAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new VersionPage(
-                AnswerHeaderWire.read(answer.getHeader()),
-                FieldPath.of("entry").list(answer.getEntryList(), VersionsWire::entry),
-                version(answer.getNext(), FieldPath.of("next")),
-                FieldPath.of("complete_from_hlc").hlc(answer.getCompleteFromHlc())));
+    return FieldPath.toOutcome(() ->
+        new VersionPage(
+            AnswerHeaderWire.read(answer.getHeader()),
+            FieldPath.of("entry").list(answer.getEntryList(), VersionsWire::entry),
+            version(answer.getNext(), FieldPath.of("next")),
+            FieldPath.of("complete_from_hlc").hlc(answer.getCompleteFromHlc())));
   }
 
   private static VersionPage.Entry entry(ListVersionsAnswer.Entry entry, FieldPath path)

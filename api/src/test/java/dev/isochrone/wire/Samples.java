@@ -156,16 +156,14 @@ public final class Samples {
         RequestId.of("r-" + random.nextInt(1_000)),
         optional(this::region),
         random.nextBoolean(),
-        optional(
-            () ->
-                new RequestHeader.RoutedBy(
-                    random.nextInt(3), 1 + random.nextInt(100), random.nextInt(100))),
-        optional(
-            () -> {
-              long lowest = random.nextLong(1, 100);
-              return new SessionSequence(
-                  random.nextLong() | 1, hlc(), lowest + random.nextInt(10), lowest);
-            }),
+        optional(() ->
+            new RequestHeader.RoutedBy(
+                random.nextInt(3), 1 + random.nextInt(100), random.nextInt(100))),
+        optional(() -> {
+          long lowest = random.nextLong(1, 100);
+          return new SessionSequence(
+              random.nextLong() | 1, hlc(), lowest + random.nextInt(10), lowest);
+        }),
         Optional.empty());
   }
 

@@ -43,13 +43,12 @@ class HelpTest {
   @Test
   void help_commandInADescription_isOnOneLine() {
     assertThat(descendants(new Main().commands()))
-        .flatMap(
-            command ->
-                QUOTED_COMMAND
-                    .matcher(command.getUsageMessage())
-                    .results()
-                    .map(MatchResult::group)
-                    .toList())
+        .flatMap(command ->
+            QUOTED_COMMAND
+                .matcher(command.getUsageMessage())
+                .results()
+                .map(MatchResult::group)
+                .toList())
         .hasSizeGreaterThan(10)
         .allSatisfy(quoted -> assertThat(quoted).doesNotContain("\n", "  "));
   }
@@ -76,14 +75,13 @@ class HelpTest {
     new Main()
         .commands()
         .getSubcommands()
-        .forEach(
-            (name, among) -> {
-              StringWriter output = new StringWriter();
-              PrintWriter printer = new PrintWriter(output);
+        .forEach((name, among) -> {
+          StringWriter output = new StringWriter();
+          PrintWriter printer = new PrintWriter(output);
 
-              assertThat(Main.run(printer, printer, name, "--help")).as(name).isZero();
-              assertThat(output.toString()).isEqualTo(among.getUsageMessage());
-            });
+          assertThat(Main.run(printer, printer, name, "--help")).as(name).isZero();
+          assertThat(output.toString()).isEqualTo(among.getUsageMessage());
+        });
   }
 
   @Test

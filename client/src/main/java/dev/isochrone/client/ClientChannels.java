@@ -104,19 +104,18 @@ final class ClientChannels {
   private void renew(SignIn.Password password, Supplier<List<Address>> servers) {
     var unused =
         login(password, servers.get())
-            .whenComplete(
-                (token, failure) -> {
-                  if (failure == null) {
-                    issued = token;
-                    keepLoggedIn(servers);
-                  } else {
-                    LOG.warn(
-                        "login of {} was not renewed; trying again in a minute: {}",
-                        password.user(),
-                        failure.getMessage());
-                    renewAfter(RENEWAL_RETRY_DELAY, password, servers);
-                  }
-                });
+            .whenComplete((token, failure) -> {
+              if (failure == null) {
+                issued = token;
+                keepLoggedIn(servers);
+              } else {
+                LOG.warn(
+                    "login of {} was not renewed; trying again in a minute: {}",
+                    password.user(),
+                    failure.getMessage());
+                renewAfter(RENEWAL_RETRY_DELAY, password, servers);
+              }
+            });
   }
 
   private CompletableFuture<IssuedToken> login(SignIn.Password password, List<Address> servers) {

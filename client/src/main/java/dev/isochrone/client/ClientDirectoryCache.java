@@ -143,18 +143,17 @@ final class ClientDirectoryCache implements AutoCloseable {
     TimeLimit fetchDeadline = TimeLimit.in(FETCH_MAX, deadline.ticker());
     var unused =
         describe(channels, List.copyOf(servers), directory().version(), fetchDeadline)
-            .whenComplete(
-                (description, failure) -> {
-                  if (failure == null) {
-                    onDescribed(description);
-                  }
-                  fetching.set(null);
-                  if (failure == null) {
-                    newFetch.complete(routingTable);
-                  } else {
-                    newFetch.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((description, failure) -> {
+              if (failure == null) {
+                onDescribed(description);
+              }
+              fetching.set(null);
+              if (failure == null) {
+                newFetch.complete(routingTable);
+              } else {
+                newFetch.completeExceptionally(failure);
+              }
+            });
     return withDeadline(deadline, newFetch);
   }
 

@@ -62,17 +62,14 @@ final class CutSurvey {
 
   private HlcTimestamp leastResolved() {
     return inherited.keySet().stream()
-        .flatMap(
-            heir ->
-                survey.partitions(heir).stream()
-                    .map(partition -> survey.source(heir, partition.id())))
-        .map(
-            source ->
-                source.stream()
-                    .flatMap(this::arrived)
-                    .map(ReplicaStatus.Arrived::resolved)
-                    .findAny()
-                    .orElse(HlcTimestamp.MIN))
+        .flatMap(heir ->
+            survey.partitions(heir).stream().map(partition -> survey.source(heir, partition.id())))
+        .map(source ->
+            source.stream()
+                .flatMap(this::arrived)
+                .map(ReplicaStatus.Arrived::resolved)
+                .findAny()
+                .orElse(HlcTimestamp.MIN))
         .reduce(HlcTimestamp.MAX, HlcTimestamp::min);
   }
 
@@ -99,24 +96,22 @@ final class CutSurvey {
     if (cut.at().equals(Optional.of(HlcTimestamp.MIN))) {
       return queries;
     }
-    inherited.forEach(
-        (heir, tables) -> {
-          Set<Integer> ids = tables.stream().map(TableSpec::id).collect(Collectors.toSet());
-          for (PartitionEntry partition : survey.partitions(heir)) {
-            survey
-                .source(heir, partition.id())
-                .ifPresent(
-                    source ->
-                        queries.put(
-                            new RevertedQuery(
-                                heir,
-                                partition.id(),
-                                cut,
-                                ids,
-                                arrived(source).mapToLong(ReplicaStatus.Arrived::sequence).sum()),
-                            source.node()));
-          }
-        });
+    inherited.forEach((heir, tables) -> {
+      Set<Integer> ids = tables.stream().map(TableSpec::id).collect(Collectors.toSet());
+      for (PartitionEntry partition : survey.partitions(heir)) {
+        survey
+            .source(heir, partition.id())
+            .ifPresent(source ->
+                queries.put(
+                    new RevertedQuery(
+                        heir,
+                        partition.id(),
+                        cut,
+                        ids,
+                        arrived(source).mapToLong(ReplicaStatus.Arrived::sequence).sum()),
+                    source.node()));
+      }
+    });
     return queries;
   }
 
@@ -136,10 +131,9 @@ final class CutSurvey {
             .toList();
     long exact =
         reverted.entrySet().stream()
-            .filter(
-                count ->
-                    count.getValue().isComplete()
-                        && survey.hasLeader(count.getKey().heir(), count.getKey().partition()))
+            .filter(count ->
+                count.getValue().isComplete()
+                    && survey.hasLeader(count.getKey().heir(), count.getKey().partition()))
             .count();
     return new Losses(
         lost,
@@ -161,16 +155,14 @@ final class CutSurvey {
     Loss writes(TableName name, Loss unreceived) {
       Loss none = new Loss(0, Optional.empty(), unreceived.isExact() && haveHeirsCounted);
       return find(name)
-          .map(
-              table ->
-                  of(table)
-                      .map(
-                          each ->
-                              new Loss(
-                                  each.writes().count(),
-                                  Optional.of(each.writes().newest()),
-                                  /* isExact= */ true))
-                      .reduce(none, Loss::plus))
+          .map(table ->
+              of(table)
+                  .map(each ->
+                      new Loss(
+                          each.writes().count(),
+                          Optional.of(each.writes().newest()),
+                          /* isExact= */ true))
+                  .reduce(none, Loss::plus))
           .orElse(unreceived);
     }
 
@@ -205,27 +197,23 @@ final class CutSurvey {
       warnings.add("the heirs keep all that they have, so transactions can tear");
     }
     Standbys standbys = new Standbys(survey.directory());
-    inherited.forEach(
-        (heir, tables) -> {
-          for (TableSpec table : tables) {
-            standbys
-                .of(table, failed)
-                .map(RegionEntry::region)
-                .filter(standby -> !standby.equals(heir))
-                .ifPresent(
-                    standby ->
-                        warnings.add(
-                            "the standby of %s is %s. With %s as its heir, transactions over regions can tear"
-                                .formatted(table.label(), standby, heir)));
-          }
-        });
+    inherited.forEach((heir, tables) -> {
+      for (TableSpec table : tables) {
+        standbys
+            .of(table, failed)
+            .map(RegionEntry::region)
+            .filter(standby -> !standby.equals(heir))
+            .ifPresent(standby ->
+                warnings.add(
+                    "the standby of %s is %s. With %s as its heir, transactions over regions can tear"
+                        .formatted(table.label(), standby, heir)));
+      }
+    });
     survey.directory().overrides().versions().failovers().keySet().stream()
         .filter(region -> !region.equals(failed))
-        .forEach(
-            region ->
-                warnings.add(
-                    "the failover of %s has not ended, so transactions can tear"
-                        .formatted(region)));
+        .forEach(region ->
+            warnings.add(
+                "the failover of %s has not ended, so transactions can tear".formatted(region)));
     if (!warnings.isEmpty()
         && inherited.values().stream()
             .flatMap(Collection::stream)

@@ -67,14 +67,8 @@ record DomainToken(DomainName domain, int ruleVersion, Bytes inner) {
     Optional<DomainName> where =
         next.isEmpty() ? domains.tailSet(domain).stream().skip(1).findFirst() : Optional.of(domain);
     return where
-        .map(
-            name ->
-                new ByteWriter()
-                    .u8(FORMAT)
-                    .string(name.name())
-                    .u32(ruleVersion)
-                    .raw(next)
-                    .toBytes())
+        .map(name ->
+            new ByteWriter().u8(FORMAT).string(name.name()).u32(ruleVersion).raw(next).toBytes())
         .orElse(Bytes.EMPTY);
   }
 }

@@ -195,10 +195,9 @@ final class Erasure {
     }
     Set<DomainName> domains = new ScopePaths(directory, present).findDomains(prefix);
     return directory.homes(present).stream()
-        .filter(
-            home ->
-                !present.placement().isResidentByHome()
-                    || domains.contains(directory.domain(present, home).orElseThrow().name()))
+        .filter(home ->
+            !present.placement().isResidentByHome()
+                || domains.contains(directory.domain(present, home).orElseThrow().name()))
         .toList();
   }
 

@@ -79,16 +79,15 @@ public record FailoverSurvey(
     CutSurvey.Losses losses = cut.losses(counts.values(), reverted);
     List<FailoverPreview.TableChange> tables =
         plan.tables().stream()
-            .map(
-                table ->
-                    new FailoverPreview.TableChange(
-                        table.table(),
-                        table.heir(),
-                        table.staysBecause(),
-                        frontier(table)
-                            .map(cut.time(table.table())::min)
-                            .filter(time -> !time.equals(HlcTimestamp.MIN)),
-                        losses.writes(table.table(), unreceived(table, counts))))
+            .map(table ->
+                new FailoverPreview.TableChange(
+                    table.table(),
+                    table.heir(),
+                    table.staysBecause(),
+                    frontier(table)
+                        .map(cut.time(table.table())::min)
+                        .filter(time -> !time.equals(HlcTimestamp.MIN)),
+                    losses.writes(table.table(), unreceived(table, counts))))
             .toList();
     return new FailoverPreview(
         plan.stage() == FailoverPlan.Stage.DONE,
@@ -182,12 +181,11 @@ public record FailoverSurvey(
 
   private boolean hasFreeze(Region home, Region former, int version) {
     return partitions(home).stream()
-        .allMatch(
-            partition ->
-                source(home, partition.id()).stream()
-                    .flatMap(source -> source.replica().arrived().stream())
-                    .anyMatch(
-                        from -> from.region().equals(former) && from.receivedFreeze() >= version));
+        .allMatch(partition ->
+            source(home, partition.id()).stream()
+                .flatMap(source -> source.replica().arrived().stream())
+                .anyMatch(
+                    from -> from.region().equals(former) && from.receivedFreeze() >= version));
   }
 
   /**
@@ -198,12 +196,11 @@ public record FailoverSurvey(
   private List<RegionEntry> earlierFailed(FailoverPlan.TableHeir table) {
     return directory.overrides().versions().failovers().keySet().stream()
         .filter(region -> table.heir().isPresent() && !region.equals(failed.region()))
-        .filter(
-            region ->
-                directory
-                    .table(table.table())
-                    .filter(spec -> !directory.overrides().homesAfter(spec, region).isEmpty())
-                    .isPresent())
+        .filter(region ->
+            directory
+                .table(table.table())
+                .filter(spec -> !directory.overrides().homesAfter(spec, region).isEmpty())
+                .isPresent())
         .flatMap(region -> directory.region(region).stream())
         .toList();
   }
@@ -221,9 +218,8 @@ public record FailoverSurvey(
     Map<Integer, Long> positions = new HashMap<>();
     for (PartitionEntry partition : partitions(heir)) {
       source(heir, partition.id())
-          .map(
-              source ->
-                  arrived(source, failed, from).map(ReplicaStatus.Arrived::sequence).orElse(0L))
+          .map(source ->
+              arrived(source, failed, from).map(ReplicaStatus.Arrived::sequence).orElse(0L))
           .ifPresent(position -> positions.put(partition.id(), position));
     }
     return positions;
@@ -278,10 +274,9 @@ public record FailoverSurvey(
   private HlcTimestamp frontier(Region heir, RegionEntry writer) {
     return partitions(heir).stream()
         .map(partition -> source(heir, partition.id()))
-        .flatMap(
-            source ->
-                writer.layout().partitions().stream()
-                    .map(from -> source.flatMap(answered -> arrived(answered, writer, from.id()))))
+        .flatMap(source ->
+            writer.layout().partitions().stream()
+                .map(from -> source.flatMap(answered -> arrived(answered, writer, from.id()))))
         .map(arrived -> arrived.map(ReplicaStatus.Arrived::frontier).orElse(HlcTimestamp.MIN))
         .min(Comparator.naturalOrder())
         .orElse(HlcTimestamp.MIN);
@@ -298,11 +293,10 @@ public record FailoverSurvey(
     allHeirs().stream()
         .filter(
             heir -> partitions(heir).stream().anyMatch(each -> source(heir, each.id()).isEmpty()))
-        .forEach(
-            heir ->
-                warnings.add(
-                    "partitions of the heir %s do not answer. Start its nodes, or choose another heir"
-                        .formatted(heir)));
+        .forEach(heir ->
+            warnings.add(
+                "partitions of the heir %s do not answer. Start its nodes, or choose another heir"
+                    .formatted(heir)));
     List<TableName> unfollowed =
         plan.tables().stream()
             .filter(table -> table.heir().isPresent())
@@ -322,15 +316,13 @@ public record FailoverSurvey(
     return Stream.concat(
             waitingHomes(table, failed.region()).stream()
                 .filter(home -> !table.heir().equals(Optional.of(home)))
-                .map(
-                    home ->
-                        "rows of %s are on their way to %s. They stay there, and lose the writes that it lacks"
-                            .formatted(table.table(), home)),
+                .map(home ->
+                    "rows of %s are on their way to %s. They stay there, and lose the writes that it lacks"
+                        .formatted(table.table(), home)),
             earlierFailed(table).stream()
-                .map(
-                    earlier ->
-                        "%s is failed over, too. Its writes to %s that the heir lacks are lost, and not counted. Its late writes that the heir has remain in their rows, unless the corrections of %s have arrived"
-                            .formatted(earlier.region(), table.table(), failed.region())))
+                .map(earlier ->
+                    "%s is failed over, too. Its writes to %s that the heir lacks are lost, and not counted. Its late writes that the heir has remain in their rows, unless the corrections of %s have arrived"
+                        .formatted(earlier.region(), table.table(), failed.region())))
         .toList();
   }
 

@@ -253,10 +253,9 @@ public final class Failovers {
     RegionEntry failed =
         directory
             .region(region)
-            .orElseThrow(
-                () ->
-                    Refusal.of(RefusalCode.REGION_BUSY, region + " has just joined; try again")
-                        .asException());
+            .orElseThrow(() ->
+                Refusal.of(RefusalCode.REGION_BUSY, region + " has just joined; try again")
+                    .asException());
     boolean hasDropped =
         plan.tables().stream()
             .anyMatch(table -> table.table().namespace().equals(Dropped.NAMESPACE));
@@ -301,28 +300,26 @@ public final class Failovers {
     directory.regions().values().forEach(region -> nodes.putAll(region.nodes()));
     Map<Q, CompletableFuture<V>> pending = new HashMap<>();
     Map<NodeId, CompletableFuture<?>> lastOfNode = new HashMap<>();
-    queries.forEach(
-        (query, id) -> {
-          NodeEntry node = nodes.get(id);
-          if (node != null) {
-            CompletableFuture<V> count =
-                lastOfNode
-                    .getOrDefault(id, CompletableFuture.completedFuture(null))
-                    .handle((done, failure) -> calls.apply(query))
-                    .thenCompose(call -> call.send(address(node)));
-            lastOfNode.put(id, count);
-            pending.put(query, count);
-          }
-        });
+    queries.forEach((query, id) -> {
+      NodeEntry node = nodes.get(id);
+      if (node != null) {
+        CompletableFuture<V> count =
+            lastOfNode
+                .getOrDefault(id, CompletableFuture.completedFuture(null))
+                .handle((done, failure) -> calls.apply(query))
+                .thenCompose(call -> call.send(address(node)));
+        lastOfNode.put(id, count);
+        pending.put(query, count);
+      }
+    });
     return pending;
   }
 
   private static <Q, K, V> Map<K, V> arrived(
       Map<Q, CompletableFuture<V>> pending, Function<Q, K> key) {
     Map<K, V> counts = new HashMap<>();
-    pending.forEach(
-        (query, count) ->
-            answers(List.of(count)).forEach(answer -> counts.put(key.apply(query), answer)));
+    pending.forEach((query, count) ->
+        answers(List.of(count)).forEach(answer -> counts.put(key.apply(query), answer)));
     return counts;
   }
 

@@ -142,14 +142,13 @@ final class GatewayConnection {
     Directory directory = routes().directory();
     return directory.regions().values().stream()
         .filter(region -> region.nodes().containsKey(node.node()))
-        .allMatch(
-            region ->
-                tables.stream()
-                        .flatMap(name -> directory.table(name).stream())
-                        .allMatch(table -> directory.mayHold(table, region.region()))
-                    && directory.domains().values().stream()
-                        .filter(domain -> domains.contains(domain.name()))
-                        .allMatch(domain -> domain.regions().contains(region.region())));
+        .allMatch(region ->
+            tables.stream()
+                    .flatMap(name -> directory.table(name).stream())
+                    .allMatch(table -> directory.mayHold(table, region.region()))
+                && directory.domains().values().stream()
+                    .filter(domain -> domains.contains(domain.name()))
+                    .allMatch(domain -> domain.regions().contains(region.region())));
   }
 
   /**

@@ -45,16 +45,15 @@ final class GroupShares {
     Map<Key, Sign> next = new HashMap<>();
     List<Key> living = new ArrayList<>();
     List<Key> silent = new ArrayList<>();
-    members.forEach(
-        (member, version) -> {
-          Sign known = signs.get(member);
-          Sign sign =
-              known != null && known.version.equals(version)
-                  ? known
-                  : new Sign(version, TimeLimit.in(SILENCE_MAX, ticker));
-          next.put(member, sign);
-          (sign.expiry.isExpired() ? silent : living).add(member);
-        });
+    members.forEach((member, version) -> {
+      Sign known = signs.get(member);
+      Sign sign =
+          known != null && known.version.equals(version)
+              ? known
+              : new Sign(version, TimeLimit.in(SILENCE_MAX, ticker));
+      next.put(member, sign);
+      (sign.expiry.isExpired() ? silent : living).add(member);
+    });
     signs = next;
     return new Share(
         IntStream.range(0, living.isEmpty() ? 0 : shards)

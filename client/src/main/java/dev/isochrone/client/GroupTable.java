@@ -67,12 +67,11 @@ record GroupTable(IsochroneClient client, Table table) {
 
   /** Writes the first rows, unless another client has done so. */
   void define(Definition feed, FeedToken start) throws RefusedException {
-    client.transact(
-        transaction -> {
-          if (transaction.getForUpdate(table, DEFINITION).isEmpty()) {
-            reset(transaction, feed, start);
-          }
-        });
+    client.transact(transaction -> {
+      if (transaction.getForUpdate(table, DEFINITION).isEmpty()) {
+        reset(transaction, feed, start);
+      }
+    });
   }
 
   void reset(Definition feed, FeedToken start) throws RefusedException {
@@ -109,15 +108,14 @@ record GroupTable(IsochroneClient client, Table table) {
    */
   boolean advance(int shard, Position from, Position to, Transaction.Body effects)
       throws RefusedException {
-    return client.transactAndGet(
-        transaction -> {
-          if (!transaction.get(table, keyOf(shard)).equals(Optional.of(from.toDocument()))) {
-            return false;
-          }
-          effects.run(transaction);
-          transaction.put(table, keyOf(shard), to.toDocument());
-          return true;
-        });
+    return client.transactAndGet(transaction -> {
+      if (!transaction.get(table, keyOf(shard)).equals(Optional.of(from.toDocument()))) {
+        return false;
+      }
+      effects.run(transaction);
+      transaction.put(table, keyOf(shard), to.toDocument());
+      return true;
+    });
   }
 
   /** The keys of the members in their order, each with its last sign of life. */

@@ -47,11 +47,8 @@ record HomeArrival(HomeMove move, Map<NodeId, Directory> directories, List<NodeS
   private Optional<String> findObstacle(int partition, Map<Region, Integer> former) {
     Optional<ReplicaStatus> leader =
         nodes.stream()
-            .filter(
-                node ->
-                    Optional.ofNullable(directories.get(node.node()))
-                        .filter(this::hasMove)
-                        .isPresent())
+            .filter(node ->
+                Optional.ofNullable(directories.get(node.node())).filter(this::hasMove).isPresent())
             .flatMap(node -> node.replicas().stream())
             .filter(replica -> replica.partition() == partition && replica.leadership().leads())
             .findAny();
@@ -60,11 +57,10 @@ record HomeArrival(HomeMove move, Map<NodeId, Directory> directories, List<NodeS
           "partition " + partition + " of " + move.to() + " to have a leader that knows of it");
     }
     return former.entrySet().stream()
-        .filter(
-            each ->
-                leader.get().arrived().stream()
-                    .filter(arrived -> arrived.region().equals(each.getKey()))
-                    .noneMatch(arrived -> arrived.receivedFreeze() >= each.getValue()))
+        .filter(each ->
+            leader.get().arrived().stream()
+                .filter(arrived -> arrived.region().equals(each.getKey()))
+                .noneMatch(arrived -> arrived.receivedFreeze() >= each.getValue()))
         .findFirst()
         .map(each -> "the last writes of " + each.getKey() + " to reach " + move.to());
   }

@@ -108,11 +108,8 @@ public final class Homes {
   public List<Region> silentRegions(HomeMove move) {
     return Stream.of(move.from(), move.to())
         .distinct()
-        .filter(
-            region ->
-                client
-                    .fetchDirectories(client.nodes(region::equals), client.newDeadline())
-                    .isEmpty())
+        .filter(region ->
+            client.fetchDirectories(client.nodes(region::equals), client.newDeadline()).isEmpty())
         .toList();
   }
 

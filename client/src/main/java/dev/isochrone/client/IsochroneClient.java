@@ -509,12 +509,11 @@ public final class IsochroneClient implements AutoCloseable {
     askEach(
             nodes,
             node -> ClientDirectoryCache.describe(channels, node, /* knownVersion= */ 0, timeLimit))
-        .forEach(
-            (node, answer) ->
-                answer
-                    .<Optional<Directory>>fold(
-                        ClusterDescription::directory, refusal -> Optional.empty())
-                    .ifPresent(directory -> fetched.put(node, directory)));
+        .forEach((node, answer) ->
+            answer
+                .<Optional<Directory>>fold(
+                    ClusterDescription::directory, refusal -> Optional.empty())
+                .ifPresent(directory -> fetched.put(node, directory)));
     fetched.values().forEach(dispatcher.directories()::updateIfNewer);
     return fetched;
   }
@@ -760,12 +759,11 @@ public final class IsochroneClient implements AutoCloseable {
     nodes().forEach(node -> missing.put(node.id(), node));
     while (true) {
       ask.apply(List.copyOf(missing.values()), deadline)
-          .forEach(
-              (node, answer) -> {
-                if (confirms.test(answer)) {
-                  missing.remove(node);
-                }
-              });
+          .forEach((node, answer) -> {
+            if (confirms.test(answer)) {
+              missing.remove(node);
+            }
+          });
       if (nodes(awaited).stream().noneMatch(node -> missing.containsKey(node.id()))
           || deadline.isExpired()) {
         return Collections.unmodifiableSortedSet(new TreeSet<>(missing.keySet()));
@@ -794,10 +792,8 @@ public final class IsochroneClient implements AutoCloseable {
   RegionEntry findRegion(Region region) throws RefusedException {
     return directory()
         .region(region)
-        .orElseThrow(
-            () ->
-                Refusal.of(RefusalCode.INVALID_REQUEST, "there is no region " + region)
-                    .asException());
+        .orElseThrow(() ->
+            Refusal.of(RefusalCode.INVALID_REQUEST, "there is no region " + region).asException());
   }
 
   static List<Address> address(NodeEntry node) {

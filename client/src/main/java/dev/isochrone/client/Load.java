@@ -72,11 +72,10 @@ public final class Load implements AutoCloseable {
     Load load = new Load(client, dispatcher, request.build());
     try {
       load.hidden = load.step(LoadsGrpc.getBeginMethod()).getHiddenTableList();
-      client.awaitDirectory(
-          known ->
-              load.hidden.stream()
-                  .map(TableName::parse)
-                  .allMatch(name -> known.table(name).isPresent()));
+      client.awaitDirectory(known ->
+          load.hidden.stream()
+              .map(TableName::parse)
+              .allMatch(name -> known.table(name).isPresent()));
       return load;
     } catch (RefusedException | InterruptedException | RuntimeException e) {
       load.close();
@@ -124,9 +123,8 @@ public final class Load implements AutoCloseable {
     }
     hasEnded = true;
     renewals.cancel(/* mayInterruptIfRunning= */ false);
-    client.awaitDirectory(
-        known ->
-            hidden.stream().map(TableName::parse).allMatch(name -> known.table(name).isEmpty()));
+    client.awaitDirectory(known ->
+        hidden.stream().map(TableName::parse).allMatch(name -> known.table(name).isEmpty()));
   }
 
   /** Takes a step, and waits until all regions obey it. */

@@ -234,11 +234,10 @@ public final class RegionComparisons {
       }
     }
     return Outcome.refused(
-        reason.orElseGet(
-            () ->
-                Refusal.later(
-                    RefusalCode.NO_LEADER,
-                    "no node of " + home + " answered as the leader of partition " + partition,
-                    Duration.ofSeconds(1))));
+        reason.orElseGet(() ->
+            Refusal.later(
+                RefusalCode.NO_LEADER,
+                "no node of " + home + " answered as the leader of partition " + partition,
+                Duration.ofSeconds(1))));
   }
 }

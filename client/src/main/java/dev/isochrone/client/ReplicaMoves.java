@@ -100,11 +100,10 @@ public final class ReplicaMoves {
     return client.directory().regions().values().stream()
         .filter(region -> region.nodes().containsKey(node))
         .findFirst()
-        .orElseThrow(
-            () ->
-                Refusal.of(
-                        RefusalCode.INVALID_REQUEST,
-                        "there is no node " + node + "; 'isochrone region list' shows the regions")
-                    .asException());
+        .orElseThrow(() ->
+            Refusal.of(
+                    RefusalCode.INVALID_REQUEST,
+                    "there is no node " + node + "; 'isochrone region list' shows the regions")
+                .asException());
   }
 }

@@ -108,11 +108,10 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
             .handle((routes, failure) -> plan(dispatcher, request))
             .thenCompose(plan -> execute(dispatcher, request, deadline, plan))
             // Callers get the refusal itself, which a dependent stage has wrapped.
-            .handle(
-                (answer, failure) ->
-                    failure == null
-                        ? result.complete(answer)
-                        : result.completeExceptionally(failure.getCause()));
+            .handle((answer, failure) ->
+                failure == null
+                    ? result.complete(answer)
+                    : result.completeExceptionally(failure.getCause()));
     return result;
   }
 
@@ -248,11 +247,10 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
       dispatcher
           .balancer()
           .planHedge(sent.candidates(), sent.route().routingTable())
-          .ifPresent(
-              hedge ->
-                  dispatcher
-                      .hedges()
-                      .add(hedge.afterNanos(), result, () -> hedge(sent, hedge.server(), first)));
+          .ifPresent(hedge ->
+              dispatcher
+                  .hedges()
+                  .add(hedge.afterNanos(), result, () -> hedge(sent, hedge.server(), first)));
     }
     return first;
   }
@@ -447,14 +445,13 @@ final class RequestExecution<V> implements WriteSessionManager.Waiter {
         dispatcher
             .directories()
             .fetch(Address.of(refresh.preferredServer()), deadline)
-            .whenComplete(
-                (routes, failure) -> {
-                  if (failure != null) {
-                    giveUp(refresh.refusal());
-                  } else {
-                    restart(routes, refresh.refusal());
-                  }
-                });
+            .whenComplete((routes, failure) -> {
+              if (failure != null) {
+                giveUp(refresh.refusal());
+              } else {
+                restart(routes, refresh.refusal());
+              }
+            });
   }
 
   /**

@@ -233,18 +233,16 @@ sealed interface RowRequest<V> {
     @Override
     public Outcome<Operation.Builder> operation(RequestHeader header, Route route) {
       RequestHeader readHeader = sessionToken.map(header::withSessionToken).orElse(header);
-      return FieldPath.toOutcome(
-          () ->
-              FieldPath.of("consistency")
-                  .construct(
-                      () ->
-                          OperationWire.toProto(
-                              new ReadRequest(
-                                  readHeader,
-                                  table,
-                                  new KeyForm.Typed(route.key()),
-                                  consistency.map(
-                                      it -> new ReadLevel(it, stalenessMax, regions, moment))))));
+      return FieldPath.toOutcome(() ->
+          FieldPath.of("consistency")
+              .construct(() ->
+                  OperationWire.toProto(
+                      new ReadRequest(
+                          readHeader,
+                          table,
+                          new KeyForm.Typed(route.key()),
+                          consistency.map(
+                              it -> new ReadLevel(it, stalenessMax, regions, moment))))));
     }
 
     @Override

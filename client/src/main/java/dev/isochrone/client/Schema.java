@@ -207,12 +207,11 @@ public final class Schema {
             TablesGrpc.getListDroppedTablesMethod(),
             ListDroppedTablesRequest.getDefaultInstance(),
             answer ->
-                FieldPath.toOutcome(
-                    () ->
-                        FieldPath.of("table")
-                            .list(
-                                answer.getTableList(),
-                                (table, path) -> TableWire.fromProto(table).orThrow())))
+                FieldPath.toOutcome(() ->
+                    FieldPath.of("table")
+                        .list(
+                            answer.getTableList(),
+                            (table, path) -> TableWire.fromProto(table).orThrow())))
         .stream()
         .sorted(
             Comparator.comparing((TableSpec table) -> table.dropped().orElseThrow().at())

@@ -73,21 +73,19 @@ public final class SubjectAdmin {
       throws RefusedException {
     CreateSubjectRequest.Builder request =
         CreateSubjectRequest.newBuilder().setName(name).setWrappingKey(wrappingKey);
-    scopes.forEach(
-        scope ->
-            request
-                .addScopeBuilder()
-                .setTableId(scope.table())
-                .setSelector(ProtoBytes.toProto(scope.selector())));
+    scopes.forEach(scope ->
+        request
+            .addScopeBuilder()
+            .setTableId(scope.table())
+            .setSelector(ProtoBytes.toProto(scope.selector())));
     // Nodes outside the tables' residency domains need not reach the wrapping key.
     Directory directory = client.directory();
     List<TableSpec> tables =
         scopes.stream().flatMap(scope -> directory.table(scope.table()).stream()).toList();
     List<NodeEntry> holders =
-        client.nodes(
-            region ->
-                tables.isEmpty()
-                    || tables.stream().anyMatch(table -> directory.mayHold(table, region)));
+        client.nodes(region ->
+            tables.isEmpty()
+                || tables.stream().anyMatch(table -> directory.mayHold(table, region)));
     var unused =
         client.ask(
             IsochroneClient.addresses(holders),
@@ -138,10 +136,9 @@ public final class SubjectAdmin {
     List<NodeEntry> missing = new ArrayList<>(client.nodes());
     while (true) {
       answers.putAll(ask(missing, name));
-      missing.removeIf(
-          node ->
-              answers.get(node.id()) instanceof Outcome.Done<List<Status>> done
-                  && done.value().stream().anyMatch(isAccepted));
+      missing.removeIf(node ->
+          answers.get(node.id()) instanceof Outcome.Done<List<Status>> done
+              && done.value().stream().anyMatch(isAccepted));
       if (missing.isEmpty() || deadline.isExpired()) {
         return answers;
       }
@@ -177,9 +174,8 @@ public final class SubjectAdmin {
     return new Status(
         status.getName(),
         status.getScopeList().stream()
-            .map(
-                scope ->
-                    new SubjectScope(scope.getTableId(), ProtoBytes.fromProto(scope.getSelector())))
+            .map(scope ->
+                new SubjectScope(scope.getTableId(), ProtoBytes.fromProto(scope.getSelector())))
             .toList(),
         status.getWrappingKey(),
         status.getErased(),

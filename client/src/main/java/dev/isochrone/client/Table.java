@@ -253,13 +253,12 @@ public final class Table {
     Condition unchanged = Condition.on(read.header().version());
     Optional<Document> former =
         read.document()
-            .filter(
-                any ->
-                    client
-                        .directory()
-                        .table(name)
-                        .filter(spec -> spec.attributes().hasDefinition())
-                        .isPresent());
+            .filter(any ->
+                client
+                    .directory()
+                    .table(name)
+                    .filter(spec -> spec.attributes().hasDefinition())
+                    .isPresent());
     if (former.isPresent() && next.fields().keySet().containsAll(former.get().fields().keySet())) {
       NavigableMap<String, Value> changes = new TreeMap<>(next.fields());
       former.get().fields().forEach(changes::remove);
@@ -622,12 +621,11 @@ public final class Table {
     Directory directory = client.directory();
     return directory
         .table(name)
-        .filter(
-            spec ->
-                RangePlacement.place(directory, spec, range)
-                    .toOptional()
-                    .filter(location -> location.partitionKey().isEmpty())
-                    .isPresent());
+        .filter(spec ->
+            RangePlacement.place(directory, spec, range)
+                .toOptional()
+                .filter(location -> location.partitionKey().isEmpty())
+                .isPresent());
   }
 
   /**

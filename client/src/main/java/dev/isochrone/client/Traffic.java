@@ -54,12 +54,11 @@ public final class Traffic {
                     .send(node));
     Access.requirePermitted(answers.values());
     return regions.stream()
-        .map(
-            entry ->
-                RegionTraffic.of(
-                    entry.region(),
-                    entry.layout(),
-                    Maps.filterKeys(answers, entry.nodes().keySet()::contains)))
+        .map(entry ->
+            RegionTraffic.of(
+                entry.region(),
+                entry.layout(),
+                Maps.filterKeys(answers, entry.nodes().keySet()::contains)))
         .toList();
   }
 

@@ -280,12 +280,11 @@ public final class Transaction implements AutoCloseable {
             .rows();
     table
         .session()
-        .ifPresent(
-            session ->
-                rows.stream()
-                    .map(ScannedRow::version)
-                    .filter(version -> !version.equals(UNCOMMITTED))
-                    .forEach(session::observe));
+        .ifPresent(session ->
+            rows.stream()
+                .map(ScannedRow::version)
+                .filter(version -> !version.equals(UNCOMMITTED))
+                .forEach(session::observe));
     return rows;
   }
 

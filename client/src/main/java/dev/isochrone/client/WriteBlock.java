@@ -105,14 +105,12 @@ public final class WriteBlock {
     CompletableFuture<List<CompletableFuture<WriteAnswer>>> written =
         table
             .writeBlock(rows)
-            .thenApply(
-                answer ->
-                    Collections.nCopies(rows.size(), CompletableFuture.completedFuture(answer)))
-            .exceptionallyCompose(
-                failure ->
-                    isOfRows(failure) || isDivided(failure)
-                        ? CompletableFuture.completedFuture(writeEach(isDivided(failure)))
-                        : CompletableFuture.failedFuture(failure));
+            .thenApply(answer ->
+                Collections.nCopies(rows.size(), CompletableFuture.completedFuture(answer)))
+            .exceptionallyCompose(failure ->
+                isOfRows(failure) || isDivided(failure)
+                    ? CompletableFuture.completedFuture(writeEach(isDivided(failure)))
+                    : CompletableFuture.failedFuture(failure));
     Map<KeyForm, CompletableFuture<WriteAnswer>> answers = new LinkedHashMap<>();
     IntStream.range(0, rows.size())
         .forEach(i -> answers.put(rows.get(i).key(), written.thenCompose(all -> all.get(i))));

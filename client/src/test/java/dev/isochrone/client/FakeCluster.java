@@ -247,15 +247,14 @@ final class FakeCluster implements AutoCloseable {
 
   private RegionEntry region(Region region, int origin, String prefix) {
     SortedMap<NodeId, NodeEntry> entries = new TreeMap<>();
-    nodes.forEach(
-        (id, node) -> {
-          if (id.startsWith(prefix)) {
-            Endpoint client = movedEndpoint(id, node.endpoint());
-            NodeEntry entry =
-                new NodeEntry(client.node(), new Zone("a"), client, client, Optional.empty());
-            entries.put(entry.id(), entry);
-          }
-        });
+    nodes.forEach((id, node) -> {
+      if (id.startsWith(prefix)) {
+        Endpoint client = movedEndpoint(id, node.endpoint());
+        NodeEntry entry =
+            new NodeEntry(client.node(), new Zone("a"), client, client, Optional.empty());
+        entries.put(entry.id(), entry);
+      }
+    });
     PartitionEntry partition =
         new PartitionEntry(0, List.of(SlotRange.ALL), List.copyOf(entries.keySet()));
     return new RegionEntry(region, new Origin(origin), new Layout(1, List.of(partition)), entries);

@@ -47,13 +47,12 @@ class FollowsFailoverTest {
   @Test
   void put_refusedUntilTheFailover_goesToTheHeir() throws Exception {
     Refusal fenced = Refusal.later(RefusalCode.NOT_CONFIRMED, "no lease", Duration.ZERO);
-    inEurope(
-        request -> {
-          if (cluster.directoryNow().version() == 1) {
-            cluster.publishFailover();
-          }
-          request.refuse(fenced);
-        });
+    inEurope(request -> {
+      if (cluster.directoryNow().version() == 1) {
+        cluster.publishFailover();
+      }
+      request.refuse(fenced);
+    });
     try (IsochroneClient client = IsochroneClient.connect(cluster.config())) {
       assertThat(client.table("cities").put(LYON, NAME).header().served().region()).isEqualTo(US);
     }

@@ -129,11 +129,10 @@ class IsochroneClientTest {
   void redirect_tooLateToFollow_isTheRefusal() throws Exception {
     cluster
         .node("eu-1")
-        .then(
-            it -> {
-              cluster.advanceClock(FakeCluster.TIMEOUT.minusNanos(500_000));
-              it.refuse(notLeader("eu-2"));
-            });
+        .then(it -> {
+          cluster.advanceClock(FakeCluster.TIMEOUT.minusNanos(500_000));
+          it.refuse(notLeader("eu-2"));
+        });
 
     try (IsochroneClient client = connect(cluster.config().withoutSessions())) {
       Table cities = client.table("cities");
@@ -299,11 +298,10 @@ class IsochroneClientTest {
   void ruleChanged_directoryIsRefreshed() throws Exception {
     cluster
         .node("eu-1")
-        .then(
-            it -> {
-              cluster.publish(2, 7);
-              it.refuse(Refusal.of(RefusalCode.RULE_CHANGED, "the rule is version 7"));
-            });
+        .then(it -> {
+          cluster.publish(2, 7);
+          it.refuse(Refusal.of(RefusalCode.RULE_CHANGED, "the rule is version 7"));
+        });
 
     try (IsochroneClient client = connect(cluster.config())) {
       client.table("cities").put(LYON, NAME);
@@ -494,10 +492,9 @@ class IsochroneClientTest {
       cluster.node("us-2").idInStatus = new NodeId("us-2-disk2");
 
       Awaitility.await()
-          .until(
-              () ->
-                  client.status().get(new NodeId("us-2")) instanceof Outcome.Refused<?> refused
-                      && refused.refusal().message().equals("us-2-disk2 answers at its address"));
+          .until(() ->
+              client.status().get(new NodeId("us-2")) instanceof Outcome.Refused<?> refused
+                  && refused.refusal().message().equals("us-2-disk2 answers at its address"));
     }
   }
 

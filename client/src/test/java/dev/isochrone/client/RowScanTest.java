@@ -68,11 +68,10 @@ class RowScanTest {
   @Test
   void scan_returnsPagesFromHomeRegion() throws Exception {
     scans("eu-1")
-        .then(
-            stream -> {
-              page(stream, 1, true, 1, 2);
-              lastPage(stream, 1, 3);
-            });
+        .then(stream -> {
+          page(stream, 1, true, 1, 2);
+          lastPage(stream, 1, 3);
+        });
     try (IsochroneClient client = connect();
         RowScan scan = client.table("trips").scan(FRANCE)) {
       assertThat(ids(scan)).containsExactly(1L, 2L, 3L);
@@ -91,11 +90,10 @@ class RowScanTest {
   @Test
   void scan_streamBreaks_continuesAtAnotherServer() throws Exception {
     scans("eu-1")
-        .then(
-            stream -> {
-              page(stream, 1, true, 1, 2);
-              stream.observer().onError(Status.UNAVAILABLE.asRuntimeException());
-            });
+        .then(stream -> {
+          page(stream, 1, true, 1, 2);
+          stream.observer().onError(Status.UNAVAILABLE.asRuntimeException());
+        });
     scans("eu-2").then(stream -> lastPage(stream, 9, 3));
     try (IsochroneClient client = connect();
         RowScan scan = client.table("trips").scan(FRANCE, ScanOptions.DEFAULT.withLimit(10))) {
@@ -111,11 +109,10 @@ class RowScanTest {
   @Test
   void scan_streamEndsEarly_continues() throws Exception {
     scans("eu-1")
-        .then(
-            stream -> {
-              page(stream, 1, true, 1);
-              stream.observer().onCompleted();
-            });
+        .then(stream -> {
+          page(stream, 1, true, 1);
+          stream.observer().onCompleted();
+        });
     scans("eu-2").then(stream -> lastPage(stream, 2, 2));
     try (IsochroneClient client = connect();
         RowScan scan = client.table("trips").scan(FRANCE)) {
@@ -127,16 +124,14 @@ class RowScanTest {
   void scan_serverLacksNextPartition_continuesAtAnotherServer() throws Exception {
     for (String id : List.of("eu-1", "eu-2", "eu-3")) {
       scans(id)
-          .then(
-              stream -> {
-                if (stream.request().resume().isEmpty()) {
-                  page(
-                      stream, 1, new ResumeToken(2, ScanRange.ALL, new Slot(9_000)).encode(), 1, 2);
-                  refuse(stream, Refusal.heldBy(FakeCluster.EU, cluster.node("eu-2").endpoint()));
-                } else {
-                  lastPage(stream, 5, 3);
-                }
-              })
+          .then(stream -> {
+            if (stream.request().resume().isEmpty()) {
+              page(stream, 1, new ResumeToken(2, ScanRange.ALL, new Slot(9_000)).encode(), 1, 2);
+              refuse(stream, Refusal.heldBy(FakeCluster.EU, cluster.node("eu-2").endpoint()));
+            } else {
+              lastPage(stream, 5, 3);
+            }
+          })
           .then(stream -> lastPage(stream, 5, 3));
     }
     try (IsochroneClient client = connect();
@@ -149,12 +144,10 @@ class RowScanTest {
   @Test
   void scan_redirected_cachesLeader() throws Exception {
     scans("eu-1")
-        .then(
-            stream ->
-                refuse(
-                    stream,
-                    Refusal.notLeader(
-                        FakeCluster.EU, Optional.of(cluster.node("eu-3").endpoint()))));
+        .then(stream ->
+            refuse(
+                stream,
+                Refusal.notLeader(FakeCluster.EU, Optional.of(cluster.node("eu-3").endpoint()))));
     scans("eu-3").then(stream -> lastPage(stream, 1, 1)).then(stream -> lastPage(stream, 1, 1));
     try (IsochroneClient client = connect()) {
       for (int i = 0; i < 2; i++) {
@@ -295,18 +288,16 @@ class RowScanTest {
   void scan_homeMovesTwice_followsIt() throws Exception {
     Refusal moved = Refusal.of(RefusalCode.RULE_CHANGED, "moved");
     scans("eu-1")
-        .then(
-            stream -> {
-              cluster.publishMoveOfTrips(3, FakeCluster.US);
-              refuse(stream, moved);
-            })
+        .then(stream -> {
+          cluster.publishMoveOfTrips(3, FakeCluster.US);
+          refuse(stream, moved);
+        })
         .then(stream -> lastPage(stream, 1, 1));
     scans("us-1")
-        .then(
-            stream -> {
-              cluster.publishMoveOfTrips(4, FakeCluster.EU);
-              refuse(stream, moved);
-            });
+        .then(stream -> {
+          cluster.publishMoveOfTrips(4, FakeCluster.EU);
+          refuse(stream, moved);
+        });
     try (IsochroneClient client = connect();
         RowScan scan = client.table("trips").scan(FRANCE)) {
       assertThat(ids(scan)).containsExactly(1L);

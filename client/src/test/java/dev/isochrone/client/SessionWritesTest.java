@@ -101,18 +101,16 @@ class SessionWritesTest {
   void write_serverCrashes_takesEffectOnce() throws Exception {
     cluster
         .node("eu-1")
-        .defaultReaction(
-            it -> {
-              execute(it);
-              it.node().close();
-            });
+        .defaultReaction(it -> {
+          execute(it);
+          it.node().close();
+        });
     cluster
         .node("eu-2")
-        .defaultReaction(
-            it -> {
-              execute(it);
-              it.answer();
-            });
+        .defaultReaction(it -> {
+          execute(it);
+          it.answer();
+        });
 
     try (IsochroneClient client = cluster.connect()) {
       WriteAnswer written = client.table("cities").put(LYON, NAME);
@@ -128,18 +126,17 @@ class SessionWritesTest {
     AtomicInteger received = new AtomicInteger();
     cluster
         .node("eu-1")
-        .defaultReaction(
-            it -> {
-              int nth = received.incrementAndGet();
-              if (nth % 3 > 0 || nth > 40) {
-                execute(it); // The others are lost before they are executed.
-              }
-              if (nth == 40) {
-                it.fail(Status.UNAVAILABLE);
-              } else if (nth > 40) {
-                it.answer();
-              }
-            });
+        .defaultReaction(it -> {
+          int nth = received.incrementAndGet();
+          if (nth % 3 > 0 || nth > 40) {
+            execute(it); // The others are lost before they are executed.
+          }
+          if (nth == 40) {
+            it.fail(Status.UNAVAILABLE);
+          } else if (nth > 40) {
+            it.answer();
+          }
+        });
     cluster.node("eu-2").defaultReaction(it -> it.refuse(notLeader("eu-1")));
     cluster.node("eu-3").defaultReaction(it -> it.refuse(notLeader("eu-1")));
 
@@ -200,11 +197,10 @@ class SessionWritesTest {
     CompletableFuture<ReceivedRequest> first = overdueAtLeader();
     cluster
         .node("eu-2")
-        .defaultReaction(
-            it -> {
-              first.join().refuse(Refusal.of(code, ""));
-              it.answer();
-            });
+        .defaultReaction(it -> {
+          first.join().refuse(Refusal.of(code, ""));
+          it.answer();
+        });
 
     try (IsochroneClient client = cluster.connect()) {
       WriteAnswer written = client.table("cities").put(LYON, NAME);
@@ -276,10 +272,9 @@ class SessionWritesTest {
     cluster
         .node("eu-1")
         .then(it -> it.refuse(UNKNOWN))
-        .defaultReaction(
-            it ->
-                it.refuse(
-                    Refusal.of(RefusalCode.CONDITION_FAILED, "exists").withCurrentRow(currentRow)));
+        .defaultReaction(it ->
+            it.refuse(
+                Refusal.of(RefusalCode.CONDITION_FAILED, "exists").withCurrentRow(currentRow)));
     cluster.node("eu-2").defaultReaction(it -> it.refuse(notLeader("eu-1")));
 
     try (IsochroneClient client = cluster.connect()) {
@@ -343,11 +338,10 @@ class SessionWritesTest {
   @Test
   void write_sessionNotAvailableYet_waits() throws Exception {
     AtomicInteger attempts = new AtomicInteger();
-    openSessionsOnAllNodes(
-        () ->
-            attempts.incrementAndGet() <= 7
-                ? Outcome.refused(Refusal.later(RefusalCode.NOT_READY, "starts", Duration.ZERO))
-                : Outcome.done(5L));
+    openSessionsOnAllNodes(() ->
+        attempts.incrementAndGet() <= 7
+            ? Outcome.refused(Refusal.later(RefusalCode.NOT_READY, "starts", Duration.ZERO))
+            : Outcome.done(5L));
 
     try (IsochroneClient client = cluster.connect()) {
       client.table("cities").put(LYON, NAME);
@@ -359,13 +353,12 @@ class SessionWritesTest {
   @Test
   void write_sessionNotAvailableInTime_isRefused() throws Exception {
     AtomicInteger attempts = new AtomicInteger();
-    openSessionsOnAllNodes(
-        () -> {
-          if (attempts.incrementAndGet() == 6) { // All five nodes have refused.
-            cluster.advanceClock(FakeCluster.TIMEOUT);
-          }
-          return Outcome.refused(Refusal.later(RefusalCode.NOT_READY, "starts", Duration.ZERO));
-        });
+    openSessionsOnAllNodes(() -> {
+      if (attempts.incrementAndGet() == 6) { // All five nodes have refused.
+        cluster.advanceClock(FakeCluster.TIMEOUT);
+      }
+      return Outcome.refused(Refusal.later(RefusalCode.NOT_READY, "starts", Duration.ZERO));
+    });
 
     try (IsochroneClient client = cluster.connect()) {
       Table cities = client.table("cities");
@@ -382,11 +375,10 @@ class SessionWritesTest {
     for (String node : List.of("eu-2", "eu-3")) {
       cluster
           .node(node)
-          .defaultReaction(
-              it -> {
-                cluster.publishHomeOfFrance(2, FakeCluster.US);
-                it.refuse(Refusal.of(RefusalCode.RULE_CHANGED, "the rule is version 2"));
-              });
+          .defaultReaction(it -> {
+            cluster.publishHomeOfFrance(2, FakeCluster.US);
+            it.refuse(Refusal.of(RefusalCode.RULE_CHANGED, "the rule is version 2"));
+          });
     }
 
     try (IsochroneClient client = cluster.connect()) {
@@ -401,12 +393,11 @@ class SessionWritesTest {
     for (String node : List.of("eu-2", "eu-3")) {
       cluster
           .node(node)
-          .defaultReaction(
-              it -> {
-                cluster.publishHomeOfFrance(2, FakeCluster.US);
-                boolean isAsked = it.header().getRepeatsUnknown();
-                it.refuse(isAsked ? Refusal.of(RefusalCode.HOME_MOVED, "moved") : UNKNOWN);
-              });
+          .defaultReaction(it -> {
+            cluster.publishHomeOfFrance(2, FakeCluster.US);
+            boolean isAsked = it.header().getRepeatsUnknown();
+            it.refuse(isAsked ? Refusal.of(RefusalCode.HOME_MOVED, "moved") : UNKNOWN);
+          });
     }
 
     try (IsochroneClient client = cluster.connect()) {

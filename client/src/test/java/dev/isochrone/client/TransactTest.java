@@ -48,9 +48,8 @@ class TransactTest {
     client.transact(this::readAndWrite);
 
     assertThat(leader.requests)
-        .map(
-            request ->
-                request.getStatementList().stream().map(Statement::getStatementCase).toList())
+        .map(request ->
+            request.getStatementList().stream().map(Statement::getStatementCase).toList())
         .hasToString("[[BEGIN, GET], [PUT, COMMIT], [BEGIN, GET], [PUT, COMMIT]]");
     assertThat(leader.streams).hasValue(1);
   }
@@ -60,12 +59,11 @@ class TransactTest {
     int newPort = cluster.node("eu-3").endpoint().port();
     List.of("us-1", "us-2").forEach(id -> cluster.move(id, newPort));
 
-    client.transact(
-        tx -> {
-          tx.put(cities, BOSTON, Document.EMPTY);
-          cluster.publish(2, 1);
-          assertThat(client.refreshDirectory().version()).isEqualTo(2);
-        });
+    client.transact(tx -> {
+      tx.put(cities, BOSTON, Document.EMPTY);
+      cluster.publish(2, 1);
+      assertThat(client.refreshDirectory().version()).isEqualTo(2);
+    });
 
     assertThat(leader.requests).isEmpty();
     assertThat(follower.requests).isEmpty();
@@ -112,11 +110,10 @@ class TransactTest {
   void transact_gatewayIsLostBeforeTheCommit_repeatsAtAnother() throws Exception {
     leader.script.addAll(List.of(ACCEPT, BREAK_STREAM));
 
-    client.transact(
-        tx -> {
-          readAndWrite(tx);
-          tx.flush();
-        });
+    client.transact(tx -> {
+      readAndWrite(tx);
+      tx.flush();
+    });
 
     assertThat(runs).isEqualTo(2);
     assertThat(follower.requests).hasSize(3);
@@ -146,15 +143,13 @@ class TransactTest {
   void transact_bodyThrowsARefusalOfItsOwn_rollsBackAndIsNotRepeated() {
     RefusedException own = Refusal.of(RefusalCode.CONDITION_FAILED, "elsewhere").asException();
 
-    assertThatThrownBy(
-            () ->
-                client.transact(
-                    tx -> {
-                      readAndWrite(tx);
-                      if (runs == 1) {
-                        throw own;
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            client.transact(tx -> {
+              readAndWrite(tx);
+              if (runs == 1) {
+                throw own;
+              }
+            }))
         .isSameAs(own);
 
     assertThat(lastStatement().hasRollback()).isTrue();
@@ -162,11 +157,10 @@ class TransactTest {
 
   @Test
   void commit_hasTheHighestConcernOfItsTables() throws Exception {
-    client.transact(
-        tx -> {
-          tx.delete(cities.with(WriteConcern.regions(2)), BOSTON);
-          tx.delete(cities, BOSTON);
-        });
+    client.transact(tx -> {
+      tx.delete(cities.with(WriteConcern.regions(2)), BOSTON);
+      tx.delete(cities, BOSTON);
+    });
 
     assertThat(lastStatement().getCommit().getConcern().getCount()).isEqualTo(2);
   }

@@ -97,12 +97,11 @@ public final class VersionMerger {
     CausalContext causalContext = row.newest().context();
     List<RowVersion> displaced = new ArrayList<>();
     all.headMap(all.lastKey())
-        .forEach(
-            (stamp, version) -> {
-              if (!causalContext.covers(stamp)) {
-                displaced.add(version);
-              }
-            });
+        .forEach((stamp, version) -> {
+          if (!causalContext.covers(stamp)) {
+            displaced.add(version);
+          }
+        });
     return new MergedRow(row, displaced);
   }
 

@@ -91,10 +91,8 @@ public abstract class GroupContract {
     Applied last = (Applied) harness.result(harness.group(leader).propose(new TestProposal("x")));
     long index = last.position().index();
 
-    followers.forEach(
-        f ->
-            harness.until(
-                "the follower is up to date", () -> isUpToDate(harness.group(f), index, 1)));
+    followers.forEach(f ->
+        harness.until("the follower is up to date", () -> isUpToDate(harness.group(f), index, 1)));
     harness.until(
         "the leader knows that both followers are up to date",
         () -> isUpToDate(harness.group(leader), index, 2));

@@ -55,13 +55,12 @@ final class ActivityCalls {
     visit
         .monitor()
         .transactions(node -> true)
-        .forEach(
-            (node, answer) ->
-                answer
-                    .toOptional()
-                    .ifPresentOrElse(
-                        all -> all.forEach(status -> open.add(new Open(node, status))),
-                        () -> missing.add(node)));
+        .forEach((node, answer) ->
+            answer
+                .toOptional()
+                .ifPresentOrElse(
+                    all -> all.forEach(status -> open.add(new Open(node, status))),
+                    () -> missing.add(node)));
     open.sort(Comparator.comparing(each -> each.status().age().negated()));
     return new Transactions(open.stream().limit(TRANSACTIONS_MAX).toList(), open.size(), missing);
   }
@@ -71,26 +70,20 @@ final class ActivityCalls {
     return Maps.transformValues(
         visit.client().feedGroups().list(),
         status ->
-            status.map(
-                group ->
-                    new Group(
-                        group.feed().table(),
-                        group.members(),
-                        Duration.ofMillis(Math.max(0, now - group.upTo().millis())))));
+            status.map(group ->
+                new Group(
+                    group.feed().table(),
+                    group.members(),
+                    Duration.ofMillis(Math.max(0, now - group.upTo().millis())))));
   }
 
   static Backups backups(Visit visit) throws RefusedException {
     IsochroneClient client = visit.client();
     return new Backups(
         client.backups().readState(Coverage.ALL, Coverage::of).stream()
-            .map(
-                each ->
-                    new Backup(
-                        each.name(),
-                        each.domain(),
-                        each.tables().size(),
-                        each.upTo(),
-                        each.problem()))
+            .map(each ->
+                new Backup(
+                    each.name(), each.domain(), each.tables().size(), each.upTo(), each.problem()))
             .toList(),
         BackupProblems.request(client, Instant.ofEpochMilli(visit.caller().clock().millis()))
             .stream()

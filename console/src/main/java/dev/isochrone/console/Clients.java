@@ -47,9 +47,8 @@ final class Clients implements AutoCloseable {
           .expireAfterAccess(IDLE_MAX)
           .scheduler(Scheduler.systemScheduler())
           .executor(Runnable::run)
-          .removalListener(
-              (@Nullable Holder holder, @Nullable Shared shared, RemovalCause cause) ->
-                  Objects.requireNonNull(shared).release())
+          .removalListener((@Nullable Holder holder, @Nullable Shared shared, RemovalCause cause) ->
+              Objects.requireNonNull(shared).release())
           .build();
 
   Clients(FrontEnd node) {

@@ -99,27 +99,24 @@ final class ConflictCalls {
   private static CompletableFuture<Pair> pair(Table table, Conflict conflict) {
     return table
         .getAsync(new KeyForm.Typed(conflict.key()), Consistency.EVENTUAL)
-        .thenApply(
-            read ->
-                Outcome.done(
-                    new Present(
-                        read.document(),
-                        read.header().version().equals(Optional.of(conflict.winner().version())))))
-        .exceptionally(
-            failure ->
-                Outcome.refused(
-                    ((RefusedException) Objects.requireNonNull(failure.getCause())).refusal()))
-        .thenApply(
-            present ->
-                new Pair(
-                    conflict.id(),
-                    conflict.key(),
-                    conflict.late(),
-                    conflict.isOpen(),
-                    conflict.settled(),
-                    Writing.of(conflict.loser()),
-                    conflict.document(),
-                    Writing.of(conflict.winner()),
-                    present));
+        .thenApply(read ->
+            Outcome.done(
+                new Present(
+                    read.document(),
+                    read.header().version().equals(Optional.of(conflict.winner().version())))))
+        .exceptionally(failure ->
+            Outcome.refused(
+                ((RefusedException) Objects.requireNonNull(failure.getCause())).refusal()))
+        .thenApply(present ->
+            new Pair(
+                conflict.id(),
+                conflict.key(),
+                conflict.late(),
+                conflict.isOpen(),
+                conflict.settled(),
+                Writing.of(conflict.loser()),
+                conflict.document(),
+                Writing.of(conflict.winner()),
+                present));
   }
 }

@@ -113,11 +113,10 @@ public final class Console implements HttpSite, AutoCloseable {
         request.path().startsWith(API) ? calls.get(request.path().substring(API.length())) : null;
     if (call == null) {
       return Assets.find(request.path())
-          .map(
-              file ->
-                  request.method().equals("GET")
-                      ? response(200, file.type(), file.content())
-                      : text(405, "Use GET."))
+          .map(file ->
+              request.method().equals("GET")
+                  ? response(200, file.type(), file.content())
+                  : text(405, "Use GET."))
           .orElseGet(() -> text(404, "There is no such page."));
     } else if (!SameSite.isFromOwnPage(request)) {
       return text(403, "Only the pages of this console may call it.");

@@ -84,13 +84,12 @@ final class HealthCalls {
         region.region(),
         status.hasController(region.region()),
         region.nodes().values().stream()
-            .map(
-                node ->
-                    new NodeHealth(
-                        node.id(),
-                        node.zone(),
-                        status.find(node.id()).map(HealthCalls::figures),
-                        suspicions.getOrDefault(node.id(), 0L)))
+            .map(node ->
+                new NodeHealth(
+                    node.id(),
+                    node.zone(),
+                    status.find(node.id()).map(HealthCalls::figures),
+                    suspicions.getOrDefault(node.id(), 0L)))
             .toList(),
         region.layout().partitions().stream()
             .map(partition -> describe(region.region(), partition, status))

@@ -58,17 +58,15 @@ final class LoadCalls {
   static List<Throughput> throughput(Visit visit) throws RefusedException {
     List<Throughput> links = new ArrayList<>();
     samples(visit, visit.caller().clock().millis() - STEP_MILLIS)
-        .forEach(
-            (from, nodes) -> {
-              Map<Region, Double> sums = new TreeMap<>();
-              nodes.forEach(
-                  samples ->
-                      samples
-                          .get(samples.size() - 1)
-                          .linkBytesPerSecond()
-                          .forEach((to, bytes) -> sums.merge(to, bytes, Double::sum)));
-              sums.forEach((to, bytes) -> links.add(new Throughput(from, to, bytes)));
-            });
+        .forEach((from, nodes) -> {
+          Map<Region, Double> sums = new TreeMap<>();
+          nodes.forEach(samples ->
+              samples
+                  .get(samples.size() - 1)
+                  .linkBytesPerSecond()
+                  .forEach((to, bytes) -> sums.merge(to, bytes, Double::sum)));
+          sums.forEach((to, bytes) -> links.add(new Throughput(from, to, bytes)));
+        });
     return links;
   }
 
@@ -101,18 +99,16 @@ final class LoadCalls {
     client
         .directory()
         .regions()
-        .forEach(
-            (region, entry) ->
-                byRegion.put(
-                    region,
-                    entry.nodes().keySet().stream()
-                        .flatMap(
-                            node ->
-                                Optional.ofNullable(answers.get(node))
-                                    .flatMap(Outcome::toOptional)
-                                    .stream())
-                        .filter(samples -> !samples.isEmpty())
-                        .toList()));
+        .forEach((region, entry) ->
+            byRegion.put(
+                region,
+                entry.nodes().keySet().stream()
+                    .flatMap(node ->
+                        Optional.ofNullable(answers.get(node))
+                            .flatMap(Outcome::toOptional)
+                            .stream())
+                    .filter(samples -> !samples.isEmpty())
+                    .toList()));
     return byRegion;
   }
 

@@ -61,20 +61,18 @@ final class RowCalls {
         place.home().epoch() > 1,
         place.slot().number(),
         place.copies().stream()
-            .map(
-                copy ->
-                    new Copy(
-                        copy.region(),
-                        copy.partition(),
-                        copy.replicas().stream().map(Endpoint::node).toList(),
-                        reads
-                            .apply(copy.region())
-                            .map(
-                                read ->
-                                    new Content(
-                                        read.header().staleness(),
-                                        read.header().version(),
-                                        read.documents()))))
+            .map(copy ->
+                new Copy(
+                    copy.region(),
+                    copy.partition(),
+                    copy.replicas().stream().map(Endpoint::node).toList(),
+                    reads
+                        .apply(copy.region())
+                        .map(read ->
+                            new Content(
+                                read.header().staleness(),
+                                read.header().version(),
+                                read.documents()))))
             .toList());
   }
 
@@ -86,12 +84,11 @@ final class RowCalls {
     VersionPage page = visit.table().history(key, Optional.empty(), VERSIONS_MAX);
     return new History(
         page.versions().stream()
-            .map(
-                entry ->
-                    new Entry(
-                        entry.time(),
-                        directory.regionName(entry.version().stamp().origin()),
-                        entry.document()))
+            .map(entry ->
+                new Entry(
+                    entry.time(),
+                    directory.regionName(entry.version().stamp().origin()),
+                    entry.document()))
             .toList(),
         page.next().isPresent(),
         page.completeFrom());

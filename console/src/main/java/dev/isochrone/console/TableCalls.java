@@ -145,13 +145,12 @@ final class TableCalls {
 
   private static List<ColumnLine> columns(Table table) {
     return table.columns().stream()
-        .map(
-            column ->
-                new ColumnLine(
-                    column.name(),
-                    column.type().displayName(),
-                    table.spec().key().stream().anyMatch(key -> key.name().equals(column.field())),
-                    column.isNotNull()))
+        .map(column ->
+            new ColumnLine(
+                column.name(),
+                column.type().displayName(),
+                table.spec().key().stream().anyMatch(key -> key.name().equals(column.field())),
+                column.isNotNull()))
         .toList();
   }
 
@@ -160,10 +159,9 @@ final class TableCalls {
     return new IndexLine(
         index.name(),
         index.shape().keys().stream()
-            .map(
-                key ->
-                    key.expression()
-                        .orElseGet(() -> table.columns().get(table.position(key.column())).name()))
+            .map(key ->
+                key.expression()
+                    .orElseGet(() -> table.columns().get(table.position(key.column())).name()))
             .toList(),
         index.isUnique(),
         index.isValid());

@@ -96,10 +96,9 @@ record Visit(
     if (!directory.mayHold(table, home, node.region())) {
       List<String> others =
           directory.regions().keySet().stream()
-              .filter(
-                  region ->
-                      directory.mayHold(table, region)
-                          && (home.equals(node.region()) || directory.mayHold(table, home, region)))
+              .filter(region ->
+                  directory.mayHold(table, region)
+                      && (home.equals(node.region()) || directory.mayHold(table, home, region)))
               .map(Region::name)
               .toList();
       throw Refusal.of(

@@ -99,9 +99,8 @@ final class WorldCalls {
         region.region(),
         region.coordinates(),
         region.nodes().size(),
-        status.map(
-            all ->
-                region.nodes().keySet().stream().flatMap(node -> all.find(node).stream()).count()),
+        status.map(all ->
+            region.nodes().keySet().stream().flatMap(node -> all.find(node).stream()).count()),
         region.layout().partitions().size(),
         directory.overrides().versions().isFailedOver(region.region()),
         directory.departure(region.region()).isPresent());

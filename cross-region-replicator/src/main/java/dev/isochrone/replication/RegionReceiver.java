@@ -136,19 +136,17 @@ public final class RegionReceiver {
     if (next.version() == layout.version()) {
       return;
     }
-    rounds.replaceAll(
-        former -> {
-          Round round = new Round(former.batch, former.onEnd, next);
-          round.answers.putAll(former.answers);
-          round
-              .answers
-              .keySet()
-              .removeIf(
-                  id ->
-                      !next.contains(id)
-                          || !next.partition(id).slots().equals(layout.partition(id).slots()));
-          return round;
-        });
+    rounds.replaceAll(former -> {
+      Round round = new Round(former.batch, former.onEnd, next);
+      round.answers.putAll(former.answers);
+      round
+          .answers
+          .keySet()
+          .removeIf(id ->
+              !next.contains(id)
+                  || !next.partition(id).slots().equals(layout.partition(id).slots()));
+      return round;
+    });
     layout = next;
     completeRounds();
   }

@@ -161,11 +161,10 @@ final class LinkSimulation {
     int incarnation = senderLife;
     sender
         .tickDueNanos()
-        .ifPresent(
-            due -> {
-              long micros = Math.max(0, (due - scheduler.nowNanos()) / 1000);
-              scheduler.after(micros, () -> tick(incarnation));
-            });
+        .ifPresent(due -> {
+          long micros = Math.max(0, (due - scheduler.nowNanos()) / 1000);
+          scheduler.after(micros, () -> tick(incarnation));
+        });
   }
 
   private void tick(int incarnation) {
@@ -237,10 +236,9 @@ final class LinkSimulation {
         return;
       }
       Hello hello = new Hello(source, peer, session);
-      sendToReceiver(
-          () ->
-              taking.requestProgress(
-                  progress -> receive(new ReceiverEvent.HelloReceived(hello, progress))));
+      sendToReceiver(() ->
+          taking.requestProgress(
+              progress -> receive(new ReceiverEvent.HelloReceived(hello, progress))));
       if (hasFaults) {
         scheduler.after(scheduler.between(0, 400_000), this::cut);
       }

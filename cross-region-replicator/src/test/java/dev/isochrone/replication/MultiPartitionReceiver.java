@@ -108,9 +108,8 @@ final class MultiPartitionReceiver implements LinkSimulation.ReceivingRegion {
   @Override
   public boolean has(OriginPartition origin, OutboxWatermark all) {
     return partitionsOf(origin).stream()
-        .allMatch(
-            partition ->
-                partition.cursor() == all.sequence() && partition.frontier().equals(all.closed()));
+        .allMatch(partition ->
+            partition.cursor() == all.sequence() && partition.frontier().equals(all.closed()));
   }
 
   private CompletableFuture<Outcome<Inbox.Applied>> deliver(
@@ -188,15 +187,13 @@ final class MultiPartitionReceiver implements LinkSimulation.ReceivingRegion {
     private void whenDone(
         CompletableFuture<Outcome<Inbox.Applied>> result, Consumer<Outcome<Inbox.Applied>> answer) {
       var unused =
-          result.thenAccept(
-              outcome ->
-                  scheduler.execute(
-                      () -> {
-                        outcome.toOptional().ifPresent(this::requireTrue);
-                        if (!gone) {
-                          answer.accept(outcome);
-                        }
-                      }));
+          result.thenAccept(outcome ->
+              scheduler.execute(() -> {
+                outcome.toOptional().ifPresent(this::requireTrue);
+                if (!gone) {
+                  answer.accept(outcome);
+                }
+              }));
     }
 
     private void requireTrue(Inbox.Applied applied) {

@@ -68,11 +68,10 @@ class SharedMapTest {
   void summary_ofTwoLinesOfVersionsInTurn_followsEachByItsOwnChanges() {
     AtomicInteger terms = new AtomicInteger();
     Summary<Integer, Long> sum =
-        Summary.sum(
-            value -> {
-              terms.incrementAndGet();
-              return value;
-            });
+        Summary.sum(value -> {
+          terms.incrementAndGet();
+          return value;
+        });
     SharedMap<Integer, Integer> cluster = SharedMap.copyOf(Map.of(0, 0));
     SharedMap<Integer, Integer> migration = cluster;
     for (int key = 1_000; key < 2_000; key++) {

@@ -132,14 +132,13 @@ public record CopyPlan(SortedMap<Integer, SortedMap<Region, Entry>> byTable) {
             .addAll(recipients(directory, table, home));
       }
     }
-    next.replaceAll(
-        (home, regions) -> {
-          List<Region> staying =
-              directory.nearestCandidates(table, home).stream()
-                  .filter(region -> directory.departure(region).isEmpty())
-                  .toList();
-          return filled(regions.stream().filter(staying::contains).toList(), staying, table);
-        });
+    next.replaceAll((home, regions) -> {
+      List<Region> staying =
+          directory.nearestCandidates(table, home).stream()
+              .filter(region -> directory.departure(region).isEmpty())
+              .toList();
+      return filled(regions.stream().filter(staying::contains).toList(), staying, table);
+    });
     return next;
   }
 

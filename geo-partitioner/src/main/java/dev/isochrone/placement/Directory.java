@@ -281,11 +281,10 @@ public record Directory(
     return Optional.<Set<Region>>ofNullable(scopes.get(overrides.tokenOfPartitionKey(table, key)))
         .or(() -> overrides.tokenOfHomeValue(table, key).map(scopes::get))
         .or(() -> Optional.ofNullable(scopes.get(Bytes.EMPTY)))
-        .or(
-            () ->
-                HomeResolver.applyRule(this, table, key)
-                    .toOptional()
-                    .map(home -> scopes.get(overrides.tokenOfRuleHome(table, home))))
+        .or(() ->
+            HomeResolver.applyRule(this, table, key)
+                .toOptional()
+                .map(home -> scopes.get(overrides.tokenOfRuleHome(table, home))))
         .orElse(Set.of());
   }
 
@@ -343,9 +342,8 @@ public record Directory(
   public List<LoneRegion> warnings() {
     return domains.values().stream()
         .filter(domain -> domain.regions().size() == 1)
-        .map(
-            domain ->
-                new LoneRegion(domain.name(), domain.regions().first(), tablesBoundTo(domain)))
+        .map(domain ->
+            new LoneRegion(domain.name(), domain.regions().first(), tablesBoundTo(domain)))
         .toList();
   }
 

@@ -94,12 +94,11 @@ public record HomeOverrides(
           "the secret has " + secret.length() + " bytes, fewer than " + SECRET_BYTES_MIN);
     }
     SortedMap<Integer, SortedMap<Bytes, MovedHome>> copy = new TreeMap<>();
-    byTable.forEach(
-        (table, moved) -> {
-          if (!moved.isEmpty()) {
-            copy.put(table, moved instanceof IndexedMap ? moved : index(secret, table, moved));
-          }
-        });
+    byTable.forEach((table, moved) -> {
+      if (!moved.isEmpty()) {
+        copy.put(table, moved instanceof IndexedMap ? moved : index(secret, table, moved));
+      }
+    });
     byTable = Collections.unmodifiableSortedMap(copy);
   }
 
@@ -124,10 +123,9 @@ public record HomeOverrides(
       return Optional.empty();
     }
     return find(table, OF_PARTITION_KEY, key.prefix(table.partitionKeyColumns()))
-        .or(
-            () ->
-                HomeResolver.homeValue(table, key)
-                    .flatMap(value -> find(table, OF_HOME_VALUE, Key.of(value))));
+        .or(() ->
+            HomeResolver.homeValue(table, key)
+                .flatMap(value -> find(table, OF_HOME_VALUE, Key.of(value))));
   }
 
   private Optional<MovedHome> find(TableSpec table, int kind, Key key) {
@@ -154,9 +152,8 @@ public record HomeOverrides(
   public SortedMap<Region, Integer> homesAfter(TableSpec table, Region former) {
     SortedMap<Region, Integer> homes = new TreeMap<>();
     formerHomes(table)
-        .forEach(
-            (home, lost) ->
-                Optional.ofNullable(lost.get(former)).ifPresent(at -> homes.put(home, at)));
+        .forEach((home, lost) ->
+            Optional.ofNullable(lost.get(former)).ifPresent(at -> homes.put(home, at)));
     return homes;
   }
 
@@ -184,12 +181,11 @@ public record HomeOverrides(
   public HomeOverrides withHomeValue(TableSpec table, Key key, MovedHome to) {
     Bytes token =
         tokenOfHomeValue(table, key)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        table.label()
-                            + " has no home rule with a single column, so no home value can be"
-                            + " moved"));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    table.label()
+                        + " has no home rule with a single column, so no home value can be"
+                        + " moved"));
     return with(table, token, to);
   }
 

@@ -46,26 +46,24 @@ final class HomeResolver {
     if (!table.placement().locality().isHomed()) {
       return writeRegion
           .map(localRegion -> Outcome.done(new Home(localRegion, version, NO_EPOCH)))
-          .orElseGet(
-              () ->
-                  Outcome.refused(
-                      Refusal.of(
-                          RefusalCode.NO_SINGLE_HOME,
-                          "all regions write the rows of "
-                              + table.label()
-                              + ", so they have no single home region")));
+          .orElseGet(() ->
+              Outcome.refused(
+                  Refusal.of(
+                      RefusalCode.NO_SINGLE_HOME,
+                      "all regions write the rows of "
+                          + table.label()
+                          + ", so they have no single home region")));
     }
     HomeOverrides overrides = directory.overrides();
     Optional<MovedHome> moved = overrides.find(table, key);
     return moved.isPresent()
         ? Outcome.done(home(moved.get(), version))
         : applyRule(directory, table, key)
-            .map(
-                region ->
-                    overrides
-                        .findRuleHome(table, region)
-                        .map(heir -> home(heir, version))
-                        .orElseGet(() -> new Home(region, version, FIRST_EPOCH)));
+            .map(region ->
+                overrides
+                    .findRuleHome(table, region)
+                    .map(heir -> home(heir, version))
+                    .orElseGet(() -> new Home(region, version, FIRST_EPOCH)));
   }
 
   private static Home home(MovedHome moved, int ruleVersion) {

@@ -86,12 +86,11 @@ public final class RangePlacement {
             ? above
             : above.below(StoredKey.row(table.id(), slot, tuples.to()).bytes());
     return HomeResolver.resolve(directory, table, prefix, writeRegion)
-        .map(
-            home ->
-                new RangeLocation(
-                    between,
-                    Optional.empty(),
-                    Optional.of(new RangeLocation.PartitionKey(home, slot))));
+        .map(home ->
+            new RangeLocation(
+                between,
+                Optional.empty(),
+                Optional.of(new RangeLocation.PartitionKey(home, slot))));
   }
 
   private static Bytes tuple(Optional<Key> key) {

@@ -66,12 +66,11 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
     }
     return current
         .table(key.tableId())
-        .filter(
-            table ->
-                current.relocatesTo(table, key, region)
-                    || (table.placement().copies().isAll()
-                        ? !current.isForeign(table, key, region)
-                        : isRecipient(current, table, key, region)))
+        .filter(table ->
+            current.relocatesTo(table, key, region)
+                || (table.placement().copies().isAll()
+                    ? !current.isForeign(table, key, region)
+                    : isRecipient(current, table, key, region)))
         .isPresent();
   }
 
@@ -89,11 +88,10 @@ public record Recipients(Supplier<Directory> directory, Region sender) implement
     return Succession.locate(directory, table, key)
         .filter(home -> home.wasIn(sender) || departing.stream().anyMatch(home::wasIn))
         .map(Home::region)
-        .filter(
-            home ->
-                CopyPlan.recipients(directory, table, home).contains(region)
-                    || (Succession.spreads(directory, table)
-                        && isNextRecipient(directory, table, key, region)))
+        .filter(home ->
+            CopyPlan.recipients(directory, table, home).contains(region)
+                || (Succession.spreads(directory, table)
+                    && isNextRecipient(directory, table, key, region)))
         .isPresent();
   }
 

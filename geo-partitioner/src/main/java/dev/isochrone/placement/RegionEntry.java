@@ -29,13 +29,11 @@ public record RegionEntry(
   public RegionEntry {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     moves = Collections.unmodifiableSortedMap(new TreeMap<>(moves));
-    nodes.forEach(
-        (id, node) -> {
-          if (!node.id().equals(id)) {
-            throw new IllegalArgumentException(
-                "node " + node.id() + " is listed under the id " + id);
-          }
-        });
+    nodes.forEach((id, node) -> {
+      if (!node.id().equals(id)) {
+        throw new IllegalArgumentException("node " + node.id() + " is listed under the id " + id);
+      }
+    });
     for (PartitionEntry partition : layout.partitions()) {
       if (!nodes.keySet().containsAll(partition.replicas())) {
         throw new IllegalArgumentException(

@@ -72,20 +72,16 @@ public interface Residency {
       Directory current = directory.get();
       return current
           .table(tableId)
-          .map(
-              table ->
-                  new Decision(
-                      mayReceive(current, table, region)
-                          ? Permission.MAY_HOLD
-                          : Permission.MUST_NOT_HOLD,
-                      table.placement().residency()))
-          .orElseGet(
-              () ->
-                  new Decision(
-                      current.wasDropped(tableId)
-                          ? Permission.DROPPED_TABLE
-                          : Permission.UNKNOWN_TABLE,
-                      Optional.empty()));
+          .map(table ->
+              new Decision(
+                  mayReceive(current, table, region)
+                      ? Permission.MAY_HOLD
+                      : Permission.MUST_NOT_HOLD,
+                  table.placement().residency()))
+          .orElseGet(() ->
+              new Decision(
+                  current.wasDropped(tableId) ? Permission.DROPPED_TABLE : Permission.UNKNOWN_TABLE,
+                  Optional.empty()));
     };
   }
 

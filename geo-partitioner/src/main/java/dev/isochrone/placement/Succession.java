@@ -128,16 +128,14 @@ public final class Succession {
     return directory
         .table(key.tableId())
         .filter(TableSpec::isRelocated)
-        .flatMap(
-            table ->
-                home(directory, table, key)
-                    .filter(home -> !home.equals(writer))
-                    .filter(
-                        home ->
-                            !directory.holds(table, home, writer)
-                                || !directory
-                                    .holders(table, home)
-                                    .equals(directory.holders(table, writer))))
+        .flatMap(table ->
+            home(directory, table, key)
+                .filter(home -> !home.equals(writer))
+                .filter(home ->
+                    !directory.holds(table, home, writer)
+                        || !directory
+                            .holders(table, home)
+                            .equals(directory.holders(table, writer))))
         .isPresent();
   }
 
@@ -172,9 +170,8 @@ public final class Succession {
       return new HomeRule.ByRange(
           byRange.column(),
           byRange.spans().stream()
-              .map(
-                  span ->
-                      new HomeRule.ByRange.Span(span.from(), span.to(), next.apply(span.region())))
+              .map(span ->
+                  new HomeRule.ByRange.Span(span.from(), span.to(), next.apply(span.region())))
               .toList());
     } else if (rule instanceof HomeRule.ByHash byHash) {
       return new HomeRule.ByHash(without(byHash.weights(), region, heir));

@@ -150,10 +150,8 @@ class DirectoryTest {
   void layout_unorderedPartitionsOrInvalidVersion_isRejected() {
     assertLayoutRejected(List.of(DirectoryFixture.partition(1, List.of(SlotRange.ALL), "w1")));
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new Layout(
-                    0, List.of(DirectoryFixture.partition(0, List.of(SlotRange.ALL), "w1"))));
+        .isThrownBy(() ->
+            new Layout(0, List.of(DirectoryFixture.partition(0, List.of(SlotRange.ALL), "w1"))));
   }
 
   @Test
@@ -194,13 +192,12 @@ class DirectoryTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new RegionEntry(EU_WEST, new Origin(1), onStranger, WEST.nodes()));
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new RegionEntry(
-                    EU_WEST,
-                    new Origin(1),
-                    WEST.layout(),
-                    new TreeMap<>(Map.of(new NodeId("w1"), DirectoryFixture.node("w2")))));
+        .isThrownBy(() ->
+            new RegionEntry(
+                EU_WEST,
+                new Origin(1),
+                WEST.layout(),
+                new TreeMap<>(Map.of(new NodeId("w1"), DirectoryFixture.node("w2")))));
   }
 
   @Test
@@ -209,10 +206,8 @@ class DirectoryTest {
     NodeEntry other = DirectoryFixture.node("w2");
 
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new NodeEntry(
-                    node.id(), node.zone(), node.client(), node.internal(), other.raft()));
+        .isThrownBy(() ->
+            new NodeEntry(node.id(), node.zone(), node.client(), node.internal(), other.raft()));
   }
 
   @Test
@@ -273,15 +268,14 @@ class DirectoryTest {
     TableSpec bound = DirectoryFixture.cities(6, DirectoryFixture.byCountry().withResidency(EU));
 
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new Directory(
-                    1,
-                    DirectoryFixture.CLUSTER,
-                    directory.regions(),
-                    new TreeMap<>(Map.of(bound.name(), bound)),
-                    new TreeMap<>(
-                        Map.of(EU, new ResidencyDomain(EU, new TreeSet<>(List.of(EU_WEST)))))))
+        .isThrownBy(() ->
+            new Directory(
+                1,
+                DirectoryFixture.CLUSTER,
+                directory.regions(),
+                new TreeMap<>(Map.of(bound.name(), bound)),
+                new TreeMap<>(
+                    Map.of(EU, new ResidencyDomain(EU, new TreeSet<>(List.of(EU_WEST)))))))
         .withMessageContaining("ap-south, outside of its domain eu, which is [eu-west]");
   }
 
@@ -305,16 +299,15 @@ class DirectoryTest {
     assertThat(Residency.of(() -> later).of(10, EU_WEST).permission())
         .isEqualTo(Residency.Permission.UNKNOWN_TABLE);
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new Directory(
-                    2,
-                    DirectoryFixture.CLUSTER,
-                    directory.regions(),
-                    directory.tables(),
-                    directory.domains(),
-                    HomeOverrides.NONE,
-                    tableId - 1))
+        .isThrownBy(() ->
+            new Directory(
+                2,
+                DirectoryFixture.CLUSTER,
+                directory.regions(),
+                directory.tables(),
+                directory.domains(),
+                HomeOverrides.NONE,
+                tableId - 1))
         .withMessageContaining("last one assigned");
   }
 

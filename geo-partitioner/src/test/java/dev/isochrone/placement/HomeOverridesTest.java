@@ -175,12 +175,10 @@ class HomeOverridesTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> HomeOverrides.NONE.withPartitionKey(VISITS, ANNA, moved(EU_WEST, 2)));
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new HomeOverrides(
-                    SECRET,
-                    new TreeMap<>(
-                        Map.of(5, new TreeMap<>(Map.of(Bytes.EMPTY, moved(EU_WEST, 2)))))));
+        .isThrownBy(() ->
+            new HomeOverrides(
+                SECRET,
+                new TreeMap<>(Map.of(5, new TreeMap<>(Map.of(Bytes.EMPTY, moved(EU_WEST, 2)))))));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> directory(strange))
         .withMessageContaining("mars-1");
@@ -205,16 +203,15 @@ class HomeOverridesTest {
         NOTHING.withPartitionKey(bound, Key.of(new KeyPart.Text("FR")), moved(AP_SOUTH, 2));
 
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new Directory(
-                    1,
-                    DirectoryFixture.CLUSTER,
-                    DirectoryFixture.with(VISITS).regions(),
-                    new TreeMap<>(Map.of(bound.name(), bound)),
-                    new TreeMap<>(
-                        Map.of(name, new ResidencyDomain(name, new TreeSet<>(List.of(EU_WEST))))),
-                    asia))
+        .isThrownBy(() ->
+            new Directory(
+                1,
+                DirectoryFixture.CLUSTER,
+                DirectoryFixture.with(VISITS).regions(),
+                new TreeMap<>(Map.of(bound.name(), bound)),
+                new TreeMap<>(
+                    Map.of(name, new ResidencyDomain(name, new TreeSet<>(List.of(EU_WEST))))),
+                asia))
         .withMessageContaining("ap-south")
         .withMessageContaining("europe");
   }

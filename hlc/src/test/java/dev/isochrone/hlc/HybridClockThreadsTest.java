@@ -37,14 +37,13 @@ class HybridClockThreadsTest {
     int each = 125_000;
 
     List<long[]> all =
-        runInAllThreads(
-            () -> {
-              long[] readings = new long[each];
-              for (int i = 0; i < each; i++) {
-                readings[i] = ((TickResult.Issued) clock.tick()).reading().at().packed();
-              }
-              return readings;
-            });
+        runInAllThreads(() -> {
+          long[] readings = new long[each];
+          for (int i = 0; i < each; i++) {
+            readings[i] = ((TickResult.Issued) clock.tick()).reading().at().packed();
+          }
+          return readings;
+        });
 
     for (long[] readings : all) {
       assertStrictlyAscending(readings);
@@ -60,22 +59,21 @@ class HybridClockThreadsTest {
     int timestampCount = 3;
 
     List<long[]> all =
-        runInAllThreads(
-            () -> {
-              long[] timestamps = new long[rounds * (timestampCount + 1)];
-              int n = 0;
-              for (int i = 0; i < rounds; i++) {
-                HlcTimestamp floor = clock.latest();
-                HlcTimestamp first = clock.issueAfter(floor, timestampCount);
-                assertThat(first.isAfter(floor)).isTrue();
-                for (int t = 0; t < timestampCount; t++) {
-                  timestamps[n++] = first.plus(t).packed();
-                }
-                clock.ratchet(first.plus(2));
-                timestamps[n++] = ((TickResult.Issued) clock.tick()).reading().at().packed();
-              }
-              return timestamps;
-            });
+        runInAllThreads(() -> {
+          long[] timestamps = new long[rounds * (timestampCount + 1)];
+          int n = 0;
+          for (int i = 0; i < rounds; i++) {
+            HlcTimestamp floor = clock.latest();
+            HlcTimestamp first = clock.issueAfter(floor, timestampCount);
+            assertThat(first.isAfter(floor)).isTrue();
+            for (int t = 0; t < timestampCount; t++) {
+              timestamps[n++] = first.plus(t).packed();
+            }
+            clock.ratchet(first.plus(2));
+            timestamps[n++] = ((TickResult.Issued) clock.tick()).reading().at().packed();
+          }
+          return timestamps;
+        });
 
     for (long[] timestamps : all) {
       assertStrictlyAscending(timestamps);
@@ -87,11 +85,10 @@ class HybridClockThreadsTest {
     List<Future<long[]>> running = new ArrayList<>();
     for (int i = 0; i < THREADS; i++) {
       running.add(
-          threads.submit(
-              () -> {
-                start.await(60, TimeUnit.SECONDS);
-                return work.call();
-              }));
+          threads.submit(() -> {
+            start.await(60, TimeUnit.SECONDS);
+            return work.call();
+          }));
     }
     List<long[]> results = new ArrayList<>();
     for (Future<long[]> future : running) {

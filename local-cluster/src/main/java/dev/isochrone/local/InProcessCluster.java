@@ -324,13 +324,12 @@ public final class InProcessCluster implements AutoCloseable {
     ZoneNodeConfig node =
         overrides.settings(
             ZoneNodeConfig.of(id, region, config.dir().resolve(id.name()))
-                .with(
-                    draft -> {
-                      draft.engine = ENGINE;
-                      draft.observability = OBSERVABILITY;
-                      draft.tls = tlsOf(id);
-                      draft.sql = Optional.of(sqlAddress(id));
-                    }));
+                .with(draft -> {
+                  draft.engine = ENGINE;
+                  draft.observability = OBSERVABILITY;
+                  draft.tls = tlsOf(id);
+                  draft.sql = Optional.of(sqlAddress(id));
+                }));
     ZoneNode.Clocks clocks =
         new ZoneNode.Clocks(overrides.wallClock(id, PhysicalClock.system()), overrides.ticker());
     Consumer<Throwable> onFault = fault -> onFailure.accept(id, fault);
@@ -427,11 +426,10 @@ public final class InProcessCluster implements AutoCloseable {
 
   private boolean hasLeaders(RegionEntry region) {
     return region.layout().partitions().stream()
-        .allMatch(
-            partition ->
-                region.nodes().keySet().stream()
-                    .flatMap(id -> node(id).stream())
-                    .anyMatch(node -> node.canServeWrites(partition.id())));
+        .allMatch(partition ->
+            region.nodes().keySet().stream()
+                .flatMap(id -> node(id).stream())
+                .anyMatch(node -> node.canServeWrites(partition.id())));
   }
 
   /** Stops a node as a crash would: it neither flushes data nor notifies others. */
@@ -483,19 +481,16 @@ public final class InProcessCluster implements AutoCloseable {
       Collection<NodeId> nodes, Collection<Region> regions, Consumer<ZoneNode> end) {
     Map<NodeId, Runnable> stops = new TreeMap<>();
     nodes.forEach(id -> stops.put(id, () -> end(id, end)));
-    controllers.ifPresent(
-        all ->
-            regions.forEach(
-                region ->
-                    stops.put(InProcessControllers.controllerOf(region), () -> all.stop(region))));
+    controllers.ifPresent(all ->
+        regions.forEach(region ->
+            stops.put(InProcessControllers.controllerOf(region), () -> all.stop(region))));
     List<Thread> ending = new ArrayList<>();
-    stops.forEach(
-        (id, stop) -> {
-          Thread thread = new Thread(stop, "end-" + id);
-          thread.setUncaughtExceptionHandler((ended, fault) -> onFailure.accept(id, fault));
-          thread.start();
-          ending.add(thread);
-        });
+    stops.forEach((id, stop) -> {
+      Thread thread = new Thread(stop, "end-" + id);
+      thread.setUncaughtExceptionHandler((ended, fault) -> onFailure.accept(id, fault));
+      thread.start();
+      ending.add(thread);
+    });
     try {
       for (Thread thread : ending) {
         thread.join();
@@ -516,11 +511,10 @@ public final class InProcessCluster implements AutoCloseable {
       CompletionService<Task> ended = new ExecutorCompletionService<>(threads);
       for (Task task : tasks) {
         var unused =
-            ended.submit(
-                () -> {
-                  task.run();
-                  return task;
-                });
+            ended.submit(() -> {
+              task.run();
+              return task;
+            });
       }
       for (int i = 0; i < tasks.size(); i++) {
         Task unused = ended.take().get();

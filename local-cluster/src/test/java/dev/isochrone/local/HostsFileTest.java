@@ -45,13 +45,11 @@ class HostsFileTest {
   @Test
   void addresses_areNamesForServers_andNumbersForClients() {
     assertThat(TWO.toFoundingFile().controllerEntries())
-        .allSatisfy(
-            controllerEntry -> {
-              assertThat(controllerEntry.internal().host())
-                  .isEqualTo(controllerEntry.id() + ".isochrone.internal");
-              assertThat(controllerEntry.raft().host())
-                  .isEqualTo(controllerEntry.internal().host());
-            });
+        .allSatisfy(controllerEntry -> {
+          assertThat(controllerEntry.internal().host())
+              .isEqualTo(controllerEntry.id() + ".isochrone.internal");
+          assertThat(controllerEntry.raft().host()).isEqualTo(controllerEntry.internal().host());
+        });
     assertThat(TWO.clientAddresses())
         .allSatisfy(client -> assertThat(client.host()).startsWith("127.77."));
   }

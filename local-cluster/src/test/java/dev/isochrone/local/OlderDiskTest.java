@@ -133,12 +133,11 @@ class OlderDiskTest {
             failures::add);
     await()
         .atMost(DEADLINE)
-        .until(
-            () ->
-                new ClusterInitializer(controllers())
-                        .createCluster(founding.cluster(), founding.specs())
-                        .get()
-                    instanceof Outcome.Done<?>);
+        .until(() ->
+            new ClusterInitializer(controllers())
+                    .createCluster(founding.cluster(), founding.specs())
+                    .get()
+                instanceof Outcome.Done<?>);
   }
 
   @AfterEach
@@ -207,34 +206,30 @@ class OlderDiskTest {
             .with(Optional.of(lacking));
     await()
         .atMost(DEADLINE)
-        .until(
-            () -> {
-              node.context()
-                  .controllers()
-                  .report(
-                      new ControllerLink.Report(
-                          new TreeMap<>(Map.of(0, node.lastApplied())),
-                          Set.of(),
-                          /* logsMax= */ 0));
-              return new NodeRegistrar(controllers()).register(older).get()
-                      instanceof Outcome.Refused<?> refused
-                  && refused.refusal().code() == RefusalCode.WRONG_CLUSTER;
-            });
+        .until(() -> {
+          node.context()
+              .controllers()
+              .report(
+                  new ControllerLink.Report(
+                      new TreeMap<>(Map.of(0, node.lastApplied())), Set.of(), /* logsMax= */ 0));
+          return new NodeRegistrar(controllers()).register(older).get()
+                  instanceof Outcome.Refused<?> refused
+              && refused.refusal().code() == RefusalCode.WRONG_CLUSTER;
+        });
   }
 
   /** Starts a node as {@code isochrone node} does. */
   private CompletableFuture<Void> start(String zone, String disk) {
     CompletableFuture<Void> started = new CompletableFuture<>();
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                running.put(zone, open(zone, disk));
-                started.complete(null);
-              } catch (IOException | InterruptedException | RefusedException e) {
-                started.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            running.put(zone, open(zone, disk));
+            started.complete(null);
+          } catch (IOException | InterruptedException | RefusedException e) {
+            started.completeExceptionally(e);
+          }
+        });
     thread.setDaemon(true);
     thread.start();
     return started;

@@ -76,11 +76,10 @@ class StaticDirectoryBuilderTest {
         .isThrownBy(() -> config(RegionSettings.partitioned(mars, 2)))
         .withMessageContaining("mars-1");
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                config(
-                    new RegionSettings(
-                        Map.of(), Map.of(), List.of(), Map.of(mars, new Coordinates(0, 0)))));
+        .isThrownBy(() ->
+            config(
+                new RegionSettings(
+                    Map.of(), Map.of(), List.of(), Map.of(mars, new Coordinates(0, 0)))));
   }
 
   private static RegionSettings settings() {

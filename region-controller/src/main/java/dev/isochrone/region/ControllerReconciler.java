@@ -176,14 +176,13 @@ final class ControllerReconciler {
           roster
               .client(List.of(others.get(Math.floorMod(questions++, others.size()))))
               .mirror(globalDirectory.state())
-              .thenAccept(
-                  answer ->
-                      answer
-                          .toOptional()
-                          .flatMap(copy -> copy)
-                          .filter(copy -> copy.departures().isRemoved(region))
-                          .filter(copy -> copy.cluster().orElseThrow().id().equals(cluster))
-                          .ifPresent(globalDirectory::updateIfNewer));
+              .thenAccept(answer ->
+                  answer
+                      .toOptional()
+                      .flatMap(copy -> copy)
+                      .filter(copy -> copy.departures().isRemoved(region))
+                      .filter(copy -> copy.cluster().orElseThrow().id().equals(cluster))
+                      .ifPresent(globalDirectory::updateIfNewer));
     }
   }
 

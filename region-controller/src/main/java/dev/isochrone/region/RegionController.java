@@ -303,11 +303,10 @@ public final class RegionController implements AutoCloseable {
     if (controlPlane.isGlobalLeader()) {
       new DropWindows(controlPlane.global())
           .expired(Instant.ofEpochMilli(PhysicalClock.system().millis()))
-          .forEach(
-              purge ->
-                  controlPlane
-                      .stalls()
-                      .start("the purge of " + purge.table(), () -> controlPlane.submit(purge)));
+          .forEach(purge ->
+              controlPlane
+                  .stalls()
+                  .start("the purge of " + purge.table(), () -> controlPlane.submit(purge)));
     }
   }
 

@@ -284,25 +284,22 @@ final class VoterReconciler {
       roster
           .controllerOf(new NodeId(member.id().name()))
           .map(controller -> controller.internal().node())
-          .ifPresent(
-              id -> {
-                raft.put(id, new Endpoint(id, member.host(), member.port()));
-                claims.put(id, isLost(member, group) ? Claim.IS_LOST : Claim.VOTES);
-              });
+          .ifPresent(id -> {
+            raft.put(id, new Endpoint(id, member.host(), member.port()));
+            claims.put(id, isLost(member, group) ? Claim.IS_LOST : Claim.VOTES);
+          });
     }
     last.reports()
-        .forEach(
-            (id, report) -> {
-              raft.put(id, report.raft());
-              if (report.isReadyToVote(global, globalSeat.generation())) {
-                claims.putIfAbsent(id, Claim.IS_READY);
-              }
-            });
+        .forEach((id, report) -> {
+          raft.put(id, report.raft());
+          if (report.isReadyToVote(global, globalSeat.generation())) {
+            claims.putIfAbsent(id, Claim.IS_READY);
+          }
+        });
     List<Candidate> candidates = new ArrayList<>();
-    staying.forEach(
-        (id, its) ->
-            Optional.ofNullable(claims.get(id))
-                .ifPresent(claim -> candidates.add(new Candidate(id, its, claim))));
+    staying.forEach((id, its) ->
+        Optional.ofNullable(claims.get(id))
+            .ifPresent(claim -> candidates.add(new Candidate(id, its, claim))));
     raft.keySet().retainAll(VoterPlan.choose(candidates));
     return raft;
   }

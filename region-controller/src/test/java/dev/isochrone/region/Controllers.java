@@ -228,9 +228,8 @@ final class Controllers implements AutoCloseable {
   int memberships(String id) {
     return (int)
         running(id).groups().stream()
-            .filter(
-                group ->
-                    group.members().stream().anyMatch(member -> member.id().equals(group.self())))
+            .filter(group ->
+                group.members().stream().anyMatch(member -> member.id().equals(group.self())))
             .count();
   }
 
@@ -253,11 +252,10 @@ final class Controllers implements AutoCloseable {
         .until(() -> ids.stream().mapToInt(id -> memberships(id)).sum() > ids.size());
     Awaitility.await() // Until then, the former members must also have a majority.
         .atMost(deadline)
-        .until(
-            () ->
-                ids.stream()
-                    .flatMap(id -> running(id).groups().stream())
-                    .allMatch(group -> group.settledMembers().isPresent()));
+        .until(() ->
+            ids.stream()
+                .flatMap(id -> running(id).groups().stream())
+                .allMatch(group -> group.settledMembers().isPresent()));
     return ids.stream().filter(id -> memberships(id) == 2).findAny().orElseThrow();
   }
 

@@ -59,11 +59,10 @@ final class CopyNodes extends DirectoriesGrpc.DirectoriesImplBase implements Aut
         EndpointWire.toProto(new Endpoint(new NodeId("node"), "127.0.0.1", servers.get(0).port())));
     await()
         .atMost(Duration.ofMinutes(2))
-        .until(
-            () ->
-                Controllers.refusal(() -> controllers.at(id).fetch(request.build()))
-                    .filter(why -> why.message().contains("not joined a cluster"))
-                    .isPresent());
+        .until(() ->
+            Controllers.refusal(() -> controllers.at(id).fetch(request.build()))
+                .filter(why -> why.message().contains("not joined a cluster"))
+                .isPresent());
   }
 
   void stop(int node) {

@@ -97,11 +97,10 @@ class FinalizeUpgradeTest {
           .hasValueSatisfying(
               refusal -> assertThat(refusal.code()).isEqualTo(RefusalCode.WRONG_CLUSTER));
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(Files.readString(dir.resolve("eu-c0/identity.properties")))
-                      .as("the first release compares the region with its configuration")
-                      .contains("region=eu-west (keep this directory"));
+          .untilAsserted(() ->
+              assertThat(Files.readString(dir.resolve("eu-c0/identity.properties")))
+                  .as("the first release compares the region with its configuration")
+                  .contains("region=eu-west (keep this directory"));
     }
   }
 

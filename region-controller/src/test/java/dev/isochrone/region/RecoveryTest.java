@@ -261,9 +261,8 @@ class RecoveryTest {
   private static void awaitNode(Controllers controllers, String id, int count) {
     await()
         .atMost(DEADLINE)
-        .until(
-            () ->
-                controllers.running(id).view() instanceof Outcome.Done<DirectoryView> done
-                    && done.value().directory().region(EU).orElseThrow().nodes().size() == count);
+        .until(() ->
+            controllers.running(id).view() instanceof Outcome.Done<DirectoryView> done
+                && done.value().directory().region(EU).orElseThrow().nodes().size() == count);
   }
 }

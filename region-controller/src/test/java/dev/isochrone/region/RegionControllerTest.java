@@ -220,10 +220,9 @@ class RegionControllerTest {
   }
 
   private static void requireWipedNodeIsRefused(Controllers controllers) {
-    assertThatThrownBy(
-            () ->
-                controllers.callLeader(
-                    at -> at.registerNode(report(EU, Places.node(EU, 1, /* instance= */ 2))), EU))
+    assertThatThrownBy(() ->
+            controllers.callLeader(
+                at -> at.registerNode(report(EU, Places.node(EU, 1, /* instance= */ 2))), EU))
         .hasMessageContaining("eu-west-1")
         .hasMessageContaining(Places.node(EU, 1).instance().hex());
   }
@@ -247,12 +246,11 @@ class RegionControllerTest {
 
       assertThat(refusals).hasSize(2);
       assertThat(refusals)
-          .allSatisfy(
-              refusal -> {
-                assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_LEADER);
-                assertThat(controllers.at(refusal.endpoint().orElseThrow()).createTable(request))
-                    .isNotNull();
-              });
+          .allSatisfy(refusal -> {
+            assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_LEADER);
+            assertThat(controllers.at(refusal.endpoint().orElseThrow()).createTable(request))
+                .isNotNull();
+          });
     }
   }
 
@@ -282,18 +280,16 @@ class RegionControllerTest {
 
       await()
           .atMost(DEADLINE)
-          .until(
-              () ->
-                  controllers.running("eu-c1").isRegionLeader()
-                      || controllers.running("eu-c2").isRegionLeader());
+          .until(() ->
+              controllers.running("eu-c1").isRegionLeader()
+                  || controllers.running("eu-c2").isRegionLeader());
       controllers.callLeader(at -> at.registerNode(report(EU, Places.node(EU, 3))), EU);
       await()
           .atMost(DEADLINE)
-          .until(
-              () ->
-                  view(controllers, "eu-c1")
-                      .map(view -> view.directory().region(EU).orElseThrow().nodes().size() == 4)
-                      .orElse(false));
+          .until(() ->
+              view(controllers, "eu-c1")
+                  .map(view -> view.directory().region(EU).orElseThrow().nodes().size() == 4)
+                  .orElse(false));
       assertThat(controllers.failures).isEmpty();
     }
   }
@@ -395,11 +391,10 @@ class RegionControllerTest {
     for (String id : List.of("eu-c0", "us-c0")) {
       await()
           .atMost(DEADLINE)
-          .until(
-              () ->
-                  view(controllers, id)
-                      .map(view -> view.directory().regions().size() == 2)
-                      .orElse(false));
+          .until(() ->
+              view(controllers, id)
+                  .map(view -> view.directory().regions().size() == 2)
+                  .orElse(false));
     }
     // Each controller's registration raises the version once more, so wait for all of them.
     await().atMost(DEADLINE).until(() -> controllers.global("eu-c0").controllers().size() == 3);
@@ -444,11 +439,10 @@ class RegionControllerTest {
   private static Directory awaitTable(Controllers controllers, String id, String table) {
     await()
         .atMost(DEADLINE)
-        .until(
-            () ->
-                view(controllers, id)
-                    .map(view -> view.directory().table(TableName.parse(table)).isPresent())
-                    .orElse(false));
+        .until(() ->
+            view(controllers, id)
+                .map(view -> view.directory().table(TableName.parse(table)).isPresent())
+                .orElse(false));
     return view(controllers, id).orElseThrow().directory();
   }
 

@@ -86,10 +86,8 @@ class RemovedVoterTest {
     Awaitility.await()
         .pollDelay(Duration.ZERO)
         .atMost(DEADLINE)
-        .until(
-            () ->
-                controllers.callLeader(at -> at.pendingRemovals(request), EU).getRegionCount()
-                    == 0);
+        .until(() ->
+            controllers.callLeader(at -> at.pendingRemovals(request), EU).getRegionCount() == 0);
     controllers.stop(witness);
   }
 

@@ -76,23 +76,21 @@ class RevertedDirectoryTest {
 
   private static void requireReverted(Runnable call, FetchAnswer newest) {
     assertThat(Controllers.refusal(call))
-        .hasValueSatisfying(
-            refusal -> {
-              assertThat(refusal.code()).isEqualTo(RefusalCode.DIRECTORY_REVERTED);
-              assertThat(refusal.message())
-                  .contains("knows", "table id " + newest.getDirectory().getLastTableId());
-            });
+        .hasValueSatisfying(refusal -> {
+          assertThat(refusal.code()).isEqualTo(RefusalCode.DIRECTORY_REVERTED);
+          assertThat(refusal.message())
+              .contains("knows", "table id " + newest.getDirectory().getLastTableId());
+        });
   }
 
   /** Fetches as a node does, until the controllers have compared their directory with its own. */
   private static void awaitRefusedFetch(Controllers controllers, FetchRequest request) {
     await()
         .atMost(DEADLINE)
-        .until(
-            () ->
-                Controllers.refusal(() -> controllers.at("us-c0").fetch(request))
-                    .filter(refusal -> refusal.code() == RefusalCode.DIRECTORY_REVERTED)
-                    .isPresent());
+        .until(() ->
+            Controllers.refusal(() -> controllers.at("us-c0").fetch(request))
+                .filter(refusal -> refusal.code() == RefusalCode.DIRECTORY_REVERTED)
+                .isPresent());
   }
 
   private static FetchRequest nameVersions(String cluster, FetchAnswer newest) {
@@ -149,10 +147,9 @@ class RevertedDirectoryTest {
     for (String id : VOTERS) {
       await()
           .atMost(DEADLINE)
-          .until(
-              () ->
-                  controllers.global(id).unplacedRegions().isEmpty()
-                      && controllers.global(id).controllers().size() == VOTERS.size());
+          .until(() ->
+              controllers.global(id).unplacedRegions().isEmpty()
+                  && controllers.global(id).controllers().size() == VOTERS.size());
     }
     return cluster;
   }

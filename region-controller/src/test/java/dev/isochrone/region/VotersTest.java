@@ -110,13 +110,12 @@ class VotersTest {
 
       await()
           .atMost(DEADLINE)
-          .until(
-              () ->
-                  client(controllers, EU)
-                      .restore(global())
-                      .join()
-                      .fold(done -> "", Refusal::message)
-                      .contains("have not run out"));
+          .until(() ->
+              client(controllers, EU)
+                  .restore(global())
+                  .join()
+                  .fold(done -> "", Refusal::message)
+                  .contains("have not run out"));
       await().atMost(DEADLINE).until(() -> votes(controllers, "eu-c0").getMajorityLost());
       RestoreReport unusedReport = restore(controllers, global()).orThrow();
       long restored = controllers.global("eu-c0").version();
@@ -364,10 +363,9 @@ class VotersTest {
     nodes.register(controllers, EU);
     await()
         .atMost(DEADLINE)
-        .until(
-            () ->
-                controllers.global("eu-c0").unplacedRegions().isEmpty()
-                    && controllers.global("eu-c0").controllers().size() > witnesses.length);
+        .until(() ->
+            controllers.global("eu-c0").unplacedRegions().isEmpty()
+                && controllers.global("eu-c0").controllers().size() > witnesses.length);
     int id = createTable(controllers, "orders");
     var unused = nodes.copyFrom(controllers, "eu-c0", it -> it.getDirectory().getTableCount() == 1);
     return id;
@@ -423,14 +421,13 @@ class VotersTest {
   private static void awaitVoters(Controllers controllers, String seenBy, String... voters) {
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        controllers.running(seenBy).groups().stream()
-                            .skip(1)
-                            .flatMap(group -> group.members().stream())
-                            .map(member -> member.id().name()))
-                    .containsExactly(voters));
+        .untilAsserted(() ->
+            assertThat(
+                    controllers.running(seenBy).groups().stream()
+                        .skip(1)
+                        .flatMap(group -> group.members().stream())
+                        .map(member -> member.id().name()))
+                .containsExactly(voters));
   }
 
   private static RestoreOrder global(String... without) {

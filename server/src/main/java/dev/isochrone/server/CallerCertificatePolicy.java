@@ -32,13 +32,12 @@ public final class CallerCertificatePolicy {
    */
   public static X509ExtendedTrustManager forRaft(Credentials credentials) {
     RejectedCallerLog rejectedCallers = new RejectedCallerLog(Ticker.system());
-    return credentials.nodeTrust(
-        exception -> {
-          String reason = TlsFailureMessage.ofCaller(exception);
-          if (rejectedCallers.shouldLog(reason)) {
-            LOG.warn("Raft port rejected a connection: {}", reason);
-          }
-        });
+    return credentials.nodeTrust(exception -> {
+      String reason = TlsFailureMessage.ofCaller(exception);
+      if (rejectedCallers.shouldLog(reason)) {
+        LOG.warn("Raft port rejected a connection: {}", reason);
+      }
+    });
   }
 
   /** The port's TLS context for servers of the JDK. Allows only TLS 1.3. */

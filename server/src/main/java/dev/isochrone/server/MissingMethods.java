@@ -34,8 +34,7 @@ final class MissingMethods extends HandlerRegistry {
             .setType(MethodDescriptor.MethodType.UNARY)
             .setFullMethodName(name)
             .build(),
-        ServerCalls.asyncUnaryCall(
-            (request, observer) ->
-                UnaryResponses.refuse(observer, refusal.get(), /* requestId= */ "")));
+        ServerCalls.asyncUnaryCall((request, observer) ->
+            UnaryResponses.refuse(observer, refusal.get(), /* requestId= */ "")));
   }
 }

@@ -141,11 +141,10 @@ public final class Stalls {
       var unused =
           CompletableFuture.completedFuture(attempt)
               .thenCompose(Supplier::get)
-              .whenComplete(
-                  (result, failure) -> {
-                    onEnd(work, result, failure);
-                    running.remove(work);
-                  });
+              .whenComplete((result, failure) -> {
+                onEnd(work, result, failure);
+                running.remove(work);
+              });
     } else if (earlier.isExpired()) {
       onFailure(work, Cause.fault("its last attempt does not end"));
     }

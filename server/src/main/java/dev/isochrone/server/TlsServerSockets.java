@@ -140,14 +140,13 @@ public final class TlsServerSockets implements AutoCloseable {
       var unused =
           handshake
               .handshakeFuture()
-              .addListener(
-                  ended -> {
-                    if (!ended.isSuccess()) {
-                      logRejection(context.channel(), ended.cause());
-                    } else if (!context.isRemoved()) {
-                      context.pipeline().remove(this);
-                    }
-                  });
+              .addListener(ended -> {
+                if (!ended.isSuccess()) {
+                  logRejection(context.channel(), ended.cause());
+                } else if (!context.isRemoved()) {
+                  context.pipeline().remove(this);
+                }
+              });
     }
 
     @Override

@@ -26,18 +26,17 @@ public final class UnaryResponses {
     // Without a cancel handler, responding to a disconnected caller would throw.
     ((ServerCallStreamObserver<A>) observer).setOnCancelHandler(() -> {});
     CompletableFuture<Outcome<T>> unused =
-        outcome.whenComplete(
-            (result, failure) -> {
-              if (failure != null) {
-                logFailure(requestId, failure);
-                observer.onError(
-                    Status.INTERNAL
-                        .withDescription("internal error; request " + requestId)
-                        .asRuntimeException());
-              } else {
-                complete(result, observer, requestId, toProto);
-              }
-            });
+        outcome.whenComplete((result, failure) -> {
+          if (failure != null) {
+            logFailure(requestId, failure);
+            observer.onError(
+                Status.INTERNAL
+                    .withDescription("internal error; request " + requestId)
+                    .asRuntimeException());
+          } else {
+            complete(result, observer, requestId, toProto);
+          }
+        });
   }
 
   private static <T, A> void complete(

@@ -12,12 +12,11 @@ import org.junit.jupiter.api.Test;
 class LoopTurnsTest {
   private final List<String> events = new ArrayList<>();
   private final LoopTurns turns =
-      new LoopTurns(
-          work -> {
-            events.add("begin");
-            work.run();
-            events.add("end");
-          });
+      new LoopTurns(work -> {
+        events.add("begin");
+        work.run();
+        events.add("end");
+      });
 
   @Test
   void execute_onEventLoop_runsTheTasksOfEachTurnTogether() throws Exception {

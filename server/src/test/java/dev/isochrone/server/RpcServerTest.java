@@ -303,10 +303,8 @@ class RpcServerTest {
   }
 
   private void assertEnds(RpcServer server, Status.Code code) {
-    assertThatThrownBy(
-            () ->
-                ClusterGrpc.newBlockingStub(connect(server))
-                    .status(StatusRequest.getDefaultInstance()))
+    assertThatThrownBy(() ->
+            ClusterGrpc.newBlockingStub(connect(server)).status(StatusRequest.getDefaultInstance()))
         .asInstanceOf(type(StatusRuntimeException.class))
         .extracting(failure -> failure.getStatus().getCode())
         .isEqualTo(code);

@@ -130,10 +130,9 @@ class SecuredServerTest {
               Optional.of(vault.fetchList()));
       Credentials.checkServer(named);
       X509Certificate[] chainOfShop = Pem.certificates(shop.cert()).toArray(X509Certificate[]::new);
-      assertThatThrownBy(
-              () ->
-                  CallerCertificatePolicy.forRaft(Certificates.open(named))
-                      .checkClientTrusted(chainOfShop, "EC"))
+      assertThatThrownBy(() ->
+              CallerCertificatePolicy.forRaft(Certificates.open(named))
+                  .checkClientTrusted(chainOfShop, "EC"))
           .hasMessageContaining("does not count as a server");
       try (RpcServer forNodes = server(named, Callers.NODES);
           RpcServer forClients = server(named, Callers.CLIENTS)) {
@@ -346,13 +345,8 @@ class SecuredServerTest {
             Set.of("/open"),
             Optional.empty())) {
       assertThat(page("https", pages, "/page", shows(alice))).isEqualTo("a page\n");
-      assertThatThrownBy(
-              () ->
-                  page(
-                      "https",
-                      pages,
-                      "/page",
-                      shows(certificates.showing(foreign.client("mallory")))))
+      assertThatThrownBy(() ->
+              page("https", pages, "/page", shows(certificates.showing(foreign.client("mallory")))))
           .isInstanceOf(IOException.class);
       assertThat(page("https", pages, "/page", showsNothing(alice))).isEmpty();
       assertThat(page("https", pages, "/open", showsNothing(alice))).isEqualTo("for all\n");

@@ -37,13 +37,12 @@ public final class AccessWire {
   public static WhoAmIAnswer toProto(Optional<Identity> caller, AccessPolicy policy) {
     WhoAmIAnswer.Builder proto =
         WhoAmIAnswer.newBuilder().setEnabled(policy.isEnabled()).setPolicyVersion(policy.version());
-    caller.ifPresent(
-        identity ->
-            proto
-                .setPrincipal(identity.principal().toString())
-                .addAllGroup(texts(new TreeSet<>(identity.groups())))
-                .setRegion(identity.region().map(Region::name).orElse(""))
-                .addAllGrant(texts(policy.grantsOf(identity))));
+    caller.ifPresent(identity ->
+        proto
+            .setPrincipal(identity.principal().toString())
+            .addAllGroup(texts(new TreeSet<>(identity.groups())))
+            .setRegion(identity.region().map(Region::name).orElse(""))
+            .addAllGrant(texts(policy.grantsOf(identity))));
     return proto.build();
   }
 
@@ -69,21 +68,18 @@ public final class AccessWire {
   }
 
   public static Outcome<PolicyListing> fromProto(ShowPolicyAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new PolicyListing(
-                answer.getEnabled(),
-                answer.getUserList(),
-                answer.getRoleList(),
-                FieldPath.of("grant")
-                    .construct(
-                        () ->
-                            Stream.concat(
-                                    answer.getGrantList().stream(),
-                                    answer.getPrefixGrantList().stream())
-                                .map(Grant::parse)
-                                .sorted()
-                                .toList())));
+    return FieldPath.toOutcome(() ->
+        new PolicyListing(
+            answer.getEnabled(),
+            answer.getUserList(),
+            answer.getRoleList(),
+            FieldPath.of("grant")
+                .construct(() ->
+                    Stream.concat(
+                            answer.getGrantList().stream(), answer.getPrefixGrantList().stream())
+                        .map(Grant::parse)
+                        .sorted()
+                        .toList())));
   }
 
   public static ListLossesAnswer toProto(Losses losses) {

@@ -23,11 +23,9 @@ public final class PrefixGrants {
   public static AccessPolicy addTo(AccessPolicy policy, List<String> texts)
       throws RefusedException {
     return FieldPath.of("prefix_grant")
-        .construct(
-            () ->
-                with(
-                    policy,
-                    Stream.concat(policy.grants().stream(), texts.stream().map(Grant::parse))));
+        .construct(() ->
+            with(
+                policy, Stream.concat(policy.grants().stream(), texts.stream().map(Grant::parse))));
   }
 
   private static boolean hasPrefix(Grant grant) {

@@ -40,18 +40,17 @@ public final class CatalogWire {
   }
 
   public static Outcome<Catalog> fromProto(ReadCatalogAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new Catalog(
-                DirectoryWire.fromProto(answer.getDirectory()).orThrow(),
-                PrefixGrants.addTo(
-                    FieldPath.of("access").decode(answer.getAccess(), AccessCodec::decodePolicy),
-                    answer.getPrefixGrantList()),
-                FieldPath.of("subjects").decode(answer.getSubjects(), SubjectCodec::decodeAll),
-                FieldPath.of("hlc").hlc(answer.getHlc()),
-                answer.getVersion(),
-                FieldPath.of("table_history")
-                    .decode(answer.getTableHistory(), CatalogWire::decodeHistory)));
+    return FieldPath.toOutcome(() ->
+        new Catalog(
+            DirectoryWire.fromProto(answer.getDirectory()).orThrow(),
+            PrefixGrants.addTo(
+                FieldPath.of("access").decode(answer.getAccess(), AccessCodec::decodePolicy),
+                answer.getPrefixGrantList()),
+            FieldPath.of("subjects").decode(answer.getSubjects(), SubjectCodec::decodeAll),
+            FieldPath.of("hlc").hlc(answer.getHlc()),
+            answer.getVersion(),
+            FieldPath.of("table_history")
+                .decode(answer.getTableHistory(), CatalogWire::decodeHistory)));
   }
 
   /** The bytes that a backup stores of a catalog. Its manifest has the history. */

@@ -75,20 +75,18 @@ public final class ClusterWire {
   }
 
   public static Outcome<ClusterDescription> fromProto(DescribeAnswer answer) {
-    return FieldPath.toOutcome(
-        () -> {
-          Optional<Directory> directory =
-              answer.hasDirectory()
-                  ? Optional.of(
-                      DirectoryWire.read(answer.getDirectory(), FieldPath.of("directory")))
-                  : Optional.empty();
-          return new ClusterDescription(
-              directory,
-              EndpointWire.read(answer.getNode(), FieldPath.of("node")),
-              FieldPath.of("region").region(answer.getRegion()),
-              FieldPath.of("suspected")
-                  .list(answer.getSuspectedList(), (name, path) -> path.node(name)));
-        });
+    return FieldPath.toOutcome(() -> {
+      Optional<Directory> directory =
+          answer.hasDirectory()
+              ? Optional.of(DirectoryWire.read(answer.getDirectory(), FieldPath.of("directory")))
+              : Optional.empty();
+      return new ClusterDescription(
+          directory,
+          EndpointWire.read(answer.getNode(), FieldPath.of("node")),
+          FieldPath.of("region").region(answer.getRegion()),
+          FieldPath.of("suspected")
+              .list(answer.getSuspectedList(), (name, path) -> path.node(name)));
+    });
   }
 
   public static WhereRequest toProto(RowLocationQuery query) {
@@ -101,12 +99,11 @@ public final class ClusterWire {
 
   public static Outcome<RowLocationQuery> fromProto(
       WhereRequest request, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () ->
-            new RowLocationQuery(
-                HeaderWire.read(request.getHeader(), FieldPath.of("header"), requestIds),
-                RequestWire.table(request.getTable()),
-                KeyWire.read(request.getKey(), FieldPath.of("key"))));
+    return FieldPath.toOutcome(() ->
+        new RowLocationQuery(
+            HeaderWire.read(request.getHeader(), FieldPath.of("header"), requestIds),
+            RequestWire.table(request.getTable()),
+            KeyWire.read(request.getKey(), FieldPath.of("key"))));
   }
 
   public static WhereAnswer toProto(Whereabouts whereabouts) {
@@ -126,22 +123,20 @@ public final class ClusterWire {
   }
 
   public static Outcome<Whereabouts> fromProto(WhereAnswer answer) {
-    return FieldPath.toOutcome(
-        () -> {
-          HomeOf home =
-              new HomeOf(
-                  FieldPath.of("home_region").region(answer.getHomeRegion()),
-                  FieldPath.of("home_epoch").nonNegative(answer.getHomeEpoch()));
-          Slot slot = FieldPath.of("slot").construct(() -> new Slot(answer.getSlot()));
-          Optional<Endpoint> leader =
-              answer.hasLeader()
-                  ? Optional.of(EndpointWire.read(answer.getLeader(), FieldPath.of("leader")))
-                  : Optional.empty();
-          List<RegionCopy> copies =
-              FieldPath.of("copy").list(answer.getCopyList(), ClusterWire::copy);
-          return FieldPath.of("partition")
-              .construct(() -> new Whereabouts(home, slot, answer.getPartition(), leader, copies));
-        });
+    return FieldPath.toOutcome(() -> {
+      HomeOf home =
+          new HomeOf(
+              FieldPath.of("home_region").region(answer.getHomeRegion()),
+              FieldPath.of("home_epoch").nonNegative(answer.getHomeEpoch()));
+      Slot slot = FieldPath.of("slot").construct(() -> new Slot(answer.getSlot()));
+      Optional<Endpoint> leader =
+          answer.hasLeader()
+              ? Optional.of(EndpointWire.read(answer.getLeader(), FieldPath.of("leader")))
+              : Optional.empty();
+      List<RegionCopy> copies = FieldPath.of("copy").list(answer.getCopyList(), ClusterWire::copy);
+      return FieldPath.of("partition")
+          .construct(() -> new Whereabouts(home, slot, answer.getPartition(), leader, copies));
+    });
   }
 
   private static RegionCopy copy(WhereAnswer.Copy copy, FieldPath path) throws RefusedException {

@@ -34,12 +34,11 @@ public final class DepartureWire {
       throws RefusedException {
     Optional<Departure.Stage> stage = Departure.Stage.numbered(entry.getStageValue());
     path.field("stage").require(stage.isPresent(), "unknown");
-    return path.construct(
-        () ->
-            new Departure(
-                new Region(entry.getRegion()),
-                new Origin(entry.getOrigin()),
-                stage.orElseThrow(),
-                new HlcTimestamp(entry.getSharedUpTo())));
+    return path.construct(() ->
+        new Departure(
+            new Region(entry.getRegion()),
+            new Origin(entry.getOrigin()),
+            stage.orElseThrow(),
+            new HlcTimestamp(entry.getSharedUpTo())));
   }
 }

@@ -78,16 +78,14 @@ public final class DirectoryWire {
 
   private static void copyPlan(CopyPlan plan, dev.isochrone.api.v1.Directory.Builder proto) {
     plan.byTable()
-        .forEach(
-            (table, homes) ->
-                homes.forEach(
-                    (home, entry) ->
-                        proto
-                            .addHomeCopiesBuilder()
-                            .setTableId(table)
-                            .setHome(home.name())
-                            .addAllHolder(entry.holders().stream().map(Region::name).toList())
-                            .addAllLearner(entry.learners().stream().map(Region::name).toList())));
+        .forEach((table, homes) ->
+            homes.forEach((home, entry) ->
+                proto
+                    .addHomeCopiesBuilder()
+                    .setTableId(table)
+                    .setHome(home.name())
+                    .addAllHolder(entry.holders().stream().map(Region::name).toList())
+                    .addAllLearner(entry.learners().stream().map(Region::name).toList())));
   }
 
   private static CopyPlan copyPlan(List<HomeCopies> entries) {
@@ -116,15 +114,14 @@ public final class DirectoryWire {
     overrides
         .versions()
         .standbys()
-        .forEach(
-            (region, choice) ->
-                proto
-                    .addStandbyChoiceBuilder()
-                    .setRegion(region.name())
-                    .addAllAvoided(choice.avoided().stream().map(Region::name).toList())
-                    .addAllNext(choice.next().stream().map(Region::name).toList())
-                    .setSince(choice.since())
-                    .addAllBarred(choice.barred().stream().map(Region::name).toList()));
+        .forEach((region, choice) ->
+            proto
+                .addStandbyChoiceBuilder()
+                .setRegion(region.name())
+                .addAllAvoided(choice.avoided().stream().map(Region::name).toList())
+                .addAllNext(choice.next().stream().map(Region::name).toList())
+                .setSince(choice.since())
+                .addAllBarred(choice.barred().stream().map(Region::name).toList()));
     if (overrides.versions().leases().version() > 0) {
       proto.setLeases(LeaseWire.toProto(overrides.versions().leases()));
     }
@@ -133,28 +130,25 @@ public final class DirectoryWire {
   public static void addMovedHomes(
       SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> byTable,
       dev.isochrone.api.v1.Directory.Builder proto) {
-    byTable.forEach(
-        (table, moved) ->
-            moved.forEach(
-                (token, home) ->
-                    proto
-                        .addMovedHomeBuilder()
-                        .setTableId(table)
-                        .setToken(ProtoBytes.toProto(token))
-                        .setRegion(home.home().name())
-                        .setEpoch(home.epoch())
-                        .setValueToken(ProtoBytes.toProto(home.value().orElse(Bytes.EMPTY)))
-                        .addAllFormer(formerHomes(home.former()))));
+    byTable.forEach((table, moved) ->
+        moved.forEach((token, home) ->
+            proto
+                .addMovedHomeBuilder()
+                .setTableId(table)
+                .setToken(ProtoBytes.toProto(token))
+                .setRegion(home.home().name())
+                .setEpoch(home.epoch())
+                .setValueToken(ProtoBytes.toProto(home.value().orElse(Bytes.EMPTY)))
+                .addAllFormer(formerHomes(home.former()))));
   }
 
   private static List<FormerHome> formerHomes(SortedMap<Region, Integer> versions) {
     return versions.entrySet().stream()
-        .map(
-            each ->
-                FormerHome.newBuilder()
-                    .setRegion(each.getKey().name())
-                    .setHomeVersion(each.getValue())
-                    .build())
+        .map(each ->
+            FormerHome.newBuilder()
+                .setRegion(each.getKey().name())
+                .setHomeVersion(each.getValue())
+                .build())
         .toList();
   }
 
@@ -219,22 +213,21 @@ public final class DirectoryWire {
     HomeOverrides overrides = overrides(directory, movedHomes, path);
     List<Departure> departures =
         DepartureWire.read(directory.getDepartureList(), path.field("departure"));
-    return path.construct(
-        () ->
-            new Directory(
-                directory.getVersion(),
-                cluster,
-                regions,
-                tables,
-                domains,
-                overrides,
-                directory.getLastTableId(),
-                departures,
-                regions(directory.getJoinedLaterList()),
-                copyPlan(directory.getHomeCopiesList()),
-                directory.hasRelocation()
-                    ? Optional.of(RelocationWire.read(directory.getRelocation()))
-                    : Optional.empty()));
+    return path.construct(() ->
+        new Directory(
+            directory.getVersion(),
+            cluster,
+            regions,
+            tables,
+            domains,
+            overrides,
+            directory.getLastTableId(),
+            departures,
+            regions(directory.getJoinedLaterList()),
+            copyPlan(directory.getHomeCopiesList()),
+            directory.hasRelocation()
+                ? Optional.of(RelocationWire.read(directory.getRelocation()))
+                : Optional.empty()));
   }
 
   public static SortedMap<Integer, SortedMap<Bytes, HomeOverrides.MovedHome>> readMovedHomes(
@@ -245,14 +238,13 @@ public final class DirectoryWire {
       FieldPath entryPath = path.field("moved_home").element(read++);
       Region region = entryPath.field("region").region(entry.getRegion());
       HomeOverrides.MovedHome home =
-          entryPath.construct(
-              () ->
-                  new HomeOverrides.MovedHome(
-                      region,
-                      entry.getEpoch(),
-                      formerHomes(entry.getFormerList()),
-                      Optional.of(ProtoBytes.fromProto(entry.getValueToken()))
-                          .filter(token -> !token.isEmpty())));
+          entryPath.construct(() ->
+              new HomeOverrides.MovedHome(
+                  region,
+                  entry.getEpoch(),
+                  formerHomes(entry.getFormerList()),
+                  Optional.of(ProtoBytes.fromProto(entry.getValueToken()))
+                      .filter(token -> !token.isEmpty())));
       entryPath
           .field("token")
           .require(
@@ -289,15 +281,14 @@ public final class DirectoryWire {
     LeasePolicy leases = LeaseWire.read(directory.getLeases(), path.field("leases"));
     HomeVersions versions =
         path.field("home_version")
-            .construct(
-                () ->
-                    new HomeVersions(
-                        directory.getHomeVersion(),
-                        formerHomes(directory.getFailoverList()),
-                        leases,
-                        directory.getCutList().stream().map(CutWire::read).toList(),
-                        standbys(directory),
-                        regions(directory.getReturningList())));
+            .construct(() ->
+                new HomeVersions(
+                    directory.getHomeVersion(),
+                    formerHomes(directory.getFailoverList()),
+                    leases,
+                    directory.getCutList().stream().map(CutWire::read).toList(),
+                    standbys(directory),
+                    regions(directory.getReturningList())));
     return path.field("moved_home").construct(() -> new HomeOverrides(secret, byTable, versions));
   }
 
@@ -361,14 +352,9 @@ public final class DirectoryWire {
         entry.hasCoordinates()
             ? Optional.of(HomeRuleWire.read(entry.getCoordinates(), path.field("coordinates")))
             : Optional.empty();
-    return path.construct(
-        () ->
-            new RegionEntry(
-                name,
-                origin,
-                new Layout(entry.getLayoutVersion(), partitions),
-                nodes,
-                coordinates));
+    return path.construct(() ->
+        new RegionEntry(
+            name, origin, new Layout(entry.getLayoutVersion(), partitions), nodes, coordinates));
   }
 
   private static PartitionEntry partition(dev.isochrone.api.v1.Partition entry, FieldPath path)

@@ -31,15 +31,14 @@ public final class FollowUsersWire {
         path.field("unit")
             .enumConstant(
                 FollowUsers.Unit.values(), FollowUsers.Unit::number, proto.getUnitValue());
-    return path.construct(
-        () ->
-            new FollowUsers(
-                mode,
-                unit,
-                Duration.ofMillis(proto.getPeriodMillis()),
-                proto.getMajorityPercent(),
-                proto.getWritesMin(),
-                Duration.ofMillis(proto.getCoolDownMillis()),
-                proto.getMovesPerHourMax()));
+    return path.construct(() ->
+        new FollowUsers(
+            mode,
+            unit,
+            Duration.ofMillis(proto.getPeriodMillis()),
+            proto.getMajorityPercent(),
+            proto.getWritesMin(),
+            Duration.ofMillis(proto.getCoolDownMillis()),
+            proto.getMovesPerHourMax()));
   }
 }

@@ -30,29 +30,28 @@ public final class ForwardingGatewayWire {
    */
   public static Outcome<ForwardingGateway> fromProto(ForwardHeader header, ClusterId clusterId) {
     FieldPath path = FieldPath.of("header");
-    return FieldPath.toOutcome(
-        () -> {
-          ClusterId cluster =
-              path.field("cluster_id").construct(() -> new ClusterId(header.getClusterId()));
-          if (!cluster.equals(clusterId)) {
-            throw path.field("cluster_id")
-                .refused(
-                    RefusalCode.WRONG_CLUSTER, "this is cluster " + clusterId + ", not " + cluster);
-          }
-          int min = header.getFeatureLevelMin();
-          int max = header.getFeatureLevelMax();
-          if (min > FEATURE_LEVEL || max < FEATURE_LEVEL) {
-            throw path.field("feature_level_min")
-                .refused(
-                    RefusalCode.NEWER_FORMAT,
-                    "the gateway supports feature levels %s to %s, this release only %s"
-                        .formatted(min, max, FEATURE_LEVEL));
-          }
-          path.field("principal").requireUnset(header.getPrincipal().isEmpty(), "principals");
-          return new ForwardingGateway(
-              cluster,
-              path.field("from_node").node(header.getFromNode()),
-              path.field("from_region").region(header.getFromRegion()));
-        });
+    return FieldPath.toOutcome(() -> {
+      ClusterId cluster =
+          path.field("cluster_id").construct(() -> new ClusterId(header.getClusterId()));
+      if (!cluster.equals(clusterId)) {
+        throw path.field("cluster_id")
+            .refused(
+                RefusalCode.WRONG_CLUSTER, "this is cluster " + clusterId + ", not " + cluster);
+      }
+      int min = header.getFeatureLevelMin();
+      int max = header.getFeatureLevelMax();
+      if (min > FEATURE_LEVEL || max < FEATURE_LEVEL) {
+        throw path.field("feature_level_min")
+            .refused(
+                RefusalCode.NEWER_FORMAT,
+                "the gateway supports feature levels %s to %s, this release only %s"
+                    .formatted(min, max, FEATURE_LEVEL));
+      }
+      path.field("principal").requireUnset(header.getPrincipal().isEmpty(), "principals");
+      return new ForwardingGateway(
+          cluster,
+          path.field("from_node").node(header.getFromNode()),
+          path.field("from_region").region(header.getFromRegion()));
+    });
   }
 }

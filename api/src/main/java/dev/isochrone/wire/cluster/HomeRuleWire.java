@@ -73,10 +73,9 @@ public final class HomeRuleWire {
 
   public static Coordinates read(dev.isochrone.api.v1.Coordinates coordinates, FieldPath path)
       throws RefusedException {
-    return path.construct(
-        () ->
-            new Coordinates(
-                coordinates.getLatitudeMicrodegrees(), coordinates.getLongitudeMicrodegrees()));
+    return path.construct(() ->
+        new Coordinates(
+            coordinates.getLatitudeMicrodegrees(), coordinates.getLongitudeMicrodegrees()));
   }
 
   private static dev.isochrone.api.v1.HomeRule.ByLocation byLocation(HomeRule.ByLocation rule) {
@@ -119,9 +118,8 @@ public final class HomeRuleWire {
       FieldPath entryPath = path.field("region").entry(entry.getKey());
       regions.put(entryPath.region(entry.getKey()), read(entry.getValue(), entryPath));
     }
-    return path.construct(
-        () ->
-            new HomeRule.ByLocation(rule.getLatitudeColumn(), rule.getLongitudeColumn(), regions));
+    return path.construct(() ->
+        new HomeRule.ByLocation(rule.getLatitudeColumn(), rule.getLongitudeColumn(), regions));
   }
 
   private static HomeRule byRange(dev.isochrone.api.v1.HomeRule.ByRange rule, FieldPath path)

@@ -18,12 +18,11 @@ public final class LeaderWire {
   }
 
   public static Outcome<LeaderOrder> fromProto(TransferRequest request) {
-    return FieldPath.toOutcome(
-        () ->
-            new LeaderOrder(
-                FieldPath.of("region").region(request.getRegion()),
-                FieldPath.of("partition").nonNegative(request.getPartition()),
-                FieldPath.of("to_node").node(request.getToNode())));
+    return FieldPath.toOutcome(() ->
+        new LeaderOrder(
+            FieldPath.of("region").region(request.getRegion()),
+            FieldPath.of("partition").nonNegative(request.getPartition()),
+            FieldPath.of("to_node").node(request.getToNode())));
   }
 
   public static TransferAnswer toProto(LeaderOrder.Result result) {
@@ -34,9 +33,8 @@ public final class LeaderWire {
   }
 
   public static Outcome<LeaderOrder.Result> fromProto(TransferAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new LeaderOrder.Result(
-                FieldPath.of("from_node").node(answer.getFromNode()), answer.getHandedOver()));
+    return FieldPath.toOutcome(() ->
+        new LeaderOrder.Result(
+            FieldPath.of("from_node").node(answer.getFromNode()), answer.getHandedOver()));
   }
 }

@@ -50,16 +50,15 @@ public final class LinkWire {
     LinkState state =
         path.field("state")
             .enumConstant(LinkState.values(), LinkWire::number, link.getStateValue());
-    return path.construct(
-        () ->
-            new Link(
-                new Region(link.getPeerRegion()),
-                state,
-                link.getWhy(),
-                link.getAcknowledgedSequence(),
-                behind,
-                link.getHeldBack(),
-                wrongCopies));
+    return path.construct(() ->
+        new Link(
+            new Region(link.getPeerRegion()),
+            state,
+            link.getWhy(),
+            link.getAcknowledgedSequence(),
+            behind,
+            link.getHeldBack(),
+            wrongCopies));
   }
 
   private static int number(LinkState state) {
@@ -80,12 +79,11 @@ public final class LinkWire {
   }
 
   public static Outcome<LinkOrder> fromProto(PauseRequest request) {
-    return FieldPath.toOutcome(
-        () ->
-            new LinkOrder(
-                FieldPath.of("from_region").region(request.getFromRegion()),
-                FieldPath.of("to_region").region(request.getToRegion()),
-                request.getPaused()));
+    return FieldPath.toOutcome(() ->
+        new LinkOrder(
+            FieldPath.of("from_region").region(request.getFromRegion()),
+            FieldPath.of("to_region").region(request.getToRegion()),
+            request.getPaused()));
   }
 
   /** Converts the partitions that have logged a request to pause or resume. */
@@ -105,11 +103,10 @@ public final class LinkWire {
   }
 
   public static Outcome<LossAcceptance> fromProto(AcceptLossRequest request) {
-    return FieldPath.toOutcome(
-        () ->
-            new LossAcceptance(
-                FieldPath.of("from_region").region(request.getFromRegion()),
-                FieldPath.of("to_region").optional(request.getToRegion(), Region::new)));
+    return FieldPath.toOutcome(() ->
+        new LossAcceptance(
+            FieldPath.of("from_region").region(request.getFromRegion()),
+            FieldPath.of("to_region").optional(request.getToRegion(), Region::new)));
   }
 
   /** Converts the partitions that continue after a loss. */

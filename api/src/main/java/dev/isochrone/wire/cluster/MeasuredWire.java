@@ -18,26 +18,23 @@ final class MeasuredWire {
   static void put(Measured measured, StatusAnswer.Builder status) {
     measured
         .roundTrips()
-        .forEach(
-            (region, trip) ->
-                status.addRoundTripBuilder().setRegion(region.name()).setNanos(nanos(trip)));
+        .forEach((region, trip) ->
+            status.addRoundTripBuilder().setRegion(region.name()).setNanos(nanos(trip)));
     measured
         .offsets()
-        .forEach(
-            (node, offset) ->
-                status
-                    .addClockOffsetBuilder()
-                    .setNode(node.name())
-                    .setAheadNanos(nanos(offset.ahead()))
-                    .setErrorNanos(nanos(offset.error())));
+        .forEach((node, offset) ->
+            status
+                .addClockOffsetBuilder()
+                .setNode(node.name())
+                .setAheadNanos(nanos(offset.ahead()))
+                .setErrorNanos(nanos(offset.error())));
     measured
         .apart()
-        .ifPresent(
-            localOffset ->
-                status
-                    .getClockApartBuilder()
-                    .setAheadNanos(nanos(localOffset.ahead()))
-                    .setLastedMillis(localOffset.lasted().toMillis()));
+        .ifPresent(localOffset ->
+            status
+                .getClockApartBuilder()
+                .setAheadNanos(nanos(localOffset.ahead()))
+                .setLastedMillis(localOffset.lasted().toMillis()));
   }
 
   static Measured read(StatusAnswer status) throws RefusedException {

@@ -32,11 +32,10 @@ public final class MoveWire {
   }
 
   private static ReplicaMove read(Move move, FieldPath path) throws RefusedException {
-    return path.construct(
-        () ->
-            new ReplicaMove(
-                new TreeSet<>(move.getPartitionList()),
-                new TreeSet<>(move.getFromNodeList().stream().map(NodeId::new).toList()),
-                new TreeSet<>(move.getToNodeList().stream().map(NodeId::new).toList())));
+    return path.construct(() ->
+        new ReplicaMove(
+            new TreeSet<>(move.getPartitionList()),
+            new TreeSet<>(move.getFromNodeList().stream().map(NodeId::new).toList()),
+            new TreeSet<>(move.getToNodeList().stream().map(NodeId::new).toList())));
   }
 }

@@ -37,14 +37,13 @@ public final class NodeReportWire {
   }
 
   public static Outcome<NodeReport> fromProto(NodesAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new NodeReport(
-                FieldPath.of("node")
-                    .list(answer.getNodeList(), (node, at) -> at.construct(() -> place(node))),
-                answer.getUpkeepList(),
-                FieldPath.of("advice")
-                    .list(answer.getAdviceList(), (zone, at) -> at.construct(() -> advice(zone)))));
+    return FieldPath.toOutcome(() ->
+        new NodeReport(
+            FieldPath.of("node")
+                .list(answer.getNodeList(), (node, at) -> at.construct(() -> place(node))),
+            answer.getUpkeepList(),
+            FieldPath.of("advice")
+                .list(answer.getAdviceList(), (zone, at) -> at.construct(() -> advice(zone)))));
   }
 
   private static NodeReport.Place place(NodeState node) {

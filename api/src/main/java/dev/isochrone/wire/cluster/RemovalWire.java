@@ -51,23 +51,20 @@ public final class RemovalWire {
   }
 
   public static Outcome<RemovalOrder> fromProto(RemoveRegionRequest request) {
-    return FieldPath.toOutcome(
-        () ->
-            new RemovalOrder(
-                FieldPath.of("region").region(request.getRegion()),
-                FieldPath.of("heir").optional(request.getHeir(), Region::new),
-                request.getLost()));
+    return FieldPath.toOutcome(() ->
+        new RemovalOrder(
+            FieldPath.of("region").region(request.getRegion()),
+            FieldPath.of("heir").optional(request.getHeir(), Region::new),
+            request.getLost()));
   }
 
   public static Outcome<RemovalPreview> fromProto(RemoveRegionAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new RemovalPreview(
-                answer.getAlreadyRemoved(),
-                FieldPath.of("table")
-                    .construct(
-                        () -> answer.getTableList().stream().map(RemovalWire::change).toList()),
-                FieldPath.of("voter").construct(() -> regions(answer.getVoterList()))));
+    return FieldPath.toOutcome(() ->
+        new RemovalPreview(
+            answer.getAlreadyRemoved(),
+            FieldPath.of("table")
+                .construct(() -> answer.getTableList().stream().map(RemovalWire::change).toList()),
+            FieldPath.of("voter").construct(() -> regions(answer.getVoterList()))));
   }
 
   public static Outcome<PendingRemovals> fromProto(ListRemovalsAnswer answer) {

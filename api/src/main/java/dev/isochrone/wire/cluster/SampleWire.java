@@ -26,9 +26,8 @@ public final class SampleWire {
               .setDiskUsedPermille(sample.diskUsedPermille());
       sample
           .statements()
-          .ifPresent(
-              counts ->
-                  next.setLocalStatements(counts.local()).setRemoteStatements(counts.remote()));
+          .ifPresent(counts ->
+              next.setLocalStatements(counts.local()).setRemoteStatements(counts.remote()));
       sample.lag().ifPresent(lag -> next.setLagMillis(lag.toMillis()));
       sample
           .linkBytesPerSecond()

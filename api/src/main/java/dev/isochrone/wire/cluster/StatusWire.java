@@ -62,17 +62,16 @@ public final class StatusWire {
   }
 
   public static Outcome<NodeStatus> fromProto(StatusAnswer answer) {
-    return FieldPath.toOutcome(
-        () -> {
-          List<ReplicaStatus> replicas =
-              FieldPath.of("partition").list(answer.getPartitionList(), StatusWire::replica);
-          return new NodeStatus(
-              FieldPath.of("region").region(answer.getRegion()),
-              FieldPath.of("node").node(answer.getNode()),
-              hlc(answer.getHlc(), FieldPath.of("hlc")),
-              replicas,
-              around(answer));
-        });
+    return FieldPath.toOutcome(() -> {
+      List<ReplicaStatus> replicas =
+          FieldPath.of("partition").list(answer.getPartitionList(), StatusWire::replica);
+      return new NodeStatus(
+          FieldPath.of("region").region(answer.getRegion()),
+          FieldPath.of("node").node(answer.getNode()),
+          hlc(answer.getHlc(), FieldPath.of("hlc")),
+          replicas,
+          around(answer));
+    });
   }
 
   private static NodeStatus.Around around(StatusAnswer answer) throws RefusedException {
@@ -226,43 +225,42 @@ public final class StatusWire {
     List<RowCount> rows = path.field("rows").list(status.getRowsList(), StatusWire::rows);
     List<Link> links = path.field("link").list(status.getLinkList(), LinkWire::fromProto);
     return path.field("partition")
-        .construct(
-            () ->
-                new ReplicaStatus(
-                    status.getPartition(),
-                    leadership,
-                    new Progress(
-                        status.getAppliedTerm(),
-                        status.getAppliedIndex(),
-                        status.getStoredIndex(),
-                        standingStill),
-                    closed,
-                    new Outbox(status.getOutboxLast(), status.getOutboxTrimmed(), links),
-                    arrived,
-                    rows,
-                    new Storage(
-                        status.getLogBytes(),
-                        status.getLogDirectoryUsedPermille(),
-                        status.getCheckpointIndex(),
-                        status.getMemoryBytes(),
-                        overdue,
-                        new ReplicaStatus.Content(
-                            status.getStoredBytes(),
-                            status.getReceivedBytes(),
-                            Duration.ofMillis(status.getReceivingMillis()),
-                            status.getIsReceiving())),
-                    new RowCache(
-                        status.getRowCacheHits(),
-                        status.getRowCacheMisses(),
-                        status.getRowCacheBytes()),
-                    new Queue(
-                        status.getQueuedCommands(),
-                        status.getQueuedBytes(),
-                        status.getEntriesInFlight()),
-                    Bytes.wrap(status.getDigest().toByteArray()),
-                    status.hasSessionDigest()
-                        ? OptionalLong.of(status.getSessionDigest())
-                        : OptionalLong.empty()));
+        .construct(() ->
+            new ReplicaStatus(
+                status.getPartition(),
+                leadership,
+                new Progress(
+                    status.getAppliedTerm(),
+                    status.getAppliedIndex(),
+                    status.getStoredIndex(),
+                    standingStill),
+                closed,
+                new Outbox(status.getOutboxLast(), status.getOutboxTrimmed(), links),
+                arrived,
+                rows,
+                new Storage(
+                    status.getLogBytes(),
+                    status.getLogDirectoryUsedPermille(),
+                    status.getCheckpointIndex(),
+                    status.getMemoryBytes(),
+                    overdue,
+                    new ReplicaStatus.Content(
+                        status.getStoredBytes(),
+                        status.getReceivedBytes(),
+                        Duration.ofMillis(status.getReceivingMillis()),
+                        status.getIsReceiving())),
+                new RowCache(
+                    status.getRowCacheHits(),
+                    status.getRowCacheMisses(),
+                    status.getRowCacheBytes()),
+                new Queue(
+                    status.getQueuedCommands(),
+                    status.getQueuedBytes(),
+                    status.getEntriesInFlight()),
+                Bytes.wrap(status.getDigest().toByteArray()),
+                status.hasSessionDigest()
+                    ? OptionalLong.of(status.getSessionDigest())
+                    : OptionalLong.empty()));
   }
 
   private static ReplicaStatus.Overdue overdue(PartitionStatus status, FieldPath path)

@@ -72,12 +72,11 @@ public final class TableAttributesWire {
     change.isTransactional().ifPresent(proto::setTransactional);
     change
         .ttl()
-        .ifPresent(
-            ttl ->
-                proto
-                    .getTtlBuilder()
-                    .setSeconds(ttl.length().toSeconds())
-                    .setColumn(ttl.column().orElse("")));
+        .ifPresent(ttl ->
+            proto
+                .getTtlBuilder()
+                .setSeconds(ttl.length().toSeconds())
+                .setColumn(ttl.column().orElse("")));
     return proto.build();
   }
 
@@ -103,20 +102,19 @@ public final class TableAttributesWire {
       dev.isochrone.api.v1.TableAttributes proto, TableAttributes before, FieldPath path)
       throws RefusedException {
     Links links = proto.hasLinks() ? links(proto.getLinks(), path.field("links")) : before.links();
-    return path.construct(
-        () ->
-            new TableAttributes(
-                proto.hasHistorySeconds()
-                    ? Duration.ofSeconds(proto.getHistorySeconds())
-                    : before.history(),
-                proto.hasTransactional() ? proto.getTransactional() : before.isTransactional(),
-                proto.hasTtl() ? ttl(proto.getTtl()) : before.ttl(),
-                proto.getDefinition().isEmpty()
-                    ? before.definition()
-                    : ProtoBytes.fromProto(proto.getDefinition()),
-                links,
-                proto.hasAncestry() ? ancestry(proto.getAncestry()) : before.ancestry(),
-                proto.getSurvivesRegion() || before.survivesRegion()));
+    return path.construct(() ->
+        new TableAttributes(
+            proto.hasHistorySeconds()
+                ? Duration.ofSeconds(proto.getHistorySeconds())
+                : before.history(),
+            proto.hasTransactional() ? proto.getTransactional() : before.isTransactional(),
+            proto.hasTtl() ? ttl(proto.getTtl()) : before.ttl(),
+            proto.getDefinition().isEmpty()
+                ? before.definition()
+                : ProtoBytes.fromProto(proto.getDefinition()),
+            links,
+            proto.hasAncestry() ? ancestry(proto.getAncestry()) : before.ancestry(),
+            proto.getSurvivesRegion() || before.survivesRegion()));
   }
 
   /** The request that sets {@link Ancestry#hasErasedRows} of a dropped table. */
@@ -148,12 +146,11 @@ public final class TableAttributesWire {
         path.field("kind")
             .enumConstant(Links.Kind.values(), Links.Kind::number, links.getKindValue());
     Optional<TableName> owner = path.field("owner").optional(links.getOwner(), TableName::parse);
-    return path.construct(
-        () ->
-            new Links(
-                kind,
-                owner,
-                new TreeSet<>(links.getParentList().stream().map(TableName::parse).toList())));
+    return path.construct(() ->
+        new Links(
+            kind,
+            owner,
+            new TreeSet<>(links.getParentList().stream().map(TableName::parse).toList())));
   }
 
   private static Ttl ttl(dev.isochrone.api.v1.Ttl ttl) {

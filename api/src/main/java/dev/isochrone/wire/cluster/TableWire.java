@@ -64,12 +64,8 @@ public final class TableWire {
     }
     table
         .dropped()
-        .ifPresent(
-            drop ->
-                proto
-                    .getDroppedBuilder()
-                    .setName(drop.name().toString())
-                    .setHlc(drop.at().packed()));
+        .ifPresent(drop ->
+            proto.getDroppedBuilder().setName(drop.name().toString()).setHlc(drop.at().packed()));
     Copies copies = table.placement().copies();
     if (!copies.isAll()) {
       proto.setCopiesElsewhere(copies.elsewhere());
@@ -93,18 +89,17 @@ public final class TableWire {
             .setLostMoves(load.hasLostMoves())
             .setLoadedAtHlc(load.loadedAt().packed());
     load.open()
-        .ifPresent(
-            open ->
-                proto
-                    .getOpenBuilder()
-                    .setId(open.id())
-                    .setTable(open.table().toString())
-                    .setHiddenId(open.hiddenId())
-                    .setHomeVersion(open.homeVersion())
-                    .setDepartures(open.departures())
-                    .setPrepared(open.isPrepared())
-                    .setRoleValue(open.role().number())
-                    .setLockHolder(ProtoBytes.toProto(open.lockHolder())));
+        .ifPresent(open ->
+            proto
+                .getOpenBuilder()
+                .setId(open.id())
+                .setTable(open.table().toString())
+                .setHiddenId(open.hiddenId())
+                .setHomeVersion(open.homeVersion())
+                .setDepartures(open.departures())
+                .setPrepared(open.isPrepared())
+                .setRoleValue(open.role().number())
+                .setLockHolder(ProtoBytes.toProto(open.lockHolder())));
     load.open()
         .flatMap(LoadState.Open::decidedAt)
         .ifPresent(at -> proto.getOpenBuilder().setDecidedAtHlc(at.packed()));
@@ -180,10 +175,9 @@ public final class TableWire {
     List<Column> columns = path.field("column").list(table.getColumnList(), TableWire::column);
     TableSpec.Placement placement = placement(table, path);
     TableSpec.Versions versions =
-        path.construct(
-            () ->
-                new TableSpec.Versions(
-                    table.getRuleVersion(), table.getSchemaVersion(), table.getPolicyVersion()));
+        path.construct(() ->
+            new TableSpec.Versions(
+                table.getRuleVersion(), table.getSchemaVersion(), table.getPolicyVersion()));
     TableAttributes attributes =
         TableAttributesWire.read(
             table.getAttributes(), TableAttributes.NONE, path.field("attributes"));
@@ -194,19 +188,18 @@ public final class TableWire {
             .optional(
                 table.getDropped().getName(),
                 former -> new Dropped(TableName.parse(former), droppedAt));
-    return path.construct(
-        () ->
-            new TableSpec(
-                table.getId(),
-                name,
-                key,
-                table.getPartitionKeyColumns(),
-                columns,
-                placement,
-                versions,
-                attributes,
-                load,
-                dropped));
+    return path.construct(() ->
+        new TableSpec(
+            table.getId(),
+            name,
+            key,
+            table.getPartitionKeyColumns(),
+            columns,
+            placement,
+            versions,
+            attributes,
+            load,
+            dropped));
   }
 
   private static TableSpec.Placement placement(Table table, FieldPath path)
@@ -248,16 +241,15 @@ public final class TableWire {
         table.hasFollowUsers()
             ? FollowUsersWire.read(table.getFollowUsers(), path.field("follow_users"))
             : FollowUsers.OFF;
-    return path.construct(
-        () -> {
-          TableSpec.Placement placement =
-              new TableSpec.Placement(locality, rule, partitioning, policy, residency, copies);
-          return reads
-              .map(placement::withReadLevel)
-              .orElse(placement)
-              .with(followUsers)
-              .withResidencyByHome(homeDomains);
-        });
+    return path.construct(() -> {
+      TableSpec.Placement placement =
+          new TableSpec.Placement(locality, rule, partitioning, policy, residency, copies);
+      return reads
+          .map(placement::withReadLevel)
+          .orElse(placement)
+          .with(followUsers)
+          .withResidencyByHome(homeDomains);
+    });
   }
 
   private static Copies copies(Table table, FieldPath path) throws RefusedException {

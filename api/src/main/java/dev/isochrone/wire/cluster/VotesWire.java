@@ -36,12 +36,9 @@ public final class VotesWire {
     return new DirectoryVotes(
         Optional.of(proto.getRegion()).filter(name -> !name.isEmpty()).map(Region::new),
         proto.getVoterList().stream()
-            .map(
-                voter ->
-                    new DirectoryVotes.Voter(
-                        new NodeId(voter.getDisk()),
-                        new Region(voter.getRegion()),
-                        voter.getAnswers()))
+            .map(voter ->
+                new DirectoryVotes.Voter(
+                    new NodeId(voter.getDisk()), new Region(voter.getRegion()), voter.getAnswers()))
             .toList(),
         proto.getMajorityLost());
   }

@@ -27,13 +27,12 @@ public final class ComparisonWire {
   }
 
   public static Outcome<ComparisonQuery> fromProto(CompareRequest request) {
-    return FieldPath.toOutcome(
-        () ->
-            new ComparisonQuery(
-                FieldPath.of("home_region").region(request.getHomeRegion()),
-                FieldPath.of("partition").nonNegative(request.getPartition()),
-                FieldPath.of("copy_region").region(request.getCopyRegion()),
-                ProtoBytes.fromProto(request.getPage())));
+    return FieldPath.toOutcome(() ->
+        new ComparisonQuery(
+            FieldPath.of("home_region").region(request.getHomeRegion()),
+            FieldPath.of("partition").nonNegative(request.getPartition()),
+            FieldPath.of("copy_region").region(request.getCopyRegion()),
+            ProtoBytes.fromProto(request.getPage())));
   }
 
   public static CompareAnswer toProto(ComparedRows compared) {
@@ -52,17 +51,15 @@ public final class ComparisonWire {
   }
 
   public static Outcome<ComparedRows> fromProto(CompareAnswer answer) {
-    return FieldPath.toOutcome(
-        () -> {
-          List<RowDifference> differences =
-              FieldPath.of("difference")
-                  .list(answer.getDifferenceList(), ComparisonWire::difference);
-          return new ComparedRows(
-              answer.getStarved(),
-              FieldPath.of("rows").nonNegative(answer.getRows()),
-              differences,
-              ProtoBytes.fromProto(answer.getNextPage()));
-        });
+    return FieldPath.toOutcome(() -> {
+      List<RowDifference> differences =
+          FieldPath.of("difference").list(answer.getDifferenceList(), ComparisonWire::difference);
+      return new ComparedRows(
+          answer.getStarved(),
+          FieldPath.of("rows").nonNegative(answer.getRows()),
+          differences,
+          ProtoBytes.fromProto(answer.getNextPage()));
+    });
   }
 
   private static RowDifference difference(

@@ -51,14 +51,13 @@ public final class ConflictsWire {
    */
   public static Outcome<ConflictListQuery> fromProto(
       ListConflictsRequest request, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () ->
-            new ConflictListQuery(
-                HeaderWire.read(request.getHeader(), HEADER, requestIds),
-                RequestWire.table(request.getTable()),
-                ProtoBytes.fromProto(request.getPageToken()),
-                FieldPath.of("max").nonNegative(request.getMax()),
-                FieldPath.of("domain").optional(request.getDomain(), DomainName::new)));
+    return FieldPath.toOutcome(() ->
+        new ConflictListQuery(
+            HeaderWire.read(request.getHeader(), HEADER, requestIds),
+            RequestWire.table(request.getTable()),
+            ProtoBytes.fromProto(request.getPageToken()),
+            FieldPath.of("max").nonNegative(request.getMax()),
+            FieldPath.of("domain").optional(request.getDomain(), DomainName::new)));
   }
 
   public static ShowConflictRequest toProto(ConflictQuery query) {
@@ -76,12 +75,11 @@ public final class ConflictsWire {
    */
   public static Outcome<ConflictQuery> fromProto(
       ShowConflictRequest request, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () ->
-            new ConflictQuery(
-                HeaderWire.read(request.getHeader(), HEADER, requestIds),
-                RequestWire.table(request.getTable()),
-                ProtoBytes.fromProto(request.getId())));
+    return FieldPath.toOutcome(() ->
+        new ConflictQuery(
+            HeaderWire.read(request.getHeader(), HEADER, requestIds),
+            RequestWire.table(request.getTable()),
+            ProtoBytes.fromProto(request.getId())));
   }
 
   public static SettleConflictRequest toProto(SettleOrder order) {
@@ -100,14 +98,13 @@ public final class ConflictsWire {
    */
   public static Outcome<SettleOrder> fromProto(
       SettleConflictRequest request, Supplier<String> requestIds) {
-    return FieldPath.toOutcome(
-        () ->
-            new SettleOrder(
-                new ConflictQuery(
-                    HeaderWire.read(request.getHeader(), HEADER, requestIds),
-                    RequestWire.table(request.getTable()),
-                    ProtoBytes.fromProto(request.getId())),
-                settlement(request.getSettlementValue(), FieldPath.of("settlement"))));
+    return FieldPath.toOutcome(() ->
+        new SettleOrder(
+            new ConflictQuery(
+                HeaderWire.read(request.getHeader(), HEADER, requestIds),
+                RequestWire.table(request.getTable()),
+                ProtoBytes.fromProto(request.getId())),
+            settlement(request.getSettlementValue(), FieldPath.of("settlement"))));
   }
 
   public static Settlement settlement(int number, FieldPath path) throws RefusedException {
@@ -130,13 +127,11 @@ public final class ConflictsWire {
   }
 
   public static Outcome<ConflictPage> fromProto(ListConflictsAnswer answer) {
-    return FieldPath.toOutcome(
-        () -> {
-          List<Conflict> conflicts =
-              CONFLICT.list(answer.getConflictList(), ConflictsWire::conflict);
-          return new ConflictPage(
-              header(answer.getHeader()), conflicts, ProtoBytes.fromProto(answer.getPageToken()));
-        });
+    return FieldPath.toOutcome(() -> {
+      List<Conflict> conflicts = CONFLICT.list(answer.getConflictList(), ConflictsWire::conflict);
+      return new ConflictPage(
+          header(answer.getHeader()), conflicts, ProtoBytes.fromProto(answer.getPageToken()));
+    });
   }
 
   /**
@@ -153,13 +148,12 @@ public final class ConflictsWire {
   }
 
   public static Outcome<ConflictResult> fromProto(ShowConflictAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new ConflictResult(
-                header(answer.getHeader()),
-                answer.hasConflict()
-                    ? Optional.of(conflict(answer.getConflict(), CONFLICT))
-                    : Optional.empty()));
+    return FieldPath.toOutcome(() ->
+        new ConflictResult(
+            header(answer.getHeader()),
+            answer.hasConflict()
+                ? Optional.of(conflict(answer.getConflict(), CONFLICT))
+                : Optional.empty()));
   }
 
   private static ConflictsHeader header(Answered header) {

@@ -44,11 +44,10 @@ public final class LostWire {
   }
 
   public static Outcome<LostTransaction.Page> fromProto(LostPage page) {
-    return FieldPath.toOutcome(
-        () ->
-            new LostTransaction.Page(
-                FieldPath.of("transaction").list(page.getTransactionList(), LostWire::read),
-                FieldPath.of("row").list(page.getRowList(), LostWire::readRow)));
+    return FieldPath.toOutcome(() ->
+        new LostTransaction.Page(
+            FieldPath.of("transaction").list(page.getTransactionList(), LostWire::read),
+            FieldPath.of("row").list(page.getRowList(), LostWire::readRow)));
   }
 
   private static LostTransaction read(dev.isochrone.api.v1.LostTransaction lost, FieldPath path)

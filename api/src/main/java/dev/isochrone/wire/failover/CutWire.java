@@ -47,13 +47,12 @@ public final class CutWire {
     try {
       return Outcome.done(
           FieldPath.of("answer")
-              .construct(
-                  () ->
-                      new CutAnswer(
-                          answer.getSlotsList().stream()
-                              .map(range -> new SlotRange(range.getFirst(), range.getLast()))
-                              .toList(),
-                          new HlcTimestamp(answer.getTime()))));
+              .construct(() ->
+                  new CutAnswer(
+                      answer.getSlotsList().stream()
+                          .map(range -> new SlotRange(range.getFirst(), range.getLast()))
+                          .toList(),
+                      new HlcTimestamp(answer.getTime()))));
     } catch (RefusedException e) {
       return Outcome.refused(e.refusal());
     }

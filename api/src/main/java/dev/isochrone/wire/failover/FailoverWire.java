@@ -105,36 +105,33 @@ public final class FailoverWire {
   }
 
   public static Outcome<FailoverRequest> fromProto(FailOverRequest request) {
-    return FieldPath.toOutcome(
-        () ->
-            new FailoverRequest(
-                new FailoverOrder(
-                    FieldPath.of("region").region(request.getRegion()),
-                    FieldPath.of("heir").optional(request.getHeir(), Region::new),
-                    request.getIsolated(),
-                    FieldPath.of("previewed_heirs").construct(() -> previewedHeirs(request)),
-                    request.getKeepAll()),
-                request.getDryRun(),
-                request.hasPlannedAt()
-                    ? OptionalInt.of(FieldPath.of("planned_at").nonNegative(request.getPlannedAt()))
-                    : OptionalInt.empty()));
+    return FieldPath.toOutcome(() ->
+        new FailoverRequest(
+            new FailoverOrder(
+                FieldPath.of("region").region(request.getRegion()),
+                FieldPath.of("heir").optional(request.getHeir(), Region::new),
+                request.getIsolated(),
+                FieldPath.of("previewed_heirs").construct(() -> previewedHeirs(request)),
+                request.getKeepAll()),
+            request.getDryRun(),
+            request.hasPlannedAt()
+                ? OptionalInt.of(FieldPath.of("planned_at").nonNegative(request.getPlannedAt()))
+                : OptionalInt.empty()));
   }
 
   public static Outcome<FailoverPlan> fromProto(FailOverAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new FailoverPlan(
-                FieldPath.of("stage")
-                    .construct(() -> FailoverPlan.Stage.valueOf(answer.getStage().name())),
-                FieldPath.of("table")
-                    .construct(
-                        () -> answer.getTableList().stream().map(FailoverWire::heir).toList()),
-                answer.getControllerAnswers(),
-                answer.hasLeaseMillis()
-                    ? Optional.of(Duration.ofMillis(answer.getLeaseMillis()))
-                    : Optional.empty(),
-                answer.getHomeVersion(),
-                Optional.of(answer.getCutWaitsFor()).filter(text -> !text.isEmpty())));
+    return FieldPath.toOutcome(() ->
+        new FailoverPlan(
+            FieldPath.of("stage")
+                .construct(() -> FailoverPlan.Stage.valueOf(answer.getStage().name())),
+            FieldPath.of("table")
+                .construct(() -> answer.getTableList().stream().map(FailoverWire::heir).toList()),
+            answer.getControllerAnswers(),
+            answer.hasLeaseMillis()
+                ? Optional.of(Duration.ofMillis(answer.getLeaseMillis()))
+                : Optional.empty(),
+            answer.getHomeVersion(),
+            Optional.of(answer.getCutWaitsFor()).filter(text -> !text.isEmpty())));
   }
 
   public static Outcome<Failback> fromProto(FailBackAnswer answer) {
@@ -169,19 +166,17 @@ public final class FailoverWire {
   }
 
   public static Outcome<RevertedQuery> fromProto(CountRevertedRequest request) {
-    return FieldPath.toOutcome(
-        () -> {
-          Region heir = FieldPath.of("heir").region(request.getHeir());
-          return FieldPath.of("cut")
-              .construct(
-                  () ->
-                      new RevertedQuery(
-                          heir,
-                          request.getPartition(),
-                          CutWire.read(request.getCut()),
-                          Set.copyOf(request.getTableIdList()),
-                          request.getApplied()));
-        });
+    return FieldPath.toOutcome(() -> {
+      Region heir = FieldPath.of("heir").region(request.getHeir());
+      return FieldPath.of("cut")
+          .construct(() ->
+              new RevertedQuery(
+                  heir,
+                  request.getPartition(),
+                  CutWire.read(request.getCut()),
+                  Set.copyOf(request.getTableIdList()),
+                  request.getApplied()));
+    });
   }
 
   public static Outcome<RevertedWrites> fromProto(CountRevertedAnswer answer) {
@@ -215,10 +210,9 @@ public final class FailoverWire {
 
   private static List<CommitWrites> commits(List<dev.isochrone.api.v1.CommitWrites> commits) {
     return commits.stream()
-        .map(
-            each ->
-                new CommitWrites(
-                    each.getCommit(), each.getWrites().getTableId(), writes(each.getWrites())))
+        .map(each ->
+            new CommitWrites(
+                each.getCommit(), each.getWrites().getTableId(), writes(each.getWrites())))
         .toList();
   }
 

@@ -39,10 +39,8 @@ public final class LeaseWire {
   }
 
   public static LeasePolicy read(RegionLeases leases, FieldPath path) throws RefusedException {
-    return path.construct(
-        () ->
-            new LeasePolicy(
-                leases.getVersion(), settings(leases.getSettings()), leases.getInForce()));
+    return path.construct(() ->
+        new LeasePolicy(leases.getVersion(), settings(leases.getSettings()), leases.getInForce()));
   }
 
   public static Outcome<Optional<LeasePolicy.Settings>> fromProto(LeasesRequest request) {
@@ -55,13 +53,11 @@ public final class LeaseWire {
   }
 
   public static Outcome<LeaseState> fromProto(LeasesAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new LeaseState(
-                read(answer.getLeases(), FieldPath.of("leases")),
-                FieldPath.of("unaware_node")
-                    .construct(
-                        () -> answer.getUnawareNodeList().stream().map(NodeId::new).toList())));
+    return FieldPath.toOutcome(() ->
+        new LeaseState(
+            read(answer.getLeases(), FieldPath.of("leases")),
+            FieldPath.of("unaware_node")
+                .construct(() -> answer.getUnawareNodeList().stream().map(NodeId::new).toList())));
   }
 
   private static LeasePolicy.Settings settings(LeaseSettings settings) {

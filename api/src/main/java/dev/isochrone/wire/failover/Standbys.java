@@ -44,10 +44,8 @@ public record Standbys(Directory directory) {
   public List<RegionEntry> of(Region region, StandbyChoice choice) {
     return directory.tables().values().stream()
         .filter(table -> table.attributes().isTransactional())
-        .filter(
-            table ->
-                TableHomes.of(directory, table).stream()
-                    .anyMatch(home -> home.region().equals(region)))
+        .filter(table ->
+            TableHomes.of(directory, table).stream().anyMatch(home -> home.region().equals(region)))
         .flatMap(table -> presentAndNext(table, region, choice))
         .distinct()
         .toList();
@@ -67,11 +65,10 @@ public record Standbys(Directory directory) {
     boolean hasHeir =
         of(table, home).isPresent()
             || directory.overrides().versions().failovers().keySet().stream()
-                .anyMatch(
-                    failed ->
-                        !failed.equals(home)
-                            && directory.holds(table, home, failed)
-                            && hasSameHolders(table, failed, home));
+                .anyMatch(failed ->
+                    !failed.equals(home)
+                        && directory.holds(table, home, failed)
+                        && hasSameHolders(table, failed, home));
     return hasHeir
         ? Optional.empty()
         : Optional.of(

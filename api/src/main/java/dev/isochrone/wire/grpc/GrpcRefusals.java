@@ -96,13 +96,11 @@ public final class GrpcRefusals {
    */
   public static Refusal ofRead(StatusRuntimeException failure) {
     return details(failure)
-        .orElseGet(
-            () ->
-                isUnimplemented(failure)
-                    ? notSupported()
-                    : unreachable(
-                        failure,
-                        "the server did not answer (" + failure.getStatus().getCode() + ")"));
+        .orElseGet(() ->
+            isUnimplemented(failure)
+                ? notSupported()
+                : unreachable(
+                    failure, "the server did not answer (" + failure.getStatus().getCode() + ")"));
   }
 
   /**

@@ -53,23 +53,22 @@ public final class HomesWire {
 
   /** Reads an operator's request, and replaces its key or value by tokens. */
   public static Outcome<ScopeMove> resolve(MoveHomeRequest request, Directory directory) {
-    return FieldPath.toOutcome(
-        () -> {
-          TableName name = table(request.getTable());
-          Optional<TableSpec> table = directory.table(name);
-          if (table.isEmpty()) {
-            throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name).asException();
-          }
-          return new ScopeMove(
-              request.getRequest(),
-              name,
-              table.get().id(),
-              ScopePaths.of(directory, table.get(), scope(request)).orThrow(),
-              region("to", request.getTo()),
-              MoveReason.OPERATOR,
-              request.hasHomeVersion() ? Optional.of(request.getHomeVersion()) : Optional.empty(),
-              request.getDryRun());
-        });
+    return FieldPath.toOutcome(() -> {
+      TableName name = table(request.getTable());
+      Optional<TableSpec> table = directory.table(name);
+      if (table.isEmpty()) {
+        throw Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table " + name).asException();
+      }
+      return new ScopeMove(
+          request.getRequest(),
+          name,
+          table.get().id(),
+          ScopePaths.of(directory, table.get(), scope(request)).orThrow(),
+          region("to", request.getTo()),
+          MoveReason.OPERATOR,
+          request.hasHomeVersion() ? Optional.of(request.getHomeVersion()) : Optional.empty(),
+          request.getDryRun());
+    });
   }
 
   public static MoveScopeRequest toProto(ClusterId cluster, ScopeMove move) {
@@ -117,9 +116,8 @@ public final class HomesWire {
             .addAllTakenFrom(names(moved.takenFrom()));
     moved
         .former()
-        .forEach(
-            (region, version) ->
-                home.addFormerBuilder().setRegion(region.name()).setHomeVersion(version));
+        .forEach((region, version) ->
+            home.addFormerBuilder().setRegion(region.name()).setHomeVersion(version));
     moved.time().map(Instant::toEpochMilli).ifPresent(home::setTimeMillis);
     return home.build();
   }
@@ -149,41 +147,38 @@ public final class HomesWire {
   }
 
   public static Outcome<ScopeMove> fromProto(MoveScopeRequest request) {
-    return FieldPath.toOutcome(
-        () ->
-            new ScopeMove(
-                request.getRequest(),
-                table(request.getTable()),
-                FieldPath.of("table_id").nonNegative(request.getTableId()),
-                new ScopePath(
-                    scope(request.getScope()),
-                    request.getValueToken().isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(token(ProtoBytes.fromProto(request.getValueToken()))),
-                    FieldPath.of("rule_home").optional(request.getRuleHome(), Region::new)),
-                region("to", request.getTo()),
-                reason(request.getReasonValue()),
-                request.hasHomeVersion() ? Optional.of(request.getHomeVersion()) : Optional.empty(),
-                request.getDryRun()));
+    return FieldPath.toOutcome(() ->
+        new ScopeMove(
+            request.getRequest(),
+            table(request.getTable()),
+            FieldPath.of("table_id").nonNegative(request.getTableId()),
+            new ScopePath(
+                scope(request.getScope()),
+                request.getValueToken().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(token(ProtoBytes.fromProto(request.getValueToken()))),
+                FieldPath.of("rule_home").optional(request.getRuleHome(), Region::new)),
+            region("to", request.getTo()),
+            reason(request.getReasonValue()),
+            request.hasHomeVersion() ? Optional.of(request.getHomeVersion()) : Optional.empty(),
+            request.getDryRun()));
   }
 
   public static Outcome<HomeMove> fromProto(MoveHomeAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new HomeMove(
-                table(answer.getTable()),
-                scope(answer.getScope()),
-                region("from", answer.getFrom()),
-                region("to", answer.getTo()),
-                answer.getHomeVersion()));
+    return FieldPath.toOutcome(() ->
+        new HomeMove(
+            table(answer.getTable()),
+            scope(answer.getScope()),
+            region("from", answer.getFrom()),
+            region("to", answer.getTo()),
+            answer.getHomeVersion()));
   }
 
   public static Outcome<HomeListing> fromProto(ListHomesAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new HomeListing(
-                FieldPath.of("home").list(answer.getHomeList(), (home, at) -> moved(home)),
-                FieldPath.of("change").list(answer.getChangeList(), (entry, at) -> change(entry))));
+    return FieldPath.toOutcome(() ->
+        new HomeListing(
+            FieldPath.of("home").list(answer.getHomeList(), (home, at) -> moved(home)),
+            FieldPath.of("change").list(answer.getChangeList(), (entry, at) -> change(entry))));
   }
 
   /** Reads the table of a listing; empty for all tables. */

@@ -79,12 +79,11 @@ public final class ScopePaths {
   public Optional<DomainName> findDomain(HomeScope scope) {
     return find(scope)
         .toOptional()
-        .flatMap(
-            path ->
-                Optional.ofNullable(moved().get(path.scope().token()))
-                    .or(() -> path.value().map(moved()::get))
-                    .map(HomeOverrides.MovedHome::home)
-                    .or(path::ruleHome))
+        .flatMap(path ->
+            Optional.ofNullable(moved().get(path.scope().token()))
+                .or(() -> path.value().map(moved()::get))
+                .map(HomeOverrides.MovedHome::home)
+                .or(path::ruleHome))
         .flatMap(this::domainOf);
   }
 
@@ -93,10 +92,9 @@ public final class ScopePaths {
     Optional<DomainName> own =
         column
             .filter(index -> index < prefix.parts().size())
-            .flatMap(
-                index ->
-                    findDomain(
-                        new HomeScope.Value(new KeyForm.Typed(Key.of(prefix.parts().get(index))))));
+            .flatMap(index ->
+                findDomain(
+                    new HomeScope.Value(new KeyForm.Typed(Key.of(prefix.parts().get(index))))));
 
     if (own.isEmpty()) {
       return table.placement().homeDomains();

@@ -26,13 +26,12 @@ public final class ServersWire {
    * missing or the logger's name is invalid.
    */
   public static Outcome<LogOrder> fromProto(SetLogLevelRequest request) {
-    return FieldPath.toOutcome(
-        () -> {
-          LogLevel level = level("level", request.getLevelValue());
-          String logger = request.getLogger().isEmpty() ? LogOrder.OURS : request.getLogger();
-          return FieldPath.of("logger")
-              .construct(() -> new LogOrder(request.getServer(), logger, level));
-        });
+    return FieldPath.toOutcome(() -> {
+      LogLevel level = level("level", request.getLevelValue());
+      String logger = request.getLogger().isEmpty() ? LogOrder.OURS : request.getLogger();
+      return FieldPath.of("logger")
+          .construct(() -> new LogOrder(request.getServer(), logger, level));
+    });
   }
 
   public static SetLogLevelAnswer toProto(LogOrder.Done result) {
@@ -45,13 +44,12 @@ public final class ServersWire {
   }
 
   public static Outcome<LogOrder.Done> fromProto(SetLogLevelAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new LogOrder.Done(
-                answer.getServer(),
-                answer.getLogger(),
-                level("before", answer.getBeforeValue()),
-                level("level", answer.getLevelValue())));
+    return FieldPath.toOutcome(() ->
+        new LogOrder.Done(
+            answer.getServer(),
+            answer.getLogger(),
+            level("before", answer.getBeforeValue()),
+            level("level", answer.getLevelValue())));
   }
 
   private static LogLevel level(String field, int number) throws RefusedException {
@@ -67,11 +65,10 @@ public final class ServersWire {
   }
 
   public static Outcome<Collected> fromProto(CollectAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new Collected(
-                answer.getServer(),
-                FieldPath.of("file").list(answer.getFileList(), ServersWire::file)));
+    return FieldPath.toOutcome(() ->
+        new Collected(
+            answer.getServer(),
+            FieldPath.of("file").list(answer.getFileList(), ServersWire::file)));
   }
 
   private static TextFile file(CollectedFile file, FieldPath path) throws RefusedException {

@@ -56,26 +56,22 @@ public final class RelocationWire {
           move.table(), move.tableId(), move.path(), move.to(), request.getLeaveDomain());
     } else if (request.hasDomain()) {
       return FieldPath.of("domain")
-          .construct(
-              () ->
-                  new RelocationOrder.OfDomain(
-                      new ResidencyDomain(
-                          new DomainName(request.getDomain().getName()),
-                          new TreeSet<>(regions(request.getDomain().getRegionList())))));
+          .construct(() ->
+              new RelocationOrder.OfDomain(
+                  new ResidencyDomain(
+                      new DomainName(request.getDomain().getName()),
+                      new TreeSet<>(regions(request.getDomain().getRegionList())))));
     }
     FieldPath.of("change").require(request.hasTable(), "missing");
     RelocateRequest.OfTable table = request.getTable();
     return FieldPath.of("table")
-        .construct(
-            () ->
-                new RelocationOrder.OfTable(
-                    TableName.parse(table.getTable()),
-                    new TreeMap<>(Maps.transformValues(table.getHomesMap(), Region::new)),
-                    region(table.getPinned()),
-                    Optional.of(table.getCopies())
-                        .filter(text -> !text.isEmpty())
-                        .map(Copies::parse),
-                    request.getLeaveDomain()));
+        .construct(() ->
+            new RelocationOrder.OfTable(
+                TableName.parse(table.getTable()),
+                new TreeMap<>(Maps.transformValues(table.getHomesMap(), Region::new)),
+                region(table.getPinned()),
+                Optional.of(table.getCopies()).filter(text -> !text.isEmpty()).map(Copies::parse),
+                request.getLeaveDomain()));
   }
 
   public static RelocationAnswer toProto(RelocationStatus status) {
@@ -100,18 +96,16 @@ public final class RelocationWire {
   }
 
   public static Outcome<RelocationStatus> fromProto(RelocationAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            FieldPath.of("relocation")
-                .construct(
-                    () ->
-                        new RelocationStatus(
-                            answer.getId(),
-                            answer.getChange(),
-                            stage(answer.getStageValue()),
-                            answer.getGivenUp(),
-                            regions(answer.getWaitsForList()),
-                            answer.getRowsList().stream().map(RelocationWire::read).toList())));
+    return FieldPath.toOutcome(() ->
+        FieldPath.of("relocation")
+            .construct(() ->
+                new RelocationStatus(
+                    answer.getId(),
+                    answer.getChange(),
+                    stage(answer.getStageValue()),
+                    answer.getGivenUp(),
+                    regions(answer.getWaitsForList()),
+                    answer.getRowsList().stream().map(RelocationWire::read).toList())));
   }
 
   private static Rows read(RelocationAnswer.Rows rows) {
@@ -131,15 +125,13 @@ public final class RelocationWire {
             .setHomeVersion(relocation.homeVersion());
     relocation
         .others()
-        .forEach(
-            (table, scopes) ->
-                scopes.forEach(
-                    (token, regions) ->
-                        proto
-                            .addOthersBuilder()
-                            .setTableId(table)
-                            .setToken(ProtoBytes.toProto(token))
-                            .addAllRegion(names(regions))));
+        .forEach((table, scopes) ->
+            scopes.forEach((token, regions) ->
+                proto
+                    .addOthersBuilder()
+                    .setTableId(table)
+                    .setToken(ProtoBytes.toProto(token))
+                    .addAllRegion(names(regions))));
     return proto.build();
   }
 

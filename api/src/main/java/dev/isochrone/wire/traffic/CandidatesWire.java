@@ -38,11 +38,10 @@ public final class CandidatesWire {
   }
 
   public static Outcome<Candidates> fromProto(ListCandidatesAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            new Candidates(
-                FieldPath.of("candidate").list(answer.getCandidateList(), CandidatesWire::read),
-                Optional.of(answer.getPaused()).filter(why -> !why.isEmpty())));
+    return FieldPath.toOutcome(() ->
+        new Candidates(
+            FieldPath.of("candidate").list(answer.getCandidateList(), CandidatesWire::read),
+            Optional.of(answer.getPaused()).filter(why -> !why.isEmpty())));
   }
 
   private static Candidate read(FollowCandidate proto, FieldPath path) throws RefusedException {
@@ -50,17 +49,16 @@ public final class CandidatesWire {
     Verdict verdict =
         path.field("verdict")
             .enumConstant(Verdict.values(), Verdict::number, proto.getVerdictValue());
-    return path.construct(
-        () ->
-            new Candidate(
-                TableName.parse(proto.getTable()),
-                scope,
-                new Region(proto.getHome()),
-                new Region(proto.getTo()),
-                proto.getWrites(),
-                proto.getPercent(),
-                Duration.ofMillis(proto.getLastedMillis()),
-                verdict,
-                proto.getReason()));
+    return path.construct(() ->
+        new Candidate(
+            TableName.parse(proto.getTable()),
+            scope,
+            new Region(proto.getHome()),
+            new Region(proto.getTo()),
+            proto.getWrites(),
+            proto.getPercent(),
+            Duration.ofMillis(proto.getLastedMillis()),
+            verdict,
+            proto.getReason()));
   }
 }

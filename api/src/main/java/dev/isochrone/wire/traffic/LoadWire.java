@@ -93,16 +93,14 @@ public final class LoadWire {
   }
 
   public static Outcome<NodeWriters> fromProto(WritersAnswer answer) {
-    return FieldPath.toOutcome(
-        () -> {
-          List<NodeWriters.Writes> writes = new ArrayList<>();
-          for (WrittenRows rows : answer.getRowsList()) {
-            ScopeId scope = HomesWire.scope(rows.getScope());
-            writes.add(FieldPath.of("rows").construct(() -> read(rows, scope)));
-          }
-          return new NodeWriters(
-              answer.getUntil(), answer.getComplete(), writes, answer.getLagging());
-        });
+    return FieldPath.toOutcome(() -> {
+      List<NodeWriters.Writes> writes = new ArrayList<>();
+      for (WrittenRows rows : answer.getRowsList()) {
+        ScopeId scope = HomesWire.scope(rows.getScope());
+        writes.add(FieldPath.of("rows").construct(() -> read(rows, scope)));
+      }
+      return new NodeWriters(answer.getUntil(), answer.getComplete(), writes, answer.getLagging());
+    });
   }
 
   private static NodeLoad.PartitionLoad read(PartitionLoad load) {

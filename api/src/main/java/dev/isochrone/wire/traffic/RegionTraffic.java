@@ -41,14 +41,13 @@ public record RegionTraffic(
       Region region, Layout layout, Map<NodeId, Outcome<NodeTraffic>> answers) {
     List<NodeTraffic> nodes = new ArrayList<>();
     SortedMap<NodeId, Refusal> missing = new TreeMap<>();
-    answers.forEach(
-        (node, answer) -> {
-          if (answer instanceof Outcome.Done<NodeTraffic> done) {
-            nodes.add(done.value());
-          } else if (answer instanceof Outcome.Refused<NodeTraffic> refused) {
-            missing.put(node, refused.refusal());
-          }
-        });
+    answers.forEach((node, answer) -> {
+      if (answer instanceof Outcome.Done<NodeTraffic> done) {
+        nodes.add(done.value());
+      } else if (answer instanceof Outcome.Refused<NodeTraffic> refused) {
+        missing.put(node, refused.refusal());
+      }
+    });
     return new RegionTraffic(
         region,
         layout.partitions().stream().map(each -> partition(each.id(), nodes)).toList(),

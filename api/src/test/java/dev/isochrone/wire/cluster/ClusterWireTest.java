@@ -90,10 +90,9 @@ class ClusterWireTest {
                 measured(samples),
                 samples.optional(() -> Instant.ofEpochSecond(1_900_000_000)),
                 /* formatLevel= */ 2,
-                samples.optional(
-                    () ->
-                        Refusal.later(
-                            RefusalCode.DIRECTORY_REVERTED, "version 3", Duration.ofSeconds(5))),
+                samples.optional(() ->
+                    Refusal.later(
+                        RefusalCode.DIRECTORY_REVERTED, "version 3", Duration.ofSeconds(5))),
                 new NodeStatus.FailingKeys(/* ofRegion= */ true, 3),
                 List.of(),
                 List.of(

@@ -189,27 +189,24 @@ class DirectoryWireTest {
     SortedMap<Region, RegionEntry> regions = new TreeMap<>();
     directory
         .regions()
-        .forEach(
-            (name, region) -> {
-              SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>();
-              region
-                  .nodes()
-                  .forEach(
-                      (id, node) ->
-                          nodes.put(
-                              id,
-                              new NodeEntry(
-                                  id,
-                                  node.zone(),
-                                  node.client(),
-                                  node.internal(),
-                                  Optional.of(new Endpoint(id, "127.0.0.1", 7_402)),
-                                  node.weight())));
-              regions.put(
-                  name,
-                  new RegionEntry(
-                      name, region.origin(), region.layout(), nodes, region.coordinates()));
-            });
+        .forEach((name, region) -> {
+          SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>();
+          region
+              .nodes()
+              .forEach((id, node) ->
+                  nodes.put(
+                      id,
+                      new NodeEntry(
+                          id,
+                          node.zone(),
+                          node.client(),
+                          node.internal(),
+                          Optional.of(new Endpoint(id, "127.0.0.1", 7_402)),
+                          node.weight())));
+          regions.put(
+              name,
+              new RegionEntry(name, region.origin(), region.layout(), nodes, region.coordinates()));
+        });
     return new dev.isochrone.placement.Directory(
         directory.version(),
         directory.cluster(),

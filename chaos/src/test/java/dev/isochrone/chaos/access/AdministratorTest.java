@@ -232,7 +232,8 @@ class AdministratorTest {
           CREATE ROLE intern; CREATE TABLE members AS SELECT 1 id; CREATE TABLE bills AS SELECT generate_series(1, 2) id;
           GRANT SELECT ON members, bills TO tenant; GRANT SELECT (id) ON members TO intern;
           ALTER TABLE bills ENABLE ROW LEVEL SECURITY; CREATE POLICY base ON bills USING (true);
-          CREATE POLICY own ON bills AS RESTRICTIVE USING (id IN (TABLE members))""",
+          CREATE POLICY own ON bills AS RESTRICTIVE USING (id IN (TABLE members))\
+          """,
           "DROP TABLE members CASCADE; DROP ROLE intern; CREATE ROLE intern");
 
       assertThat(cluster.administer("table undrop members"))
@@ -291,16 +292,14 @@ class AdministratorTest {
 
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.administer("audit export"))
-                    .doesNotContain("a value", PASSWORD)
-                    .containsPattern(
-                        "(?i)\"root\".*ROLLED_BACK.*as root in isochrone: GRANT INSERT ON logged TO audited")
-                    .containsPattern("(?i)\"done\".*GRANT ALL ON logged TO PUBLIC")
-                    .containsPattern(
-                        "(?i)NOT_PERMITTED.*as audited in isochrone: DROP TABLE logged")
-                    .containsPattern("\"audited\".*Data/Put.*NOT_PERMITTED.*logged")
-                    .containsPattern("\"audited\".*Sql/Connect.*NOT_PERMITTED"));
+        .untilAsserted(() ->
+            assertThat(cluster.administer("audit export"))
+                .doesNotContain("a value", PASSWORD)
+                .containsPattern(
+                    "(?i)\"root\".*ROLLED_BACK.*as root in isochrone: GRANT INSERT ON logged TO audited")
+                .containsPattern("(?i)\"done\".*GRANT ALL ON logged TO PUBLIC")
+                .containsPattern("(?i)NOT_PERMITTED.*as audited in isochrone: DROP TABLE logged")
+                .containsPattern("\"audited\".*Data/Put.*NOT_PERMITTED.*logged")
+                .containsPattern("\"audited\".*Sql/Connect.*NOT_PERMITTED"));
   }
 }

@@ -146,10 +146,9 @@ class ConsoleTest {
         await()
             .atMost(DEADLINE)
             .pollInSameThread()
-            .until(
-                () ->
-                    Integer.parseInt(browser.evaluate("document.documentElement.scrollWidth"))
-                        <= width);
+            .until(() ->
+                Integer.parseInt(browser.evaluate("document.documentElement.scrollWidth"))
+                    <= width);
         browser.saveScreenshot(
             Pages.repository()
                 .resolve(
@@ -405,14 +404,13 @@ class ConsoleTest {
     Path file = dir.resolve("result.csv");
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(file)
-                    .content(StandardCharsets.UTF_8)
-                    .isEqualTo(
-                        "\uFEFF\"'@sum\",\"b\",\"c\",\"d\",\"e\"\r\n\"'=1+1\",\"' -2,\"\";'=3\",-3,,\""
-                            + MARKUP
-                            + "\"\r\n"));
+        .untilAsserted(() ->
+            assertThat(file)
+                .content(StandardCharsets.UTF_8)
+                .isEqualTo(
+                    "\uFEFF\"'@sum\",\"b\",\"c\",\"d\",\"e\"\r\n\"'=1+1\",\"' -2,\"\";'=3\",-3,,\""
+                        + MARKUP
+                        + "\"\r\n"));
     assertThat(browser.evaluate("document.querySelectorAll('main img, main b').length"))
         .isEqualTo("0");
   }
@@ -460,19 +458,17 @@ class ConsoleTest {
     browser.awaitText("away", "stale since");
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.runAs("local", "status").output())
-                    .contains("us-east-a, by 1 of 1 nodes"));
+        .untilAsserted(() ->
+            assertThat(cluster.runAs("local", "status").output())
+                .contains("us-east-a, by 1 of 1 nodes"));
     browser.change("Bring back us-east");
     browser.awaitNoText("stale since");
     await().atMost(DEADLINE).until(cluster.servers()::hasLeaders);
     cluster.administer("put orders US/8 {}");
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.runAs("local", "status").output()).doesNotContain("suspected"));
+        .untilAsserted(() ->
+            assertThat(cluster.runAs("local", "status").output()).doesNotContain("suspected"));
   }
 
   @Test
@@ -520,17 +516,12 @@ class ConsoleTest {
 
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.administer("audit export").lines())
-                    .anySatisfy(
-                        line ->
-                            assertThat(line)
-                                .contains(
-                                    "cert:clerk",
-                                    "History/ListVersions",
-                                    "eu-west-a",
-                                    "NOT_PERMITTED")));
+        .untilAsserted(() ->
+            assertThat(cluster.administer("audit export").lines())
+                .anySatisfy(line ->
+                    assertThat(line)
+                        .contains(
+                            "cert:clerk", "History/ListVersions", "eu-west-a", "NOT_PERMITTED")));
   }
 
   @Test
@@ -616,11 +607,10 @@ class ConsoleTest {
     await()
         .atMost(DEADLINE)
         .pollInSameThread()
-        .until(
-            () -> {
-              browser.press(Keys.TAB);
-              return browser.evaluate("document.activeElement.innerText").equals(label);
-            });
+        .until(() -> {
+          browser.press(Keys.TAB);
+          return browser.evaluate("document.activeElement.innerText").equals(label);
+        });
   }
 
   private Address address(Region region) {

@@ -70,23 +70,21 @@ class ForwardedStatementsTest {
   private void assertOneRoundTrip(String text, Callable<Integer> parameter) {
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () -> {
-              us.run("SELECT pg_stat_statements_reset()");
-              try (PreparedStatement statement = us.connection().prepareStatement(text)) {
-                statement.setInt(1, parameter.call());
-                assertThat(
-                        text.startsWith("SELECT")
-                            ? statement.executeQuery().next()
-                            : statement.executeUpdate() == 1)
-                    .isTrue();
-              }
-              assertThat(
-                      us.rows(
-                          "SELECT sum(round_trips) FROM pg_stat_statements WHERE usename = 'root'"))
-                  .as(text)
-                  .containsExactly("1");
-            });
+        .untilAsserted(() -> {
+          us.run("SELECT pg_stat_statements_reset()");
+          try (PreparedStatement statement = us.connection().prepareStatement(text)) {
+            statement.setInt(1, parameter.call());
+            assertThat(
+                    text.startsWith("SELECT")
+                        ? statement.executeQuery().next()
+                        : statement.executeUpdate() == 1)
+                .isTrue();
+          }
+          assertThat(
+                  us.rows("SELECT sum(round_trips) FROM pg_stat_statements WHERE usename = 'root'"))
+              .as(text)
+              .containsExactly("1");
+        });
   }
 
   @Test
@@ -130,13 +128,11 @@ class ForwardedStatementsTest {
     }
     await()
         .atMost(DEADLINE)
-        .until(
-            () ->
-                cluster
-                    .administer("audit export")
-                    .lines()
-                    .anyMatch(
-                        line -> line.contains("\"ann\"") && line.contains("sql from us-east")));
+        .until(() ->
+            cluster
+                .administer("audit export")
+                .lines()
+                .anyMatch(line -> line.contains("\"ann\"") && line.contains("sql from us-east")));
     eu.run("CREATE TABLE secrets (id int PRIMARY KEY, name text UNIQUE) WITH (residency = 'eu')");
     assertThat(us.state("SELECT * FROM secrets WHERE name = 'a'")).isEqualTo("42501");
     assertThat(us.state("INSERT INTO secrets VALUES (1, 'a')")).isEqualTo("42501");

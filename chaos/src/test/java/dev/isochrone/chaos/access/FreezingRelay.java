@@ -18,13 +18,12 @@ final class FreezingRelay implements AutoCloseable {
   FreezingRelay(int port) throws IOException {
     server = new Socket(InetAddress.getLoopbackAddress(), port);
     var unused =
-        threads.submit(
-            () -> {
-              try (Socket client = entrance.accept()) {
-                var unusedToo = threads.submit(() -> copy(server, client));
-                return copy(client, server);
-              }
-            });
+        threads.submit(() -> {
+          try (Socket client = entrance.accept()) {
+            var unusedToo = threads.submit(() -> copy(server, client));
+            return copy(client, server);
+          }
+        });
   }
 
   Address address() {

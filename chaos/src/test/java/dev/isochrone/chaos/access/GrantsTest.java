@@ -132,10 +132,8 @@ class GrantsTest {
       cluster.administer("home move orders FR --to us-east");
       await()
           .atMost(DEADLINE)
-          .until(
-              () ->
-                  refusalOf(() -> orders.get("FR/1"))
-                      .equals(Optional.of(RefusalCode.NOT_PERMITTED)));
+          .until(() ->
+              refusalOf(() -> orders.get("FR/1")).equals(Optional.of(RefusalCode.NOT_PERMITTED)));
     } finally {
       cluster.administer("home move orders FR --to eu-west");
     }
@@ -308,22 +306,20 @@ class GrantsTest {
           client ->
               () ->
                   client.traffic().hot(Optional.empty(), Optional.of(US)).stream()
-                      .flatMap(
-                          region ->
-                              Stream.concat(
-                                  region.rows().stream(),
-                                  region.partitions().stream()
-                                      .flatMap(partition -> partition.busiestKey().stream())))
+                      .flatMap(region ->
+                          Stream.concat(
+                              region.rows().stream(),
+                              region.partitions().stream()
+                                  .flatMap(partition -> partition.busiestKey().stream())))
                       .toList();
       await()
           .atMost(DEADLINE)
-          .until(
-              () -> {
-                for (int i = 0; i < 100; i++) {
-                  ReadAnswer unused = reader.table("orders").get("US/1");
-                }
-                return keys.apply(reader).call().size() >= 2;
-              });
+          .until(() -> {
+            for (int i = 0; i < 100; i++) {
+              ReadAnswer unused = reader.table("orders").get("US/1");
+            }
+            return keys.apply(reader).call().size() >= 2;
+          });
 
       assertThat(keys.apply(watcher).call()).isEmpty();
     }

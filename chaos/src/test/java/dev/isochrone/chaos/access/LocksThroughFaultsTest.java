@@ -76,12 +76,10 @@ class LocksThroughFaultsTest {
           "DELETE FROM bin WHERE id <= 20",
           "INSERT INTO item (bin) VALUES (601)");
 
-      afterEachFault(
-          () -> {
-            assertThat(other.rows("SELECT id FROM bin FOR UPDATE SKIP LOCKED"))
-                .containsExactly("602");
-            other.run("INSERT INTO item (bin) VALUES (600)", "UPDATE bin SET n = 2 WHERE id = 601");
-          });
+      afterEachFault(() -> {
+        assertThat(other.rows("SELECT id FROM bin FOR UPDATE SKIP LOCKED")).containsExactly("602");
+        other.run("INSERT INTO item (bin) VALUES (600)", "UPDATE bin SET n = 2 WHERE id = 601");
+      });
       holder.run("COMMIT");
 
       assertThat(other.rows("SELECT count(*), sum(n) FROM bin")).containsExactly("582 582");
@@ -150,9 +148,9 @@ class LocksThroughFaultsTest {
       assertThat(
               sql.rows(
                   """
-          SELECT count(*), sum(delta) = (SELECT sum(bbalance) FROM pgbench_branches),
-            sum(delta) = (SELECT sum(abalance) FROM pgbench_accounts) FROM pgbench_history
-          """))
+                  SELECT count(*), sum(delta) = (SELECT sum(bbalance) FROM pgbench_branches),
+                    sum(delta) = (SELECT sum(abalance) FROM pgbench_accounts) FROM pgbench_history
+                  """))
           .containsExactly(100 * rounds + " t t");
     }
   }
@@ -218,9 +216,9 @@ class LocksThroughFaultsTest {
           taken.addAll(
               sql.rows(
                   """
-          UPDATE job SET runs = runs + 1
-          WHERE id = (SELECT id FROM job WHERE runs = 0 ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id
-          """));
+                  UPDATE job SET runs = runs + 1
+                  WHERE id = (SELECT id FROM job WHERE runs = 0 ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id
+                  """));
       sql.run("COMMIT");
     }
   }
@@ -235,13 +233,12 @@ class LocksThroughFaultsTest {
     for (int seed = 0; seed < count; seed++) {
       Random random = new Random(seed);
       clients.add(
-          new FutureTask<>(
-              () -> {
-                try (Sql sql = connect()) {
-                  work.run(sql, random);
-                  return true;
-                }
-              }));
+          new FutureTask<>(() -> {
+            try (Sql sql = connect()) {
+              work.run(sql, random);
+              return true;
+            }
+          }));
     }
     clients.forEach(client -> new Thread(client).start());
     return clients;
@@ -260,14 +257,12 @@ class LocksThroughFaultsTest {
               }
             });
     try {
-      afterEachFault(
-          () -> {
-            int wanted = rounds.get() + roundsPerPhase;
-            await()
-                .atMost(DEADLINE)
-                .until(
-                    () -> rounds.get() >= wanted || clients.stream().anyMatch(FutureTask::isDone));
-          });
+      afterEachFault(() -> {
+        int wanted = rounds.get() + roundsPerPhase;
+        await()
+            .atMost(DEADLINE)
+            .until(() -> rounds.get() >= wanted || clients.stream().anyMatch(FutureTask::isDone));
+      });
     } finally {
       isOver.set(true);
     }
@@ -317,20 +312,19 @@ class LocksThroughFaultsTest {
   private void moveLeader(NodeId to) {
     await()
         .atMost(DEADLINE)
-        .until(
-            () -> {
-              for (NodeId node : cluster.nodes()) {
-                Optional<PartitionReplica> leader =
-                    cluster
-                        .node(node)
-                        .flatMap(each -> each.replica(0))
-                        .filter(PartitionReplica::isLeader);
-                if (leader.isPresent()) {
-                  return node.equals(to) || leader.get().transferLeadership(to).join();
-                }
-              }
-              return false;
-            });
+        .until(() -> {
+          for (NodeId node : cluster.nodes()) {
+            Optional<PartitionReplica> leader =
+                cluster
+                    .node(node)
+                    .flatMap(each -> each.replica(0))
+                    .filter(PartitionReplica::isLeader);
+            if (leader.isPresent()) {
+              return node.equals(to) || leader.get().transferLeadership(to).join();
+            }
+          }
+          return false;
+        });
   }
 
   private void pgbench(String... options) throws Exception {

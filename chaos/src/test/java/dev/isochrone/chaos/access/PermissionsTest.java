@@ -131,9 +131,8 @@ class PermissionsTest {
     }
     Map<String, List<String>> commands = new TreeMap<>();
     SampleCommands.in(dir)
-        .forEach(
-            (command, line) ->
-                commands.put(command, ROLES.stream().filter(role -> passes(role, line)).toList()));
+        .forEach((command, line) ->
+            commands.put(command, ROLES.stream().filter(role -> passes(role, line)).toList()));
     String tables =
         TABLES_BEGIN
             + table("gRPC methods", calls)
@@ -229,12 +228,11 @@ class PermissionsTest {
   /** Has one row for each set of roles, with the names that exactly these roles may use. */
   private static String table(String title, Map<String, List<String>> rolesByName) {
     Map<String, String> rows = new TreeMap<>();
-    rolesByName.forEach(
-        (name, roles) ->
-            rows.merge(
-                roles.equals(ROLES) ? "all" : String.join(", ", roles),
-                "`" + name + "`",
-                (earlier, next) -> earlier + ", " + next));
+    rolesByName.forEach((name, roles) ->
+        rows.merge(
+            roles.equals(ROLES) ? "all" : String.join(", ", roles),
+            "`" + name + "`",
+            (earlier, next) -> earlier + ", " + next));
     StringBuilder table = new StringBuilder("\n| roles | " + title + " |\n|---|---|\n");
     rows.forEach((roles, names) -> table.append("| %s | %s |\n".formatted(roles, names)));
     return table.toString();

@@ -164,17 +164,14 @@ class PointReadsTest {
     assertThat(read("people")).containsOnly("0");
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        cluster
-                            .administer("audit export")
-                            .lines()
-                            .filter(
-                                line ->
-                                    Stream.of("\"ann\"", "Data/Get", "people")
-                                        .allMatch(line::contains)))
-                    .hasSize(3 * readers.size()));
+        .untilAsserted(() ->
+            assertThat(
+                    cluster
+                        .administer("audit export")
+                        .lines()
+                        .filter(line ->
+                            Stream.of("\"ann\"", "Data/Get", "people").allMatch(line::contains)))
+                .hasSize(3 * readers.size()));
 
     Files.delete(key);
     cluster.administer("subject erase ada --yes");

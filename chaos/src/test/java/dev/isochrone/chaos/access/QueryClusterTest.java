@@ -38,7 +38,8 @@ class QueryClusterTest {
   private static final String BLOCKERS =
       """
       SELECT b.node, b.backend_type, b.state FROM pg_stat_activity w
-      JOIN pg_stat_activity b ON b.pid = ANY (pg_blocking_pids(w.pid))""";
+      JOIN pg_stat_activity b ON b.pid = ANY (pg_blocking_pids(w.pid))\
+      """;
 
   private SecuredCluster cluster;
   private Sql eu;
@@ -238,21 +239,20 @@ class QueryClusterTest {
       List<String> now = us.rows(query.replace("%s", ""));
       await()
           .atMost(DEADLINE)
-          .until(
-              () -> {
-                String moment = us.rows("SELECT view_moment('lanes')").get(0);
-                List<String> rows =
-                    us.rows("SELECT *, view_moment('lanes') FROM lanes").stream()
-                        .map(row -> row.replace(" " + moment, ""))
-                        .sorted()
-                        .toList();
-                if (rows.stream().anyMatch(row -> row.contains("."))) {
-                  return false; // The view has moved on between the two statements.
-                }
-                assertThat(eu.rows(query.replace("%s", " AS OF SYSTEM TIME '" + moment + "'")))
-                    .containsExactlyInAnyOrderElementsOf(rows);
-                return rows.containsAll(now);
-              });
+          .until(() -> {
+            String moment = us.rows("SELECT view_moment('lanes')").get(0);
+            List<String> rows =
+                us.rows("SELECT *, view_moment('lanes') FROM lanes").stream()
+                    .map(row -> row.replace(" " + moment, ""))
+                    .sorted()
+                    .toList();
+            if (rows.stream().anyMatch(row -> row.contains("."))) {
+              return false; // The view has moved on between the two statements.
+            }
+            assertThat(eu.rows(query.replace("%s", " AS OF SYSTEM TIME '" + moment + "'")))
+                .containsExactlyInAnyOrderElementsOf(rows);
+            return rows.containsAll(now);
+          });
     }
     String last = eu.rows("SELECT view_moment('lanes')").get(0);
     await().atMost(DEADLINE).until(() -> !eu.rows("SELECT view_moment('lanes')").contains(last));
@@ -332,10 +332,11 @@ class QueryClusterTest {
         assertThat(
                 anywhere.rows(
                     """
-          SELECT w.pid, wait_event_type, wait_event, t.relation::regclass, h.pid
-          FROM pg_locks w JOIN pg_locks h USING (locktype, transactionid)
-          JOIN pg_locks t ON t.pid = w.pid AND t.locktype = 'tuple'
-          JOIN pg_stat_activity a ON a.pid = w.pid WHERE h.granted AND NOT w.granted"""))
+                    SELECT w.pid, wait_event_type, wait_event, t.relation::regclass, h.pid
+                    FROM pg_locks w JOIN pg_locks h USING (locktype, transactionid)
+                    JOIN pg_locks t ON t.pid = w.pid AND t.locktype = 'tuple'
+                    JOIN pg_stat_activity a ON a.pid = w.pid WHERE h.granted AND NOT w.granted\
+                    """))
             .containsExactly(pid(waiter) + " Lock transactionid countries " + pid(holder));
         assertThat(
                 anywhere
@@ -365,12 +366,11 @@ class QueryClusterTest {
       assertThat(eu.rows("SELECT name FROM countries WHERE code = 'c0'")).containsExactly("zero");
       await()
           .atMost(DEADLINE)
-          .untilAsserted(
-              () ->
-                  assertThat(cluster.administer("audit export"))
-                      .containsPattern("ann.*Sql/Terminate.*NOT_PERMITTED")
-                      .containsPattern("ann.*Sql/Cancel.*done")
-                      .containsPattern("root.*Sql/Terminate.*done.*of root at us-east-a"));
+          .untilAsserted(() ->
+              assertThat(cluster.administer("audit export"))
+                  .containsPattern("ann.*Sql/Terminate.*NOT_PERMITTED")
+                  .containsPattern("ann.*Sql/Cancel.*done")
+                  .containsPattern("root.*Sql/Terminate.*done.*of root at us-east-a"));
     }
   }
 

@@ -89,10 +89,8 @@ class RevokedNodeTest implements InProcessCluster.NodeOverrides {
         .until(
             () ->
                 among.stream()
-                    .filter(
-                        node ->
-                            replicas(cluster, node)
-                                .anyMatch(replica -> replica.leadership().leads()))
+                    .filter(node ->
+                        replicas(cluster, node).anyMatch(replica -> replica.leadership().leads()))
                     .findAny(),
             Optional::isPresent)
         .orElseThrow();
@@ -113,18 +111,16 @@ class RevokedNodeTest implements InProcessCluster.NodeOverrides {
 
   @Override
   public ZoneNodeConfig settings(ZoneNodeConfig node) {
-    return node.with(
-        draft ->
-            draft.tls =
-                node.tls()
-                    .map(
-                        tls ->
-                            new TlsConfig(
-                                tls.ca(),
-                                tls.cert(),
-                                tls.key(),
-                                tls.clientCa(),
-                                List.of(),
-                                Optional.of(listOf(node.node())))));
+    return node.with(draft ->
+        draft.tls =
+            node.tls()
+                .map(tls ->
+                    new TlsConfig(
+                        tls.ca(),
+                        tls.cert(),
+                        tls.key(),
+                        tls.clientCa(),
+                        List.of(),
+                        Optional.of(listOf(node.node())))));
   }
 }

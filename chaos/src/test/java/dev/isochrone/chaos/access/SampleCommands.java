@@ -138,11 +138,10 @@ final class SampleCommands {
     SortedMap<String, String> lines = new TreeMap<>();
     SAMPLES
         .lines()
-        .forEach(
-            sample ->
-                lines.put(
-                    sample.substring(0, sample.indexOf(':')),
-                    sample.replaceFirst(":", "").replace("DIR", dir.toString())));
+        .forEach(sample ->
+            lines.put(
+                sample.substring(0, sample.indexOf(':')),
+                sample.replaceFirst(":", "").replace("DIR", dir.toString())));
     return lines;
   }
 

@@ -264,12 +264,11 @@ class SecretsTest {
       for (Path file : secret.getValue().findIn(deployment().data(NODE).resolve("audit"))) {
         leaks.add(secret.getKey() + " in " + file);
       }
-      texts.forEach(
-          (origin, text) -> {
-            if (secret.getValue().isIn(text.getBytes(ISO_8859_1))) {
-              leaks.add(secret.getKey() + " in " + origin);
-            }
-          });
+      texts.forEach((origin, text) -> {
+        if (secret.getValue().isIn(text.getBytes(ISO_8859_1))) {
+          leaks.add(secret.getKey() + " in " + origin);
+        }
+      });
     }
     return leaks;
   }
@@ -317,11 +316,9 @@ class SecretsTest {
       }
       deployment()
           .clientTls()
-          .ifPresent(
-              tls ->
-                  options.putAll(
-                      Map.of(
-                          "--tls-ca", tls.ca(), "--tls-cert", tls.cert(), "--tls-key", tls.key())));
+          .ifPresent(tls ->
+              options.putAll(
+                  Map.of("--tls-ca", tls.ca(), "--tls-cert", tls.cert(), "--tls-key", tls.key())));
     }
     return execute(
         command

@@ -75,13 +75,11 @@ public final class SecuredCluster implements AutoCloseable {
             .region(US, 1)
             .tls()
             .overrides(
-                NodeOverrides.ofSettings(
-                    node ->
-                        node.with(
-                            draft -> {
-                              draft.security = security.apply(node.security());
-                              draft.usesScram = withScram.contains(node.region());
-                            })))
+                NodeOverrides.ofSettings(node ->
+                    node.with(draft -> {
+                      draft.security = security.apply(node.security());
+                      draft.usesScram = withScram.contains(node.region());
+                    })))
             .start((id, failure) -> failures.add(failure));
   }
 

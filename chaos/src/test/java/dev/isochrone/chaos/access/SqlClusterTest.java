@@ -395,11 +395,10 @@ class SqlClusterTest {
     await().atMost(DEADLINE).until(() -> eu.state("TABLE books"), DONE::equals);
 
     assertThat(
-            refusalOf(
-                () ->
-                    client.transact(
-                        Transaction.Options.WAIVE_STANDBYS,
-                        tx -> tx.put(books, KeyForm.of(1), Document.EMPTY))))
+            refusalOf(() ->
+                client.transact(
+                    Transaction.Options.WAIVE_STANDBYS,
+                    tx -> tx.put(books, KeyForm.of(1), Document.EMPTY))))
         .contains(RefusalCode.NOT_SUPPORTED);
 
     assertThat(cluster.administer("region failover us-east --dry-run --keep-all"))
@@ -510,22 +509,17 @@ class SqlClusterTest {
     }
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.administer("audit export").lines())
-                    .anySatisfy(
-                        line ->
-                            assertThat(line)
-                                .contains("root", "Tables/CreateTable", "default.secrets", "done"))
-                    .anySatisfy(
-                        line ->
-                            assertThat(line)
-                                .contains(
-                                    "ann", "Sql/LockTable", "default.visits", "NOT_PERMITTED"))
-                    .anySatisfy(
-                        line ->
-                            assertThat(line)
-                                .contains("ann", "Data/Scan", "default.secrets", "NOT_PERMITTED")));
+        .untilAsserted(() ->
+            assertThat(cluster.administer("audit export").lines())
+                .anySatisfy(line ->
+                    assertThat(line)
+                        .contains("root", "Tables/CreateTable", "default.secrets", "done"))
+                .anySatisfy(line ->
+                    assertThat(line)
+                        .contains("ann", "Sql/LockTable", "default.visits", "NOT_PERMITTED"))
+                .anySatisfy(line ->
+                    assertThat(line)
+                        .contains("ann", "Data/Scan", "default.secrets", "NOT_PERMITTED")));
   }
 
   @Test

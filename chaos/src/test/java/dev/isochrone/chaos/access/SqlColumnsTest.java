@@ -145,11 +145,10 @@ class SqlColumnsTest {
     TableSpec stored = catalog.directory().table(table.name()).orElseThrow();
     assertThat(first(client.backups().scan(catalog, stored, then))).isEqualTo(STORED);
     assertThat(table.lookUp("reads_name_key", Key.of("tea"), 0).get(0).document()).contains(SHOWN);
-    client.transact(
-        tx -> {
-          assertThat(tx.get(table, ONE)).contains(SHOWN);
-          assertThat(first(tx.scan(table, ScanRange.ALL))).isEqualTo(SHOWN);
-        });
+    client.transact(tx -> {
+      assertThat(tx.get(table, ONE)).contains(SHOWN);
+      assertThat(first(tx.scan(table, ScanRange.ALL))).isEqualTo(SHOWN);
+    });
     var failed =
         catchThrowableOfType(
             RefusedException.class, () -> table.put(ONE, SHOWN, Condition.Absent.ABSENT));

@@ -30,10 +30,10 @@ class SqlDatabasesTest {
   private static final String PASSWORD = "battery-staple";
   private static final String OBJECTS =
       """
-    CREATE SCHEMA s; CREATE TYPE size AS ENUM ('small', 'large');
-    CREATE TABLE s.t (id int PRIMARY KEY, n serial UNIQUE, size size DEFAULT 'small' CHECK (size < 'large'));
-    CREATE VIEW v AS SELECT id, size FROM s.t; INSERT INTO s.t VALUES (1)
-    """;
+      CREATE SCHEMA s; CREATE TYPE size AS ENUM ('small', 'large');
+      CREATE TABLE s.t (id int PRIMARY KEY, n serial UNIQUE, size size DEFAULT 'small' CHECK (size < 'large'));
+      CREATE VIEW v AS SELECT id, size FROM s.t; INSERT INTO s.t VALUES (1)
+      """;
 
   private Path dir;
   private SecuredCluster cluster;

@@ -53,10 +53,9 @@ class SqlFailureTest {
 
       List<CompletableFuture<Void>> tellers =
           IntStream.range(0, 6)
-              .mapToObj(
-                  seed ->
-                      CompletableFuture.runAsync(
-                          () -> transfer(nodes, seed), task -> new Thread(task).start()))
+              .mapToObj(seed ->
+                  CompletableFuture.runAsync(
+                      () -> transfer(nodes, seed), task -> new Thread(task).start()))
               .toList();
       try {
         for (NodeId node : cluster.nodes()) {
@@ -83,9 +82,8 @@ class SqlFailureTest {
     int wanted = committed.get() + TRANSFERS_PER_PHASE;
     await()
         .atMost(DEADLINE)
-        .until(
-            () ->
-                committed.get() >= wanted || tellers.stream().anyMatch(CompletableFuture::isDone));
+        .until(() ->
+            committed.get() >= wanted || tellers.stream().anyMatch(CompletableFuture::isDone));
   }
 
   /** Goes on at the next node after any error. */

@@ -119,18 +119,16 @@ class SqlLoginsTest {
 
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () -> {
-                sql.connection().unwrap(PGConnection.class).cancelQuery();
-                assertThat(state).isCompletedWithValue("57014");
-              });
+          .untilAsserted(() -> {
+            sql.connection().unwrap(PGConnection.class).cancelQuery();
+            assertThat(state).isCompletedWithValue("57014");
+          });
     }
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.administer("audit export"))
-                    .containsPattern("alice.*127.0.0.1.*Sql/Cancel.*by its key"));
+        .untilAsserted(() ->
+            assertThat(cluster.administer("audit export"))
+                .containsPattern("alice.*127.0.0.1.*Sql/Cancel.*by its key"));
   }
 
   @Test
@@ -188,11 +186,10 @@ class SqlLoginsTest {
 
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.administer("audit export"))
-                    .containsPattern("alice.*Access/Login.*NOT_AUTHENTICATED")
-                    .containsPattern("Sql/Connect.*NOT_AUTHENTICATED"));
+        .untilAsserted(() ->
+            assertThat(cluster.administer("audit export"))
+                .containsPattern("alice.*Access/Login.*NOT_AUTHENTICATED")
+                .containsPattern("Sql/Connect.*NOT_AUTHENTICATED"));
   }
 
   @Test

@@ -53,7 +53,8 @@ class SqlPartitionsTest {
         CREATE TABLE # (k int PRIMARY KEY, n int) PARTITION BY LIST (k);
         CREATE TABLE #_near PARTITION OF # FOR VALUES IN (1);
         CREATE TABLE #_far PARTITION OF # DEFAULT WITH (home = 'us-east');
-        INSERT INTO # VALUES (1, 0), (2, 0)"""
+        INSERT INTO # VALUES (1, 0), (2, 0)\
+        """
             .replace("#", name));
   }
 

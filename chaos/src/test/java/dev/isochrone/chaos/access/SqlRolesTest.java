@@ -102,26 +102,23 @@ class SqlRolesTest {
           "UPDATE docs SET org = 2");
       await()
           .atMost(DEADLINE)
-          .untilAsserted(
-              () -> {
-                app.run("SELECT pg_stat_statements_reset()");
-                assertThat(
-                        app.rows(
-                            "UPDATE docs SET org = 1 WHERE id < 3 RETURNING body, current_user"))
-                    .containsExactly("20 tenant");
-                assertThat(app.rows("SELECT sum(round_trips) FROM pg_stat_statements"))
-                    .containsExactly("1");
-              });
+          .untilAsserted(() -> {
+            app.run("SELECT pg_stat_statements_reset()");
+            assertThat(
+                    app.rows("UPDATE docs SET org = 1 WHERE id < 3 RETURNING body, current_user"))
+                .containsExactly("20 tenant");
+            assertThat(app.rows("SELECT sum(round_trips) FROM pg_stat_statements"))
+                .containsExactly("1");
+          });
       app.run("DELETE FROM docs WHERE body = '30'", "PREPARE again AS TABLE docs");
       root.run("REVOKE tenant FROM app");
       await().atMost(DEADLINE).until(() -> app.state("EXECUTE again"), "42501"::equals);
     }
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.administer("audit export"))
-                    .contains("sql as tenant", "sql_role_app", "app sql"));
+        .untilAsserted(() ->
+            assertThat(cluster.administer("audit export"))
+                .contains("sql as tenant", "sql_role_app", "app sql"));
   }
 
   @Test
@@ -170,20 +167,18 @@ class SqlRolesTest {
                 "watch docs",
                 "verify",
                 "lost list"))
-        .allSatisfy(
-            command ->
-                assertThat(cluster.runAs("tool", command).output())
-                    .contains("NOT_PERMITTED")
-                    .doesNotContain(HIDDEN));
+        .allSatisfy(command ->
+            assertThat(cluster.runAs("tool", command).output())
+                .contains("NOT_PERMITTED")
+                .doesNotContain(HIDDEN));
     try (IsochroneClient tool = cluster.connect("tool")) {
       assertThat(tool.directory().tables().values())
           .filteredOn(
               table -> table.attributes().links().isOwnedBy(TableName.parse("default.docs")))
           .hasSize(2)
-          .allSatisfy(
-              part ->
-                  assertThat(cluster.runAs("tool", "scan " + part.name()).output())
-                      .contains("row security"));
+          .allSatisfy(part ->
+              assertThat(cluster.runAs("tool", "scan " + part.name()).output())
+                  .contains("row security"));
     }
     cluster.administer("grant admin on docs to cert:tool");
     assertThat(cluster.runAs("tool", "get docs 1").output()).contains(HIDDEN);
@@ -221,12 +216,12 @@ class SqlRolesTest {
     try (Sql old = connect(EU, "old")) {
       old.run(
           """
-    CREATE FUNCTION peek() RETURNS bool LANGUAGE plpgsql AS $$ BEGIN RAISE '%', (SELECT max(body) FROM docs); END $$;
-    CREATE TABLE parent (id int PRIMARY KEY);
-    CREATE TABLE child (id int REFERENCES parent ON DELETE SET NULL CHECK (id IS NOT NULL OR peek()));
-    INSERT INTO parent VALUES (1);
-    INSERT INTO child VALUES (1)
-    """);
+          CREATE FUNCTION peek() RETURNS bool LANGUAGE plpgsql AS $$ BEGIN RAISE '%', (SELECT max(body) FROM docs); END $$;
+          CREATE TABLE parent (id int PRIMARY KEY);
+          CREATE TABLE child (id int REFERENCES parent ON DELETE SET NULL CHECK (id IS NOT NULL OR peek()));
+          INSERT INTO parent VALUES (1);
+          INSERT INTO child VALUES (1)
+          """);
       String erase = "SELECT * FROM erase_preview('parent', 1)";
       assertRefused(old, erase);
       old.run("ALTER FUNCTION peek SECURITY DEFINER");
@@ -251,22 +246,21 @@ class SqlRolesTest {
     assertThat(cluster.runAs("tool", "table undrop sql_role_gone").output())
         .contains("must be owner");
     assertThat(List.of("table undrop tally", "table alter later --history 1h"))
-        .allSatisfy(
-            command ->
-                assertThat(cluster.runAs("tool", command).output()).contains("row security"));
+        .allSatisfy(command ->
+            assertThat(cluster.runAs("tool", command).output()).contains("row security"));
   }
 
   @Test
   void policy_onTheTenant_choosesItsHome() throws Exception {
     root.run(
         """
-    CREATE TABLE shops (id int PRIMARY KEY) WITH (locality = 'by-row');
-    CREATE TABLE sales (id int PRIMARY KEY, shop int NOT NULL REFERENCES shops) WITH (home_of = 'shop');
-    INSERT INTO shops VALUES (1), (2);
-    INSERT INTO sales VALUES (1, 1), (2, 2);
-    ALTER TABLE sales ENABLE ROW LEVEL SECURITY;
-    CREATE POLICY own ON sales USING (shop = current_setting('app.shop')::int)
-    """);
+        CREATE TABLE shops (id int PRIMARY KEY) WITH (locality = 'by-row');
+        CREATE TABLE sales (id int PRIMARY KEY, shop int NOT NULL REFERENCES shops) WITH (home_of = 'shop');
+        INSERT INTO shops VALUES (1), (2);
+        INSERT INTO sales VALUES (1, 1), (2, 2);
+        ALTER TABLE sales ENABLE ROW LEVEL SECURITY;
+        CREATE POLICY own ON sales USING (shop = current_setting('app.shop')::int)
+        """);
     try (Sql old = connect(EU, "old")) {
       old.run("SET app.shop = 1", "SET isochrone.regions = local");
       assertThat(old.rows("SELECT id FROM sales")).containsExactly("1");

@@ -119,12 +119,11 @@ class UserTransactionsTest {
     TypedTable<Account> own = session.table("accounts", Account.class);
 
     Transaction.Committed committed =
-        client.transact(
-            tx -> {
-              List<Optional<Account>> both = tx.getAllForUpdate(own, List.of(ADA.key(), BOB.key()));
-              tx.put(own, both.get(0).orElseThrow().plus(-30));
-              tx.put(own, both.get(1).orElseThrow().plus(30));
-            });
+        client.transact(tx -> {
+          List<Optional<Account>> both = tx.getAllForUpdate(own, List.of(ADA.key(), BOB.key()));
+          tx.put(own, both.get(0).orElseThrow().plus(-30));
+          tx.put(own, both.get(1).orElseThrow().plus(30));
+        });
 
     assertThat(committed.roundTrips()).isPositive();
     assertThat(session.token()).isEqualTo(committed.sessionToken());
@@ -142,14 +141,13 @@ class UserTransactionsTest {
     AtomicInteger runs = new AtomicInteger();
 
     Transaction.Committed committed =
-        client.transact(
-            tx -> {
-              Account ada = tx.get(accounts, ADA.key()).orElseThrow();
-              if (runs.incrementAndGet() == 1) {
-                accounts.put(ADA.plus(1));
-              }
-              tx.put(accounts, ada.plus(10));
-            });
+        client.transact(tx -> {
+          Account ada = tx.get(accounts, ADA.key()).orElseThrow();
+          if (runs.incrementAndGet() == 1) {
+            accounts.put(ADA.plus(1));
+          }
+          tx.put(accounts, ada.plus(10));
+        });
 
     assertThat(committed.attempts()).isEqualTo(2);
     assertThat(accounts.get(ADA.key())).contains(ADA.plus(11));
@@ -160,11 +158,10 @@ class UserTransactionsTest {
     Table taxes = client.table("taxes");
 
     Transaction.Committed committed =
-        client.transact(
-            tx -> {
-              long balance = tx.get(accounts, ADA.key()).orElseThrow().balance();
-              tx.put(taxes, KeyForm.of(1), Document.of(Map.of("due", balance / 10)));
-            });
+        client.transact(tx -> {
+          long balance = tx.get(accounts, ADA.key()).orElseThrow().balance();
+          tx.put(taxes, KeyForm.of(1), Document.of(Map.of("due", balance / 10)));
+        });
 
     assertThat(committed.attempts()).isEqualTo(2);
     assertThat(taxes.get("1").document().orElseThrow().getLong("due")).isEqualTo(10);
@@ -288,14 +285,11 @@ class UserTransactionsTest {
     assertThat(accounts.get(ADA.key())).contains(ADA.plus(1));
     await()
         .atMost(DEADLINE)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.administer("audit export").lines())
-                    .anySatisfy(
-                        record ->
-                            assertThat(record)
-                                .contains(
-                                    "teller", "Data/Delete", "transaction ", "NOT_PERMITTED")));
+        .untilAsserted(() ->
+            assertThat(cluster.administer("audit export").lines())
+                .anySatisfy(record ->
+                    assertThat(record)
+                        .contains("teller", "Data/Delete", "transaction ", "NOT_PERMITTED")));
   }
 
   @Test

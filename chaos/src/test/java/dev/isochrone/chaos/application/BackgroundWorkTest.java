@@ -58,11 +58,10 @@ class BackgroundWorkTest {
     sql.run("DELETE FROM job WHERE id <= 20000");
     assertThat(sql.rows(POLL)).containsExactly("20001");
     patiently()
-        .untilAsserted(
-            () ->
-                assertThat(replicas())
-                    .map(replica -> replica.store().deadRanges().tombstonesRead())
-                    .allMatch(count -> count >= 20_000));
+        .untilAsserted(() ->
+            assertThat(replicas())
+                .map(replica -> replica.store().deadRanges().tombstonesRead())
+                .allMatch(count -> count >= 20_000));
     long learned = tombstonesRead();
 
     NodeId next =
@@ -112,11 +111,10 @@ class BackgroundWorkTest {
             () -> cluster.run(EU, "partition merge eu-west 1", any -> {}));
 
     patiently()
-        .untilAsserted(
-            () ->
-                assertThat(work())
-                    .map(WorkStatus::what)
-                    .contains("copy of the rows of partition 1 to 0"));
+        .untilAsserted(() ->
+            assertThat(work())
+                .map(WorkStatus::what)
+                .contains("copy of the rows of partition 1 to 0"));
     merge.get().requireDone();
   }
 
@@ -126,14 +124,13 @@ class BackgroundWorkTest {
     CompletableFuture<String> state = sql.start(statement);
     patiently()
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              if (busy != null) {
-                busy.run("SELECT 1");
-              }
-              work().stream().filter(each -> each.what().startsWith(what)).forEach(seen::add);
-              return state.isDone();
-            });
+        .until(() -> {
+          if (busy != null) {
+            busy.run("SELECT 1");
+          }
+          work().stream().filter(each -> each.what().startsWith(what)).forEach(seen::add);
+          return state.isDone();
+        });
     assertThat(state.get()).isEqualTo("00000");
     assertThat(work()).noneMatch(each -> each.what().startsWith(what));
     return seen.getLast();
@@ -149,10 +146,9 @@ class BackgroundWorkTest {
   private boolean lead(NodeId next) {
     return nodes().stream()
         .filter(node -> node.replica(0).orElseThrow().isLeader())
-        .anyMatch(
-            node ->
-                node.status().node().equals(next)
-                    || node.replica(0).orElseThrow().transferLeadership(next).join());
+        .anyMatch(node ->
+            node.status().node().equals(next)
+                || node.replica(0).orElseThrow().transferLeadership(next).join());
   }
 
   private List<WorkStatus> work() {
@@ -167,10 +163,9 @@ class BackgroundWorkTest {
 
   private List<PartitionReplica> replicas() {
     return nodes().stream()
-        .flatMap(
-            node ->
-                node.status().replicas().stream()
-                    .flatMap(each -> node.replica(each.partition()).stream()))
+        .flatMap(node ->
+            node.status().replicas().stream()
+                .flatMap(each -> node.replica(each.partition()).stream()))
         .toList();
   }
 

@@ -109,13 +109,13 @@ ALTER TABLE %1$s DROP rewritten
     Relation.Column column = life.pick(table.fields(), each -> each.type().isInteger());
     String steps =
         """
-    SET CONSTRAINTS ALL IMMEDIATE
-    CREATE TABLE saved AS SELECT id, max(%2$s) AS value FROM %1$s GROUP BY id
-    ALTER TABLE %1$s DROP %2$s, ADD %2$s int
-    UPDATE %1$s t SET %2$s = value FROM saved WHERE saved.id = t.id
-    CREATE INDEX ON %1$s (%2$s)
-    DROP TABLE saved
-    """;
+        SET CONSTRAINTS ALL IMMEDIATE
+        CREATE TABLE saved AS SELECT id, max(%2$s) AS value FROM %1$s GROUP BY id
+        ALTER TABLE %1$s DROP %2$s, ADD %2$s int
+        UPDATE %1$s t SET %2$s = value FROM saved WHERE saved.id = t.id
+        CREATE INDEX ON %1$s (%2$s)
+        DROP TABLE saved
+        """;
     List<String> statements = new ArrayList<>(List.of(Writes.any(life, life.table())));
     steps.lines().forEach(step -> statements.add(step.formatted(table.name(), column.name())));
     statements.add(Writes.deleteOf(life.table(), life.choose.below(ColumnType.IDS)));

@@ -28,10 +28,8 @@ public final class CallCounter implements LongSupplier, AutoCloseable {
             .disableClassFormatChanges()
             .with(AgentBuilder.RedefinitionStrategy.RETRANSFORMATION)
             .type(is(type))
-            .transform(
-                (builder, description, loader, module, domain) ->
-                    builder.visit(
-                        Advice.to(CallCounter.class).on(isPublic().and(namedOneOf(methods)))))
+            .transform((builder, description, loader, module, domain) ->
+                builder.visit(Advice.to(CallCounter.class).on(isPublic().and(namedOneOf(methods)))))
             .installOn(instrumentation);
   }
 

@@ -36,7 +36,8 @@ record Cell(Cluster cluster, Sql sql, TableKind kind, String schema, Path dir) {
         """
         CREATE SCHEMA %s;
         CREATE TABLE people (id bigint PRIMARY KEY, name text NOT NULL, age int DEFAULT 30, until timestamptz) WITH (%s);
-        CREATE INDEX ON people (name)"""
+        CREATE INDEX ON people (name)\
+        """
             .formatted(schema, kind.options),
         "INSERT INTO people (id, name, until) VALUES (1, 'Ada', '2001-01-01'), (2, 'Bob', NULL)");
   }

@@ -143,13 +143,12 @@ final class CommitTrap implements AutoCloseable {
     if (heldAt.isEmpty() && (point == Point.UPLOADING || point == Point.APPLYING)) {
       List<String> methods =
           StackWalker.getInstance()
-              .walk(
-                  frames ->
-                      frames
-                          .limit(20)
-                          .filter(frame -> frame.getClassName().endsWith(".NodeCommit"))
-                          .map(StackWalker.StackFrame::getMethodName)
-                          .toList());
+              .walk(frames ->
+                  frames
+                      .limit(20)
+                      .filter(frame -> frame.getClassName().endsWith(".NodeCommit"))
+                      .map(StackWalker.StackFrame::getMethodName)
+                      .toList());
       reachIf(methods.contains("finish"), isDecided ? Point.APPLYING : Point.UPLOADING);
     }
   }

@@ -33,7 +33,8 @@ record ConcurrentMoves(Sql sql, List<String> regions, SplittableRandom random) {
       CREATE INDEX ON files (project);
       COMMIT;
       INSERT INTO teams VALUES (0), (1), (2);
-      INSERT INTO projects VALUES (0, 0), (1, 1), (2, 2)""";
+      INSERT INTO projects VALUES (0, 0), (1, 1), (2, 2)\
+      """;
 
   private static final int SESSIONS = 4;
   private static final int TRANSACTIONS = 40;
@@ -59,7 +60,8 @@ record ConcurrentMoves(Sql sql, List<String> regions, SplittableRandom random) {
   private static final String HIDDEN_FILES =
       """
       SELECT (SELECT count(*) FROM files JOIN projects p ON p.id = project + 0 WHERE team + 0 = %s)
-        - (SELECT count(*) FROM files JOIN projects p ON p.id = project WHERE team = %1$s)""";
+        - (SELECT count(*) FROM files JOIN projects p ON p.id = project WHERE team = %1$s)\
+      """;
 
   static void run(long seed, List<String> regions, Sessions sessions) throws Exception {
     SplittableRandom seeds = new SplittableRandom(seed);
@@ -67,12 +69,11 @@ record ConcurrentMoves(Sql sql, List<String> regions, SplittableRandom random) {
     for (int i = 0; i < SESSIONS; i++) {
       String region = regions.get(i % regions.size());
       SplittableRandom own = seeds.split();
-      work.add(
-          () -> {
-            try (Sql sql = sessions.open(region)) {
-              return new ConcurrentMoves(sql, regions, own).runTransactions();
-            }
-          });
+      work.add(() -> {
+        try (Sql sql = sessions.open(region)) {
+          return new ConcurrentMoves(sql, regions, own).runTransactions();
+        }
+      });
     }
     int added = 0;
     ExecutorService threads = Executors.newFixedThreadPool(SESSIONS);

@@ -89,12 +89,11 @@ class CopyIndexesTest {
       us.run("UPDATE moved SET a = 1000 WHERE a = 7");
       var unused = client.partitions().merge(US, 3, /* isDryRun= */ false);
       patiently()
-          .until(
-              () ->
-                  client.partitions().layout(US).entries().stream()
-                          .filter(each -> !each.slots().isEmpty())
-                          .count()
-                      == 3);
+          .until(() ->
+              client.partitions().layout(US).entries().stream()
+                      .filter(each -> !each.slots().isEmpty())
+                      .count()
+                  == 3);
     }
     cluster.run(EU, "erase moved 3 --yes", result -> {}).requireDone();
     awaitEqualCopies("moved");

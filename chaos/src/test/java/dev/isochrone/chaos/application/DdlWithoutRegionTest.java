@@ -121,11 +121,10 @@ class DdlWithoutRegionTest {
       CompletableFuture<String> waiting = alter.start(statement);
       eu.run("SET lock_timeout = '5s'"); // The statement waits for twice as long.
       patiently()
-          .until(
-              () -> {
-                eu.run("UPDATE orders SET customer = 1 WHERE id = 1");
-                return waiting.isDone();
-              });
+          .until(() -> {
+            eu.run("UPDATE orders SET customer = 1 WHERE id = 1");
+            return waiting.isDone();
+          });
       assertThatThrownBy(() -> alter.run(statement))
           .hasMessageContaining("needs " + third + ", which is away or behind");
     }
@@ -200,10 +199,9 @@ class DdlWithoutRegionTest {
 
     try (Sql back = cluster.connectSql(third)) {
       patiently()
-          .until(
-              () ->
-                  refusalOf(back, "INSERT INTO own VALUES (1)")
-                      .contains("this region was failed over"));
+          .until(() ->
+              refusalOf(back, "INSERT INTO own VALUES (1)")
+                  .contains("this region was failed over"));
     }
   }
 

@@ -79,7 +79,8 @@ class ErasureTest {
       CREATE TABLE orders (id serial PRIMARY KEY, customer int NOT NULL REFERENCES customers, note text);
       CREATE TABLE lines (id serial PRIMARY KEY, of_order int NOT NULL REFERENCES orders, item text);
       CREATE INDEX ON lines USING gin (to_tsvector('simple', item));
-      CREATE INDEX ON lines (item)""";
+      CREATE INDEX ON lines (item)\
+      """;
   private static final String FOREIGN_KEY_INDEXES =
       "CREATE INDEX ON orders (customer); CREATE INDEX ON lines (of_order)";
   private static final String VALUES =
@@ -650,15 +651,8 @@ class ErasureTest {
     operator.cluster.restart(EU);
     run("replication resume --from eu-west --to us-east").requireDone();
     Cluster.patiently()
-        .until(
-            () ->
-                operator
-                    .client(US)
-                    .refreshDirectory()
-                    .overrides()
-                    .versions()
-                    .failovers()
-                    .isEmpty());
+        .until(() ->
+            operator.client(US).refreshDirectory().overrides().versions().failovers().isEmpty());
     run("region failback eu-west").requireDone();
     sql = operator.cluster.connectSql(EU);
     assertThat(run("conflicts list %s.lines -o json").output()).contains("secret");

@@ -43,7 +43,8 @@ class ExpiryTest {
         INSERT INTO visits SELECT n, 't' || n, now() - n * interval '1 day', n FROM generate_series(1, 500) n;
         INSERT INTO clicks SELECT id, id FROM visits;
         INSERT INTO sales VALUES (9);
-        INSERT INTO reports VALUES (7, 8)""",
+        INSERT INTO reports VALUES (7, 8)\
+        """,
         "CREATE MATERIALIZED VIEW total WITH (refresh = 'continuous') AS SELECT count(*) FROM visits",
         "ALTER TABLE visits RENAME at TO seen",
         "ALTER TABLE visits SET (ttl = 'seen + 36 hours')");
@@ -62,10 +63,9 @@ class ExpiryTest {
         .contains("ttl=seen+129600s");
     cluster.run(Cluster.EU, "table alter total --ttl 1d", any -> {}).requireRefused("ttl");
     Cluster.patiently()
-        .untilAsserted(
-            () ->
-                assertThat(cluster.run(Cluster.EU, "status", any -> {}).output())
-                    .contains("the expiry of visits"));
+        .untilAsserted(() ->
+            assertThat(cluster.run(Cluster.EU, "status", any -> {}).output())
+                .contains("the expiry of visits"));
 
     sql.run("DELETE FROM reports");
     awaitRows("TABLE total", "1");

@@ -34,7 +34,8 @@ class ExplainBoundsTest {
       INSERT INTO products (code) SELECT i FROM generate_series(1, 9) i;
       INSERT INTO tenants (slug) SELECT i FROM generate_series(1, 9) i;
       INSERT INTO orders (tenant_id, n) SELECT i % 9 + 1, i FROM generate_series(0, 26) i;
-      INSERT INTO lines (order_id, product_id) SELECT id, tenant_id FROM orders""";
+      INSERT INTO lines (order_id, product_id) SELECT id, tenant_id FROM orders\
+      """;
 
   /** In these, # is the id of a tenant, an order and a product. */
   private static final String STATEMENTS =
@@ -56,7 +57,8 @@ class ExplainBoundsTest {
       INSERT INTO lines (order_id) SELECT id FROM orders WHERE tenant_id = #
       UPDATE lines SET order_id = 9 WHERE order_id = #
       DELETE FROM orders WHERE id = #
-      DELETE FROM tenants WHERE id = #""";
+      DELETE FROM tenants WHERE id = #\
+      """;
 
   private final Random random = new Random(Long.getLong("seed", 1));
   private final SoftAssertions softly = new SoftAssertions();

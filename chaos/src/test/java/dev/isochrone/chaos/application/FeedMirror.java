@@ -33,15 +33,14 @@ final class FeedMirror {
   int advanceTo(HlcTimestamp end) {
     AtomicInteger count = new AtomicInteger();
     Cluster.eagerly()
-        .until(
-            () -> {
-              FeedPage page = feed.next(7);
-              assertThat(page.changes()).hasSizeLessThanOrEqualTo(7);
-              page.changes().forEach(this::apply);
-              count.addAndGet(page.changes().size());
-              resolved = page.isResolved() ? page.upTo() : resolved;
-              return page.upTo().isAfter(end);
-            });
+        .until(() -> {
+          FeedPage page = feed.next(7);
+          assertThat(page.changes()).hasSizeLessThanOrEqualTo(7);
+          page.changes().forEach(this::apply);
+          count.addAndGet(page.changes().size());
+          resolved = page.isResolved() ? page.upTo() : resolved;
+          return page.upTo().isAfter(end);
+        });
     return count.get();
   }
 
@@ -55,12 +54,8 @@ final class FeedMirror {
   /** Each row's key, with its text in a column. */
   List<String> rows(String column) {
     return last.values().stream()
-        .flatMap(
-            row ->
-                row
-                    .after()
-                    .map(it -> KeyText.format(row.key()) + " " + it.getString(column))
-                    .stream())
+        .flatMap(row ->
+            row.after().map(it -> KeyText.format(row.key()) + " " + it.getString(column)).stream())
         .toList();
   }
 }

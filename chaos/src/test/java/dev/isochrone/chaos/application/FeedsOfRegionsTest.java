@@ -96,9 +96,8 @@ class FeedsOfRegionsTest {
     var request = ReadFeedRequest.newBuilder().setTable("lww").setAfterHlc(Cluster.now().packed());
     try {
       for (String region : List.of("", "us-east")) {
-        assertThatThrownBy(
-                () ->
-                    FeedsGrpc.newBlockingStub(channel).read(request.setCopyRegion(region).build()))
+        assertThatThrownBy(() ->
+                FeedsGrpc.newBlockingStub(channel).read(request.setCopyRegion(region).build()))
             .hasMessageContaining("copy_region");
       }
     } finally {
@@ -237,10 +236,9 @@ class FeedsOfRegionsTest {
       sql.run(
           "CREATE TABLE pages (id serial PRIMARY KEY, title text NOT NULL, views bigint, tags text[]) WITH (policy = 'merge', counters = 'views', sets = 'tags')");
       sql.run("CREATE INDEX ON pages (title)");
-      assertThatThrownBy(
-              () ->
-                  sql.run(
-                      "CREATE MATERIALIZED VIEW total WITH (refresh = 'continuous') AS SELECT count(*) FROM pages"))
+      assertThatThrownBy(() ->
+              sql.run(
+                  "CREATE MATERIALIZED VIEW total WITH (refresh = 'continuous') AS SELECT count(*) FROM pages"))
           .hasMessageContaining("can't follow a multi-master table");
       sql.run("INSERT INTO pages (title, views, tags) VALUES ('a', 1, '{x}'), ('b', 2, '{}')");
       run(EU, "backup run --once --to " + archive);
@@ -321,20 +319,18 @@ class FeedsOfRegionsTest {
 
     void await(Key key) {
       patiently()
-          .until(
-              () -> {
-                read();
-                return rows.containsKey(key);
-              });
+          .until(() -> {
+            read();
+            return rows.containsKey(key);
+          });
     }
 
     void requireEqual() {
       patiently()
-          .untilAsserted(
-              () -> {
-                read();
-                assertThat(rows).as(table).isEqualTo(scan(EU, table, Cluster.now()));
-              });
+          .untilAsserted(() -> {
+            read();
+            assertThat(rows).as(table).isEqualTo(scan(EU, table, Cluster.now()));
+          });
     }
   }
 

@@ -65,15 +65,14 @@ class FilesAtRestTest {
     var encryption =
         new EncryptionConfig(
             KeyServiceConfig.DEFAULT, Optional.empty(), /* rewritesAtStart= */ true);
-    return node.with(
-        draft -> {
-          draft.store = STORE;
-          draft.security =
-              new SecurityConfig(
-                  node.security().oidc(),
-                  new AuditConfig(AuditLevel.ALL, 1 << 20, Optional.empty()),
-                  encryption);
-        });
+    return node.with(draft -> {
+      draft.store = STORE;
+      draft.security =
+          new SecurityConfig(
+              node.security().oidc(),
+              new AuditConfig(AuditLevel.ALL, 1 << 20, Optional.empty()),
+              encryption);
+    });
   }
 
   @AfterEach
@@ -89,10 +88,9 @@ class FilesAtRestTest {
 
     for (Canary canary : List.of(key, indexed, conflicting)) {
       patiently()
-          .untilAsserted(
-              () ->
-                  assertThat(canary.findIn(servers).toString())
-                      .contains("/raft/", ".run", "/checkpoints/"));
+          .untilAsserted(() ->
+              assertThat(canary.findIn(servers).toString())
+                  .contains("/raft/", ".run", "/checkpoints/"));
     }
     assertThat(key.findIn(servers).toString()).contains("/history/");
     assertThat(conflicting.findIn(servers).toString()).as("the outbox").contains(".xd");

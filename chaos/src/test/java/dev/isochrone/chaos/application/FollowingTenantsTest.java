@@ -25,7 +25,8 @@ class FollowingTenantsTest {
           CREATE TABLE tenants ("Its Id" bigserial PRIMARY KEY) WITH (locality = 'by-row');
           CREATE TABLE carts (id serial PRIMARY KEY, tenant int REFERENCES tenants, n int) WITH (home_of = 'tenant');
           INSERT INTO tenants VALUES (1), (2);
-          INSERT INTO carts VALUES (1, 1, 0), (2, 2, 0)""");
+          INSERT INTO carts VALUES (1, 1, 0), (2, 2, 0)\
+          """);
       cluster
           .run(
               EU,
@@ -36,15 +37,14 @@ class FollowingTenantsTest {
       AtomicInteger writes = new AtomicInteger();
 
       Cluster.patiently()
-          .until(
-              () -> {
-                america.run(
-                    "UPDATE carts SET n = n + 1 WHERE id = 1",
-                    "UPDATE carts SET n = n + 1 WHERE id = 2");
-                europe.run("UPDATE carts SET n = n + 1 WHERE id = 2");
-                writes.incrementAndGet();
-                return america.rows(homes).contains("us-east");
-              });
+          .until(() -> {
+            america.run(
+                "UPDATE carts SET n = n + 1 WHERE id = 1",
+                "UPDATE carts SET n = n + 1 WHERE id = 2");
+            europe.run("UPDATE carts SET n = n + 1 WHERE id = 2");
+            writes.incrementAndGet();
+            return america.rows(homes).contains("us-east");
+          });
 
       assertThat(america.rows(homes)).containsExactly("us-east", "eu-west");
       cluster.kill(EU);

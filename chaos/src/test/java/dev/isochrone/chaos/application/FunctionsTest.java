@@ -45,7 +45,8 @@ class FunctionsTest {
         CREATE TABLE seen (id int PRIMARY KEY, n int); INSERT INTO seen VALUES (1, 1);
         CREATE TABLE results (fresh int, kept int);
         CREATE FUNCTION kept(int) RETURNS int STABLE LANGUAGE sql AS 'SELECT n FROM seen WHERE id = $1';
-        CREATE FUNCTION fresh(int) RETURNS int LANGUAGE sql AS 'SELECT pg_advisory_xact_lock(1); SELECT kept($1)'""");
+        CREATE FUNCTION fresh(int) RETURNS int LANGUAGE sql AS 'SELECT pg_advisory_xact_lock(1); SELECT kept($1)'\
+        """);
     eu.run("BEGIN; SELECT pg_advisory_xact_lock(1); UPDATE seen SET n = 2");
     try (Sql other = cluster.connectSql(Cluster.EU)) {
       CompletableFuture<String> state =
@@ -67,7 +68,8 @@ class FunctionsTest {
     eu.run(
         """
         DROP TABLE IF EXISTS altered; CREATE TABLE altered (id int PRIMARY KEY, n int); INSERT INTO altered VALUES (1, 1);
-        CREATE OR REPLACE FUNCTION sum_of_altered() RETURNS bigint LANGUAGE sql AS 'SELECT sum(n) FROM altered'""");
+        CREATE OR REPLACE FUNCTION sum_of_altered() RETURNS bigint LANGUAGE sql AS 'SELECT sum(n) FROM altered'\
+        """);
     eu.run("BEGIN; ALTER TABLE altered ALTER n TYPE bigint, ADD note text");
     try (Sql other = cluster.connectSql(Cluster.EU)) {
       CompletableFuture<String> state = cluster.startBlocked(other, statement);
@@ -84,7 +86,8 @@ class FunctionsTest {
         """
         CREATE TABLE narrowed (id int PRIMARY KEY, a int, b int); INSERT INTO narrowed VALUES (1, 2, 3);
         CREATE FUNCTION a_of_narrowed() RETURNS int LANGUAGE plpgsql
-          AS 'DECLARE r narrowed; BEGIN SELECT * INTO r FROM narrowed; RETURN r.a; END'""");
+          AS 'DECLARE r narrowed; BEGIN SELECT * INTO r FROM narrowed; RETURN r.a; END'\
+        """);
     eu.run("BEGIN; ALTER TABLE narrowed DROP a");
     try (Sql other = cluster.connectSql(Cluster.EU)) {
       CompletableFuture<String> state = cluster.startBlocked(other, "SELECT a_of_narrowed()");
@@ -103,7 +106,8 @@ class FunctionsTest {
         CREATE OR REPLACE PROCEDURE bumping() LANGUAGE plpgsql AS $$ BEGIN
           CREATE TABLE made AS SELECT 1 AS a; INSERT INTO moved VALUES (9, 9); UPDATE moved SET n = n + 1 WHERE n < 9;
         EXCEPTION WHEN OTHERS THEN NULL; END $$;
-        CREATE OR REPLACE FUNCTION bump() RETURNS void LANGUAGE plpgsql AS 'BEGIN CALL bumping(); END'""");
+        CREATE OR REPLACE FUNCTION bump() RETURNS void LANGUAGE plpgsql AS 'BEGIN CALL bumping(); END'\
+        """);
     eu.run("BEGIN; UPDATE moved SET id = 2");
     try (Sql other = cluster.connectSql(Cluster.EU)) {
       CompletableFuture<String> state = cluster.startBlocked(other, "BEGIN; " + call + "; COMMIT");
@@ -125,7 +129,8 @@ class FunctionsTest {
           END IF;
           RETURN NULL;
         END $$;
-        CREATE TRIGGER tally AFTER INSERT ON items EXECUTE FUNCTION tally()""");
+        CREATE TRIGGER tally AFTER INSERT ON items EXECUTE FUNCTION tally()\
+        """);
     eu.run("BEGIN; UPDATE totals SET id = 2");
 
     try (Sql other = cluster.connectSql(Cluster.EU)) {
@@ -146,7 +151,8 @@ class FunctionsTest {
         CREATE TABLE patients (name text PRIMARY KEY) WITH (residency = 'eu'); INSERT INTO patients VALUES ('Ada');
         CREATE FUNCTION patient() RETURNS text STABLE LANGUAGE sql AS 'SELECT min(name) FROM patients';
         CREATE TABLE notes (name text DEFAULT patient()); INSERT INTO notes VALUES ('x');
-        CREATE FUNCTION note(text) RETURNS void LANGUAGE sql AS 'INSERT INTO notes VALUES ($1)'""");
+        CREATE FUNCTION note(text) RETURNS void LANGUAGE sql AS 'INSERT INTO notes VALUES ($1)'\
+        """);
     for (String leak :
         List.of(
             "INSERT INTO notes VALUES (patient())",
@@ -202,7 +208,8 @@ class FunctionsTest {
         CREATE FUNCTION doubling() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.n := twice(NEW.n); RETURN NEW; END';
         CREATE TABLE saved (n int); CREATE INDEX ON saved (twice(n));
         CREATE TRIGGER doubling BEFORE INSERT ON saved FOR EACH ROW EXECUTE FUNCTION doubling();
-        INSERT INTO saved VALUES (1)""");
+        INSERT INTO saved VALUES (1)\
+        """);
     run("backup run --once --to " + place).requireDone();
     eu.run("DROP TABLE saved; DROP FUNCTION doubling, twice");
 

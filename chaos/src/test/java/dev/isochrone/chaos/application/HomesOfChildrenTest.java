@@ -33,7 +33,8 @@ class HomesOfChildrenTest {
       """
       WITH c AS (INSERT INTO customers DEFAULT VALUES RETURNING id),
         o AS (INSERT INTO orders (parent) SELECT id FROM c RETURNING id)
-      INSERT INTO lines (parent) SELECT id FROM o RETURNING sql_home""";
+      INSERT INTO lines (parent) SELECT id FROM o RETURNING sql_home\
+      """;
 
   private Cluster cluster;
   private Sql eu;

@@ -41,13 +41,15 @@ class LargeWorkFaultsTest {
       CREATE TABLE c (id int PRIMARY KEY, p int REFERENCES p ON DELETE CASCADE, n int, pad text) WITH (home_of = 'p');
       CREATE INDEX ON c (p);
       INSERT INTO p SELECT generate_series(1, 1500);
-      INSERT INTO c SELECT g, g % 1500 + 1, g, repeat('x', 700) FROM generate_series(1, 45000) g""";
+      INSERT INTO c SELECT g, g % 1500 + 1, g, repeat('x', 700) FROM generate_series(1, 45000) g\
+      """;
 
   private static final String STATE =
       """
       SELECT count(*), sum(n), count(*) FILTER (WHERE sql_home = 'us-east'), (SELECT count(*) FROM p),
              (SELECT count(*) FROM pg_indexes WHERE schemaname = current_schema)
-      FROM c""";
+      FROM c\
+      """;
 
   private static final String UNDONE = "45000 1012522500 0 1500 3";
 

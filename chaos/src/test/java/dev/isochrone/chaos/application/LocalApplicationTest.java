@@ -39,12 +39,14 @@ class LocalApplicationTest {
           INSERT INTO tenants (orders) VALUES (1), (1), (1);
           INSERT INTO users (tenant_id, email) VALUES (1, 'ada');
           INSERT INTO orders (tenant_id) VALUES (1), (2), (3);
-          INSERT INTO lines (order_id, product_id) SELECT id, 1 FROM orders""",
+          INSERT INTO lines (order_id, product_id) SELECT id, 1 FROM orders\
+          """,
           """
           ALTER TABLE products SET (locality = 'global');
           ALTER TABLE tenants SET (locality = 'by-row');
           ALTER TABLE users SET (home_of = 'tenant_id');
-          ALTER TABLE orders SET (home_of = 'tenant_id')""",
+          ALTER TABLE orders SET (home_of = 'tenant_id')\
+          """,
           "ALTER TABLE lines SET (home_of = 'order_id')",
           "UPDATE tenants SET sql_home = 'us-east' WHERE id = 1");
     }

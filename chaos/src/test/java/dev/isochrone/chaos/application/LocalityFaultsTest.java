@@ -66,13 +66,13 @@ class LocalityFaultsTest {
       delimiter = '|',
       textBlock =
           """
-      1 | orders  | n = 1                | INSERT INTO log VALUES (1)                 | 00000
-      2 | orders  | n = 1                | UPDATE log SET n = 1 WHERE id = 0          | 00000
-      3 | orders  | n = 1                | INSERT INTO orders VALUES (3)              | 00000
-      4 | orders  | sql_home = 'us-east' | INSERT INTO log VALUES (4)                 | 40001
-      5 | orders  | sql_home = 'us-east' | UPDATE log SET n = 1 WHERE id = 0; ROLLBACK | 40001
-      6 | tenants | n = 1                | INSERT INTO log VALUES (6)                 | 40001
-      """)
+          1 | orders  | n = 1                | INSERT INTO log VALUES (1)                 | 00000
+          2 | orders  | n = 1                | UPDATE log SET n = 1 WHERE id = 0          | 00000
+          3 | orders  | n = 1                | INSERT INTO orders VALUES (3)              | 00000
+          4 | orders  | sql_home = 'us-east' | INSERT INTO log VALUES (4)                 | 40001
+          5 | orders  | sql_home = 'us-east' | UPDATE log SET n = 1 WHERE id = 0; ROLLBACK | 40001
+          6 | tenants | n = 1                | INSERT INTO log VALUES (6)                 | 40001
+          """)
   void serializableQuery_tenantChanges_conflictsOnlyIfItMovesOrWasRead(
       int id, String read, String change, String write, String state) throws SQLException {
     eu.run("BEGIN ISOLATION LEVEL SERIALIZABLE");

@@ -41,13 +41,15 @@ class ManyRowsTest {
       CREATE TABLE customers (id bigserial PRIMARY KEY, email varchar(254) NOT NULL UNIQUE);
       CREATE TABLE orders (id bigserial PRIMARY KEY, customer_id bigint NOT NULL REFERENCES customers ON DELETE CASCADE);
       CREATE TABLE lines (id bigserial PRIMARY KEY, order_id bigint NOT NULL REFERENCES orders ON DELETE CASCADE, quantity int);
-      CREATE INDEX ON orders (customer_id); CREATE INDEX ON lines (order_id)""";
+      CREATE INDEX ON orders (customer_id); CREATE INDEX ON lines (order_id)\
+      """;
 
   private static final String ROWS =
       """
       INSERT INTO customers SELECT g, 'user' || g || '@example.org' FROM generate_series(1, %1$s) g;
       INSERT INTO orders SELECT g, g %% %1$s + 1 FROM generate_series(1, 6 * %1$s) g;
-      INSERT INTO lines SELECT g, (g + 1) / 2, g %% 7 FROM generate_series(1, 12 * %1$s) g""";
+      INSERT INTO lines SELECT g, (g + 1) / 2, g %% 7 FROM generate_series(1, 12 * %1$s) g\
+      """;
 
   @Test
   void shop_inOneRegion_keepsItsBudgets(@TempDir Path dir) throws Exception {

@@ -138,11 +138,10 @@ final class Model {
   /** The erasures in a table, and in its restored successors. */
   private Stream<Erasure> erasuresSince(Moment moment, Relation table) {
     return erasures.stream()
-        .filter(
-            erasure ->
-                table.isTable()
-                    && erasure.step() >= moment.step()
-                    && erasure.lineage().startsWith(table.lineage()));
+        .filter(erasure ->
+            table.isTable()
+                && erasure.step() >= moment.step()
+                && erasure.lineage().startsWith(table.lineage()));
   }
 
   List<String> erasedSince(Moment moment, Relation table) {

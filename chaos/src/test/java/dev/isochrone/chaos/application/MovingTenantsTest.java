@@ -58,9 +58,8 @@ class MovingTenantsTest {
 
       damageRows();
       assertThat(workload.check())
-          .<Finding>flatMap(
-              result ->
-                  result.verdict() instanceof Verdict.Failed failed ? failed.findings() : List.of())
+          .<Finding>flatMap(result ->
+              result.verdict() instanceof Verdict.Failed failed ? failed.findings() : List.of())
           .map(Finding::violation)
           .contains(
               Violation.STALE_READ,

@@ -457,27 +457,24 @@ class MultiMasterSqlTest {
         Feed feed = client.table("sites").watch(FeedScope.ALL, FeedStart.after(start));
         Map<Key, String> mirror = new HashMap<>();
         patiently()
-            .untilAsserted(
-                () -> {
-                  feed.next()
-                      .changes()
-                      .forEach(
-                          change ->
-                              mirror.compute(
-                                  change.key(),
-                                  (key, old) ->
-                                      change
-                                          .after()
-                                          .map(
-                                              row ->
-                                                  KeyText.format(key)
-                                                      + " "
-                                                      + row.getString("title")
-                                                      + " "
-                                                      + row.getLong("views"))
-                                          .orElse(null)));
-                  assertThat(mirror.values()).containsExactlyInAnyOrder(rows);
-                });
+            .untilAsserted(() -> {
+              feed.next()
+                  .changes()
+                  .forEach(change ->
+                      mirror.compute(
+                          change.key(),
+                          (key, old) ->
+                              change
+                                  .after()
+                                  .map(row ->
+                                      KeyText.format(key)
+                                          + " "
+                                          + row.getString("title")
+                                          + " "
+                                          + row.getLong("views"))
+                                  .orElse(null)));
+              assertThat(mirror.values()).containsExactlyInAnyOrder(rows);
+            });
       }
     }
   }
@@ -510,15 +507,14 @@ class MultiMasterSqlTest {
     String address = cluster.servers().sqlAddress(nodes(region).get(0)).toString();
     return CompletableFuture.supplyAsync(
         () ->
-            assertDoesNotThrow(
-                    () ->
-                        python.run(
-                            dir,
-                            Duration.ofMinutes(3),
-                            Path.of(Resources.getResource("visitors.py").toURI()).toString(),
-                            address,
-                            name,
-                            Long.toString(seed)))
+            assertDoesNotThrow(() ->
+                    python.run(
+                        dir,
+                        Duration.ofMinutes(3),
+                        Path.of(Resources.getResource("visitors.py").toURI()).toString(),
+                        address,
+                        name,
+                        Long.toString(seed)))
                 .lines()
                 .toList(),
         task -> new Thread(task).start());

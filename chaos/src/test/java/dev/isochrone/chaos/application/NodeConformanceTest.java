@@ -156,14 +156,14 @@ class NodeConformanceTest {
       delimiter = '|',
       textBlock =
           """
-    DELETE FROM p WHERE id = 2 | UPDATE c SET p = 2 | 23503
-    UPDATE p SET id = 3 WHERE id = 2 | UPDATE c SET p = 2 | 23503
-    UPDATE c SET p = 2; SET CONSTRAINTS ALL IMMEDIATE | DELETE FROM p WHERE id = 2 | 23503
-    DELETE FROM c | DELETE FROM p | 00000
-    UPDATE c SET id = id + 5 | DELETE FROM p | 23503
-    UPDATE c SET n = 3 WHERE id = 1 | UPDATE c SET n = 3 WHERE id = 2 | 23505
-    UPDATE c SET n = 3 WHERE id = 1 | UPDATE c SET n = 1 WHERE id = 2 | 00000
-    """)
+          DELETE FROM p WHERE id = 2 | UPDATE c SET p = 2 | 23503
+          UPDATE p SET id = 3 WHERE id = 2 | UPDATE c SET p = 2 | 23503
+          UPDATE c SET p = 2; SET CONSTRAINTS ALL IMMEDIATE | DELETE FROM p WHERE id = 2 | 23503
+          DELETE FROM c | DELETE FROM p | 00000
+          UPDATE c SET id = id + 5 | DELETE FROM p | 23503
+          UPDATE c SET n = 3 WHERE id = 1 | UPDATE c SET n = 3 WHERE id = 2 | 23505
+          UPDATE c SET n = 3 WHERE id = 1 | UPDATE c SET n = 1 WHERE id = 2 | 00000
+          """)
   void deferredConstraint_rowsOfAnOpenTransaction_waitsForItsCommit(
       String first, String second, String state) throws Exception {
     try (Sql one = cluster.connectSql(Cluster.EU);

@@ -191,14 +191,13 @@ final class Operator implements AutoCloseable {
     HlcTimestamp now = Cluster.now();
     Cluster.patiently()
         .alias("the link catches up")
-        .until(
-            () ->
-                client(to)
-                    .table(probeOf(from))
-                    .get("1", ReadLevel.SNAPSHOT)
-                    .moment()
-                    .orElseThrow()
-                    .isAfter(now));
+        .until(() ->
+            client(to)
+                .table(probeOf(from))
+                .get("1", ReadLevel.SNAPSHOT)
+                .moment()
+                .orElseThrow()
+                .isAfter(now));
   }
 
   private static String probeOf(Region home) {

@@ -96,11 +96,10 @@ class RandomApplicationTest {
   private static void hold(List<Life> lives) {
     for (Life life : Iterables.filter(lives, each -> !each.isMultiMaster() && !each.isResident())) {
       int turn = roundOf((int) life.seed) / Operator.Story.values().length;
-      life.hold(
-          () ->
-              life.seed % SEEDS_PER_ROUND == 0
-                  ? HeldMigration.whileDecided(life, turn)
-                  : HeldMigration.besideOthers(life));
+      life.hold(() ->
+          life.seed % SEEDS_PER_ROUND == 0
+              ? HeldMigration.whileDecided(life, turn)
+              : HeldMigration.besideOthers(life));
     }
   }
 

@@ -68,11 +68,10 @@ final class Reads {
     // A strong scan is a transaction, which its caller must repeat after a conflict.
     List<Row> rows =
         Cluster.patiently()
-            .ignoreExceptionsMatching(
-                e ->
-                    isStrong
-                        && e instanceof RefusedException refused
-                        && refused.refusal().code() == RefusalCode.TRANSACTION_CONFLICT)
+            .ignoreExceptionsMatching(e ->
+                isStrong
+                    && e instanceof RefusedException refused
+                    && refused.refusal().code() == RefusalCode.TRANSACTION_CONFLICT)
             .until(() -> rowsOf(scanned, options), any -> true);
     assertThat(rows).containsExactlyInAnyOrderElementsOf(table.rows());
   }
@@ -213,12 +212,11 @@ final class Reads {
     List<RowChange> changes = new ArrayList<>();
     Cluster.patiently()
         .alias("the feed reaches the present")
-        .until(
-            () -> {
-              FeedPage page = feed.poll();
-              changes.addAll(page.changes());
-              return page.upTo().isAfter(end);
-            });
+        .until(() -> {
+          FeedPage page = feed.poll();
+          changes.addAll(page.changes());
+          return page.upTo().isAfter(end);
+        });
     return changes;
   }
 

@@ -71,19 +71,16 @@ class RelocateAndVerifyTest {
         "CREATE MATERIALIZED VIEW census WITH (refresh = 'continuous', residency = 'world') AS SELECT count(*) FROM people");
 
     CompletableFuture<Void> work =
-        CompletableFuture.runAsync(
-            () -> {
-              run("table relocate people --pinned us-east --copies none").requireDone();
-              run("verify --table people").requireDone();
-            });
+        CompletableFuture.runAsync(() -> {
+          run("table relocate people --pinned us-east --copies none").requireDone();
+          run("verify --table people").requireDone();
+        });
     patiently()
-        .until(
-            () -> {
-              assertThat(
-                      europe.state("INSERT INTO people (email) VALUES (gen_random_uuid()::text)"))
-                  .isIn("00000", "40001");
-              return work.isDone();
-            });
+        .until(() -> {
+          assertThat(europe.state("INSERT INTO people (email) VALUES (gen_random_uuid()::text)"))
+              .isIn("00000", "40001");
+          return work.isDone();
+        });
     work.join();
     patiently()
         .until(

@@ -64,9 +64,8 @@ record Schedule(String name, List<Line> lines) {
     return Splitter.on('|')
         .trimResults()
         .splitToStream(first.group(1))
-        .flatMap(
-            choice ->
-                expand(text.substring(0, first.start()) + choice + text.substring(first.end())));
+        .flatMap(choice ->
+            expand(text.substring(0, first.start()) + choice + text.substring(first.end())));
   }
 
   private static Schedule parse(String paragraph) {

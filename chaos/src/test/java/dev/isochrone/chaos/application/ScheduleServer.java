@@ -27,11 +27,13 @@ final class ScheduleServer implements AutoCloseable {
       CREATE INDEX ON book (shelf);
       CREATE TABLE lamp (id int PRIMARY KEY, shelf int REFERENCES shelf ON DELETE CASCADE ON UPDATE CASCADE);
       CREATE TABLE sign (id int PRIMARY KEY, shelf int REFERENCES shelf (code) ON DELETE SET NULL);
-      CREATE TABLE loan (id int PRIMARY KEY, shelf int REFERENCES shelf INITIALLY DEFERRED)""";
+      CREATE TABLE loan (id int PRIMARY KEY, shelf int REFERENCES shelf INITIALLY DEFERRED)\
+      """;
   private static final String RESET =
       """
       DELETE FROM book; DELETE FROM lamp; DELETE FROM sign; DELETE FROM loan; DELETE FROM shelf;
-      INSERT INTO shelf VALUES (1, 10, 1), (2, 20, 2)""";
+      INSERT INTO shelf VALUES (1, 10, 1), (2, 20, 2)\
+      """;
 
   private final Callable<Sql> connect;
   private final Sql observer;

@@ -24,7 +24,8 @@ record Snapshot(List<Relation> relations) {
       SELECT oid, relname AS name, obj_description(oid, 'pg_class') AS lineage,
         CASE relkind WHEN 'r' THEN 'TABLE' WHEN 'v' THEN 'VIEW' ELSE 'MATERIALIZED VIEW' END AS kind,
         CASE WHEN relkind <> 'r' THEN pg_get_viewdef(oid) END AS query
-      FROM pg_class WHERE relnamespace = current_schema()::text::regnamespace AND relkind IN ('r', 'v', 'm')""";
+      FROM pg_class WHERE relnamespace = current_schema()::text::regnamespace AND relkind IN ('r', 'v', 'm')\
+      """;
 
   /** A restored enum type can have another name. */
   private static final String COLUMNS =
@@ -34,7 +35,8 @@ record Snapshot(List<Relation> relations) {
         concat(CASE WHEN attnotnull THEN ' NOT NULL' END, CASE WHEN attidentity = 'd' THEN '%s' END,
           ' DEFAULT ' || split_part(pg_get_expr(adbin, adrelid), '::', 1)) AS options
       FROM pg_attribute JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
-      WHERE attrelid IN (%s) AND attnum > 0 AND NOT attisdropped""";
+      WHERE attrelid IN (%s) AND attnum > 0 AND NOT attisdropped\
+      """;
 
   private static final String RULES =
       """
@@ -43,7 +45,8 @@ record Snapshot(List<Relation> relations) {
       SELECT indrelid, indexrelid::regclass::text,
         concat(CASE WHEN indisunique THEN 'UNIQUE ' END,
           substring(pg_get_indexdef(indexrelid) FROM 'USING.*'), CASE WHEN NOT indisvalid THEN ' INVALID' END)
-      FROM pg_index WHERE indrelid IN (%1$s) AND indexrelid NOT IN (SELECT conindid FROM pg_constraint)""";
+      FROM pg_index WHERE indrelid IN (%1$s) AND indexrelid NOT IN (SELECT conindid FROM pg_constraint)\
+      """;
 
   /** Reads the catalog and the rows of either server. */
   static Snapshot read(Sql sql) throws SQLException {
@@ -107,11 +110,8 @@ record Snapshot(List<Relation> relations) {
   /** A relation and all that it refers to or reads. Views follow their sources. */
   List<Relation> withNeeds(Relation relation) {
     Traverser<Relation> needs =
-        Traverser.forGraph(
-            each ->
-                Stream.concat(each.parents().stream(), each.source().stream())
-                    .map(this::get)
-                    .toList());
+        Traverser.forGraph(each ->
+            Stream.concat(each.parents().stream(), each.source().stream()).map(this::get).toList());
     return ImmutableList.copyOf(needs.depthFirstPostOrder(relation));
   }
 
@@ -144,10 +144,8 @@ record Snapshot(List<Relation> relations) {
   /** Follows the keys that an erasure follows. */
   Snapshot withoutOrphans() {
     Snapshot left =
-        without(
-            (table, row) ->
-                table.foreignKeys().stream()
-                    .anyMatch(key -> !key.setsNull() && lacksParent(key, row)));
+        without((table, row) ->
+            table.foreignKeys().stream().anyMatch(key -> !key.setsNull() && lacksParent(key, row)));
     return left.equals(this) ? this : left.withoutOrphans();
   }
 

@@ -196,12 +196,12 @@ class SqlSnapshotsTest {
         Files.writeString(
             dir.resolve("spans.yaml"),
             """
-    spans:
-      key: [{name: a, type: int64}]
-      columns: [{name: n, type: int64}]
-      locality: regional-by-row
-      home: {by-range: {column: a, spans: [{to: 9000, region: eu-west}]}}
-    """);
+            spans:
+              key: [{name: a, type: int64}]
+              columns: [{name: n, type: int64}]
+              locality: regional-by-row
+              home: {by-range: {column: a, spans: [{to: 9000, region: eu-west}]}}
+            """);
     run("table create -f " + file).requireDone();
     run("table alter spans --transactional").requireDone();
     var mirror = new FeedMirror(client.table("spans"), FeedScope.ALL, cluster.present());
@@ -311,13 +311,11 @@ class SqlSnapshotsTest {
     List<FutureTask<String>> sessions = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       sessions.add(
-          inBackground(
-              () -> {
-                try (Sql sql = cluster.connectSql(EU)) {
-                  return sql.state(
-                      "BEGIN; UPDATE t SET id = id + 1 WHERE id >= 40; COMMIT;".repeat(5));
-                }
-              }));
+          inBackground(() -> {
+            try (Sql sql = cluster.connectSql(EU)) {
+              return sql.state("BEGIN; UPDATE t SET id = id + 1 WHERE id >= 40; COMMIT;".repeat(5));
+            }
+          }));
     }
 
     for (FutureTask<String> session : sessions) {
@@ -452,16 +450,15 @@ class SqlSnapshotsTest {
     TableSpec table = directory.table(TableName.parse("t")).orElseThrow();
     Layout layout = client.partitions().layout(EU);
     return LongStream.rangeClosed(1, 40)
-        .filter(
-            id ->
-                layout
-                        .owner(
-                            Placement.place(directory, table, Key.of(id))
-                                .toOptional()
-                                .orElseThrow()
-                                .slot())
-                        .id()
-                    == partition)
+        .filter(id ->
+            layout
+                    .owner(
+                        Placement.place(directory, table, Key.of(id))
+                            .toOptional()
+                            .orElseThrow()
+                            .slot())
+                    .id()
+                == partition)
         .findFirst()
         .orElseThrow();
   }

@@ -52,7 +52,8 @@ class StagedCommitsTest {
       DELETE FROM t WHERE id > 50;
       CREATE TABLE copied AS SELECT id FROM t;
       UPDATE version SET n = n + 1;
-      COMMIT""";
+      COMMIT\
+      """;
 
   private Cluster cluster;
   private Sql eu;
@@ -236,7 +237,8 @@ class StagedCommitsTest {
         CREATE TABLE other ();
         UPDATE spread SET sql_home = 'us-east' WHERE id % 3 = 0;
         DELETE FROM spread WHERE id % 3 = 1;
-        UPDATE spread SET pad = repeat('y', 20000) WHERE id = 2""",
+        UPDATE spread SET pad = repeat('y', 20000) WHERE id = 2\
+        """,
         Point.DECIDED); // The gateway has applied no row yet.
 
     eu.run("UPDATE spread SET pad = pad WHERE id = 2"); // It waits for the recovery.

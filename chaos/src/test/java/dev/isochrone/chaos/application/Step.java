@@ -97,11 +97,10 @@ enum Step {
     String only = System.getProperty("application.steps");
     return Stream.of(values())
         .filter(step -> !lacking.contains(step))
-        .filter(
-            step ->
-                step == CREATE_TABLE
-                    || step == INSERT
-                    || (only == null ? !choose.oneIn(3) : step.name().matches(only)))
+        .filter(step ->
+            step == CREATE_TABLE
+                || step == INSERT
+                || (only == null ? !choose.oneIn(3) : step.name().matches(only)))
         .flatMap(step -> Collections.nCopies(step.weight, step).stream())
         .toList();
   }

@@ -185,7 +185,8 @@ class StraysOnNodesTest {
         CREATE TABLE customers (id int PRIMARY KEY) WITH (locality = 'by-row');
         CREATE TABLE orders (id serial PRIMARY KEY, customer int CONSTRAINT parent REFERENCES customers) WITH (home_of = 'customer');
         INSERT INTO customers VALUES (1);
-        INSERT INTO orders (customer) VALUES (1)"""
+        INSERT INTO orders (customer) VALUES (1)\
+        """
             .formatted(schema));
     us.run("SET search_path = " + schema);
   }

@@ -46,16 +46,14 @@ record Transcript(Schedule schedule, List<Entry> entries, String finalRows) {
   private static void compare(Entry entry, ScheduleServer node) {
     entry
         .answers()
-        .forEach(
-            (name, answer) ->
-                assertThat(node.takeAnswer(name)).as("the answer to %s", name).isEqualTo(answer));
+        .forEach((name, answer) ->
+            assertThat(node.takeAnswer(name)).as("the answer to %s", name).isEqualTo(answer));
     for (char name : entry.waits().keySet()) {
       Cluster.eagerly()
           .alias("the wait of " + name)
-          .until(
-              () ->
-                  node.hasAnswer(name)
-                      || !Collections.disjoint(node.blockers(name), entry.waits().get(name)));
+          .until(() ->
+              node.hasAnswer(name)
+                  || !Collections.disjoint(node.blockers(name), entry.waits().get(name)));
       assertThat(node.hasAnswer(name))
           .withFailMessage(() -> name + " does not wait, and gets " + node.takeAnswer(name))
           .isFalse();

@@ -23,7 +23,8 @@ final class Triggering {
         END IF;
         IF TG_OP = 'DELETE' THEN RETURN OLD; END IF;
         RETURN NEW;
-      END $$""";
+      END $$\
+      """;
   private static final List<Step> WRITES =
       List.of(
           Step.INSERT,
@@ -56,11 +57,10 @@ final class Triggering {
     Set<String> expected = Set.copyOf(payloads(life.model.sql));
     Set<String> received = new HashSet<>();
     Cluster.patiently()
-        .untilAsserted(
-            () -> {
-              received.addAll(payloads(life.sql()));
-              assertThat(received).as("the notifications").isEqualTo(expected);
-            });
+        .untilAsserted(() -> {
+          received.addAll(payloads(life.sql()));
+          assertThat(received).as("the notifications").isEqualTo(expected);
+        });
     life.require("UNLISTEN *; DROP FUNCTION report CASCADE");
   }
 

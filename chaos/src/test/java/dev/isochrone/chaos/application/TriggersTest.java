@@ -42,7 +42,8 @@ class TriggersTest {
         CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS
           $$ BEGIN INSERT INTO audit (what) VALUES (concat_ws(' ', TG_OP, NEW)); RETURN NULL; END $$;
         CREATE FUNCTION announce() RETURNS trigger LANGUAGE plpgsql AS
-          $$ BEGIN PERFORM pg_notify(TG_TABLE_NAME, NEW.id::text); RETURN NULL; END $$""");
+          $$ BEGIN PERFORM pg_notify(TG_TABLE_NAME, NEW.id::text); RETURN NULL; END $$\
+        """);
   }
 
   @AfterAll
@@ -106,7 +107,8 @@ class TriggersTest {
           NEW.slug := lower(NEW.title); NEW.id := least(NEW.id, 9); RETURN NEW;
         END $$;
         CREATE TRIGGER slug BEFORE INSERT OR UPDATE OR DELETE ON posts FOR EACH ROW EXECUTE FUNCTION slug();
-        CREATE TRIGGER audit AFTER INSERT OR UPDATE OR DELETE ON posts FOR EACH ROW EXECUTE FUNCTION audit()""",
+        CREATE TRIGGER audit AFTER INSERT OR UPDATE OR DELETE ON posts FOR EACH ROW EXECUTE FUNCTION audit()\
+        """,
         "DROP TABLE posts; DROP FUNCTION slug");
     run("table undrop posts").requireDone();
 
@@ -161,11 +163,10 @@ class TriggersTest {
   private static void awaitPayloads(Sql listener, String... expected) {
     List<String> received = new ArrayList<>();
     Cluster.patiently()
-        .untilAsserted(
-            () -> {
-              received.addAll(Triggering.payloads(listener));
-              assertThat(received).containsExactly(expected);
-            });
+        .untilAsserted(() -> {
+          received.addAll(Triggering.payloads(listener));
+          assertThat(received).containsExactly(expected);
+        });
   }
 
   private static Cluster.Result run(String command) {

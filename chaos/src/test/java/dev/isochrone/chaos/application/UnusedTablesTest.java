@@ -45,12 +45,11 @@ class UnusedTablesTest {
   void index_gatewayPausesUntilItsHoldsEnd_closesTheTableInstead() throws Exception {
     int before = homeVersion();
     AtomicBoolean hasPaused = new AtomicBoolean();
-    cluster.beforeControllers(
-        request -> {
-          if (request instanceof ChangeTablesRequest && !hasPaused.getAndSet(true)) {
-            Cluster.patiently().until(() -> homeVersion() > before);
-          }
-        });
+    cluster.beforeControllers(request -> {
+      if (request instanceof ChangeTablesRequest && !hasPaused.getAndSet(true)) {
+        Cluster.patiently().until(() -> homeVersion() > before);
+      }
+    });
 
     sql.run(INDEX, "INSERT INTO tags VALUES (1, 'tea')");
 
@@ -80,11 +79,10 @@ class UnusedTablesTest {
         "CREATE TABLE visits (region text PRIMARY KEY, n int) WITH (home_column = 'region')",
         "CREATE FUNCTION index_tags() RETURNS void LANGUAGE plpgsql AS 'BEGIN CREATE INDEX ON tags (name); END'");
     AtomicBoolean hasClosed = new AtomicBoolean();
-    cluster.beforeControllers(
-        request ->
-            hasClosed.compareAndSet(
-                false,
-                request instanceof StepCommitRequest step && step.getStage().getClosedCount() > 0));
+    cluster.beforeControllers(request ->
+        hasClosed.compareAndSet(
+            false,
+            request instanceof StepCommitRequest step && step.getStage().getClosedCount() > 0));
 
     sql.run(statement);
 

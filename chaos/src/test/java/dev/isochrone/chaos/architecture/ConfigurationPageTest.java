@@ -147,14 +147,13 @@ class ConfigurationPageTest {
     NodeFile.Settings defaults = settings(required);
 
     defaults(NodeFile.class)
-        .forEach(
-            (key, value) -> {
-              SortedMap<String, String> values = new TreeMap<>(required);
-              values.put(key.name(), value);
-              assertThat(settings(values)).as(key.name()).isEqualTo(defaults);
-              values.put(key.name(), other(key, value));
-              assertThat(settings(values)).as(key.name()).isNotEqualTo(defaults);
-            });
+        .forEach((key, value) -> {
+          SortedMap<String, String> values = new TreeMap<>(required);
+          values.put(key.name(), value);
+          assertThat(settings(values)).as(key.name()).isEqualTo(defaults);
+          values.put(key.name(), other(key, value));
+          assertThat(settings(values)).as(key.name()).isNotEqualTo(defaults);
+        });
   }
 
   private NodeFile.Settings settings(SortedMap<String, String> values) {

@@ -59,10 +59,9 @@ class DocumentsTest {
     List<String> dead =
         texts()
             .filter(file -> file.toString().endsWith(".md"))
-            .flatMap(
-                page ->
-                    Documents.deadLinks(page, Repository.text(page)).stream()
-                        .map(target -> repository.relative(page) + " -> " + target))
+            .flatMap(page ->
+                Documents.deadLinks(page, Repository.text(page)).stream()
+                    .map(target -> repository.relative(page) + " -> " + target))
             .toList();
 
     assertThat(dead).isEmpty();
@@ -90,10 +89,9 @@ class DocumentsTest {
   void files_containNoRegistry() {
     List<String> named =
         texts()
-            .flatMap(
-                file ->
-                    Documents.registries(Repository.text(file)).stream()
-                        .map(host -> repository.relative(file) + ": " + host))
+            .flatMap(file ->
+                Documents.registries(Repository.text(file)).stream()
+                    .map(host -> repository.relative(file) + ": " + host))
             .toList();
 
     assertThat(named).isEmpty();

@@ -75,11 +75,10 @@ class EnvironmentTest {
   void servers_reachTheOutside_onlyThroughTheEnvironment() {
     assertThat(
             accesses()
-                .filter(
-                    access ->
-                        OUTSIDE.matcher(member(access)).matches()
-                            && !isReplaced(access)
-                            && !HARMLESS.contains(member(access)))
+                .filter(access ->
+                    OUTSIDE.matcher(member(access)).matches()
+                        && !isReplaced(access)
+                        && !HARMLESS.contains(member(access)))
                 .map(JavaAccess::getDescription))
         .isEmpty();
   }
@@ -107,10 +106,8 @@ class EnvironmentTest {
             Stream.of(RareState.values()).map(RareState::method));
 
     assertThat(
-            named.filter(
-                method ->
-                    method.matches("dev/isochrone/(?!chaos/world/).*")
-                        && !methods.contains(method)))
+            named.filter(method ->
+                method.matches("dev/isochrone/(?!chaos/world/).*") && !methods.contains(method)))
         .isEmpty();
   }
 
@@ -129,10 +126,9 @@ class EnvironmentTest {
 
   private static Stream<JavaCodeUnitAccess<?>> accesses() {
     return ProductClasses.ALL.stream()
-        .filter(
-            type ->
-                SERVERS.matcher(type.getName()).matches()
-                    && !NOT_SIMULATED.matcher(type.getName()).matches())
+        .filter(type ->
+            SERVERS.matcher(type.getName()).matches()
+                && !NOT_SIMULATED.matcher(type.getName()).matches())
         .filter(type -> !Environment.CLASSES.containsKey(type.getName().replace('.', '/')))
         .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream());
   }
@@ -151,9 +147,8 @@ class EnvironmentTest {
             : Environment.CLASSES;
     return Optional.ofNullable(
             Environment.EVERYWHERE.getOrDefault(called, Environment.METHODS.get(called)))
-        .or(
-            () ->
-                Optional.ofNullable(classes.get(owner)).map(type -> type + "." + access.getName()));
+        .or(() ->
+            Optional.ofNullable(classes.get(owner)).map(type -> type + "." + access.getName()));
   }
 
   /** A stand-in for an instance method can have the receiver as a further parameter. */

@@ -17,12 +17,12 @@ final class ErrorsPage {
 
   static String text() {
     return """
-        # Errors
+    # Errors
 
-        Mistakes in SQL get PostgreSQL's errors. This page lists the **refusals**: the errors that come from the cluster itself, in any
-        interface. They are grouped by what the client can do. A refused request has no effect, except in the group [UNKNOWN](#unknown).
-        The page is generated from `RefusalCode`, whose numbers are never reused.
-        """
+    Mistakes in SQL get PostgreSQL's errors. This page lists the **refusals**: the errors that come from the cluster itself, in any
+    interface. They are grouped by what the client can do. A refused request has no effect, except in the group [UNKNOWN](#unknown).
+    The page is generated from `RefusalCode`, whose numbers are never reused.
+    """
         + inSql()
         + "\n"
         + Arrays.stream(RefusalKind.values())
@@ -50,9 +50,8 @@ After `40001` or `40P01`, run the transaction again. **After `40003` it may have
 |---|---|
 """
         + byState.entrySet().stream()
-            .map(
-                each ->
-                    "| `%s` | %s |\n".formatted(each.getKey(), String.join(", ", each.getValue())))
+            .map(each ->
+                "| `%s` | %s |\n".formatted(each.getKey(), String.join(", ", each.getValue())))
             .collect(Collectors.joining());
   }
 
@@ -63,13 +62,14 @@ After `40001` or `40P01`, run the transaction again. **After `40003` it may have
             .map(ErrorsPage::row)
             .collect(Collectors.joining());
     return """
-        ## %s
+    ## %s
 
-        %s
+    %s
 
-        | number | code | meaning | what to do |
-        |---|---|---|---|
-        %s"""
+    | number | code | meaning | what to do |
+    |---|---|---|---|
+    %s\
+    """
         .formatted(kind, sentence(kind), rows);
   }
 

@@ -205,15 +205,14 @@ class ConsoleScaleTest {
                 "Editor",
                 "activity",
                 "No transaction is open"));
-    pages.forEach(
-        (page, text) -> {
-          browser.open("about:blank");
-          long start = Ticker.system().nanos();
-          browser.open(url + "#" + page);
-          browser.awaitText(text);
-          browser.awaitNoText("Loading");
-          figures.add(page + ", " + round + " time: " + millisSince(start) + " ms");
-        });
+    pages.forEach((page, text) -> {
+      browser.open("about:blank");
+      long start = Ticker.system().nanos();
+      browser.open(url + "#" + page);
+      browser.awaitText(text);
+      browser.awaitNoText("Loading");
+      figures.add(page + ", " + round + " time: " + millisSince(start) + " ms");
+    });
   }
 
   /** Takes turns, because the node's own work varies. */

@@ -212,10 +212,9 @@ class AwsTest {
   void plan_automaticFailover_changesChecksAndTemplatesOfControllers() {
     assertThat(mockedPlan.changes("automatic_failover"))
         .anyMatch(change -> change.matches("update .*aws_lb_target_group.*"))
-        .allMatch(
-            change ->
-                change.matches(
-                    "update .*(aws_lb_target_group|aws_launch_template.*-ctl-).*|create .*checks of the balancer.*"));
+        .allMatch(change ->
+            change.matches(
+                "update .*(aws_lb_target_group|aws_launch_template.*-ctl-).*|create .*checks of the balancer.*"));
   }
 
   @Test
@@ -459,9 +458,8 @@ class AwsTest {
 
   private static JsonNode template(String run, String server) {
     return mockedPlan.resources(run).stream()
-        .filter(
-            resource ->
-                resource.address().endsWith("aws_launch_template.server[\"" + server + "\"]"))
+        .filter(resource ->
+            resource.address().endsWith("aws_launch_template.server[\"" + server + "\"]"))
         .findAny()
         .orElseThrow()
         .values();

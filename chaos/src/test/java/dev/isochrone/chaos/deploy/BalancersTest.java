@@ -138,11 +138,8 @@ class BalancersTest {
       if (balancer.product().equals("nginx")) {
         await()
             .atMost(DEADLINE)
-            .untilAsserted(
-                () ->
-                    assertThat(balancer.configure())
-                        .content()
-                        .contains("down; # " + LEAVING + "\n"));
+            .untilAsserted(() ->
+                assertThat(balancer.configure()).content().contains("down; # " + LEAVING + "\n"));
         assertThat(new ProcessBuilder("kill", "-HUP", "" + process.pid()).start().waitFor())
             .isZero();
       }

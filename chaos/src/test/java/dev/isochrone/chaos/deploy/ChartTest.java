@@ -151,14 +151,13 @@ class ChartTest {
     assertThat(chart.render("eu-west")).doesNotContain("TLS_SERVER_NAMES", "TLS_CRL");
     assertThat(Chart.objects(shared, "StatefulSet"))
         .isNotEmpty()
-        .allSatisfy(
-            set -> {
-              JsonNode pod = set.at("/spec/template/spec");
-              assertThat(pod.at("/containers/0/env/1/value").asText())
-                  .matches("\\*\\.isochrone-\\*\\.\\w+\\.svc\\.cluster\\.local");
-              assertThat(pod.at("/containers/0/env/2/value").asText()).isEqualTo("tls/revoked.crl");
-              assertThat(pod.path("volumes").findValuesAsText("path")).contains("tls/revoked.crl");
-            });
+        .allSatisfy(set -> {
+          JsonNode pod = set.at("/spec/template/spec");
+          assertThat(pod.at("/containers/0/env/1/value").asText())
+              .matches("\\*\\.isochrone-\\*\\.\\w+\\.svc\\.cluster\\.local");
+          assertThat(pod.at("/containers/0/env/2/value").asText()).isEqualTo("tls/revoked.crl");
+          assertThat(pod.path("volumes").findValuesAsText("path")).contains("tls/revoked.crl");
+        });
   }
 
   /**
@@ -220,11 +219,10 @@ class ChartTest {
         .containsExactlyInAnyOrder(name, name, name, "", "");
     assertThat(Chart.objects(rendered, "ServiceAccount"))
         .hasSize(isCreated ? 1 : 0)
-        .allSatisfy(
-            account -> {
-              assertThat(account.at("/metadata/name").asText()).isEqualTo(name);
-              assertThat(account.at("/metadata/annotations/role").asText()).isEqualTo("kms");
-            });
+        .allSatisfy(account -> {
+          assertThat(account.at("/metadata/name").asText()).isEqualTo(name);
+          assertThat(account.at("/metadata/annotations/role").asText()).isEqualTo("kms");
+        });
   }
 
   @Test

@@ -132,23 +132,21 @@ class GrowthTest {
     await()
         .pollInterval(Duration.ofSeconds(5))
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              NodeReport report = client.moves().nodes(EU_WEST);
-              note(client, report);
-              boolean isAdvised =
-                  report.advice().stream().mapToInt(NodeReport.Advice::advised).max().stream()
-                      .anyMatch(inZone -> 3 * inZone != report.nodes().size());
-              fillPace.setRate(
-                  isCalm(report) && !isAdvised ? ROWS_PER_SECOND : ROWS_PER_BUSY_SECOND);
-              if (isAdvised) {
-                Files.writeString(
-                    local.resolve("scale.auto.tfvars.json"),
-                    isochrone.run(local, TIMEOUT, "scale", "advice", "-o", "json"));
-                terraform.run(local, TIMEOUT, "apply", "-auto-approve");
-              }
-              return isDone.call();
-            });
+        .until(() -> {
+          NodeReport report = client.moves().nodes(EU_WEST);
+          note(client, report);
+          boolean isAdvised =
+              report.advice().stream().mapToInt(NodeReport.Advice::advised).max().stream()
+                  .anyMatch(inZone -> 3 * inZone != report.nodes().size());
+          fillPace.setRate(isCalm(report) && !isAdvised ? ROWS_PER_SECOND : ROWS_PER_BUSY_SECOND);
+          if (isAdvised) {
+            Files.writeString(
+                local.resolve("scale.auto.tfvars.json"),
+                isochrone.run(local, TIMEOUT, "scale", "advice", "-o", "json"));
+            terraform.run(local, TIMEOUT, "apply", "-auto-approve");
+          }
+          return isDone.call();
+        });
   }
 
   private void note(IsochroneClient client, NodeReport report) throws Exception {
@@ -183,12 +181,11 @@ class GrowthTest {
     client.refreshDirectory();
     return client.status().values().stream()
         .flatMap(answer -> answer.toOptional().stream())
-        .map(
-            node ->
-                node.replicas().stream()
-                        .mapToLong(replica -> replica.storage().content().storedBytes())
-                        .sum()
-                    >> 20)
+        .map(node ->
+            node.replicas().stream()
+                    .mapToLong(replica -> replica.storage().content().storedBytes())
+                    .sum()
+                >> 20)
         .toList();
   }
 

@@ -147,21 +147,20 @@ class LocalTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () ->
-                assertThat(
-                        tool.run(
-                            local,
-                            TIMEOUT,
-                            "get",
-                            "notes",
-                            "1",
-                            "--region",
-                            "japan",
-                            "--consistency",
-                            "eventual"))
-                    .contains("{\"text\":\"here\"}")
-                    .containsPattern("served by +japan"));
+        .untilAsserted(() ->
+            assertThat(
+                    tool.run(
+                        local,
+                        TIMEOUT,
+                        "get",
+                        "notes",
+                        "1",
+                        "--region",
+                        "japan",
+                        "--consistency",
+                        "eventual"))
+                .contains("{\"text\":\"here\"}")
+                .containsPattern("served by +japan"));
   }
 
   /** Waits until the new node has its share of the partitions, and nothing moves any more. */
@@ -169,11 +168,10 @@ class LocalTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () ->
-                assertThat(tool.run(local, TIMEOUT, "node", "list"))
-                    .containsPattern("us-east-a-0 +us-east +a +2 +-")
-                    .containsPattern("us-east-a-1 +us-east +a +2 +-"));
+        .untilAsserted(() ->
+            assertThat(tool.run(local, TIMEOUT, "node", "list"))
+                .containsPattern("us-east-a-0 +us-east +a +2 +-")
+                .containsPattern("us-east-a-1 +us-east +a +2 +-"));
   }
 
   /** Creates another cluster in the directory of the destroyed one. */

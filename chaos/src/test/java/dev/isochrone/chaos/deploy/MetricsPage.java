@@ -30,22 +30,21 @@ record MetricsPage(Map<String, Set<String>> labels, String text) {
     Map<String, Set<String>> labels = new TreeMap<>();
     ROW.matcher(page)
         .results()
-        .forEach(
-            row -> {
-              Set<String> metricLabels =
-                  Arrays.stream(row.group(3).split(","))
-                      .map(label -> label.replace("`", "").strip())
-                      .filter(label -> !label.isEmpty())
-                      .collect(Collectors.toCollection(TreeSet::new));
-              if (row.group(2).equals("histogram")) {
-                metricLabels.add("le");
-                labels.put(row.group(1) + "_bucket", metricLabels);
-                labels.put(row.group(1) + "_sum", metricLabels);
-                labels.put(row.group(1) + "_count", metricLabels);
-              } else {
-                labels.put(row.group(1), metricLabels);
-              }
-            });
+        .forEach(row -> {
+          Set<String> metricLabels =
+              Arrays.stream(row.group(3).split(","))
+                  .map(label -> label.replace("`", "").strip())
+                  .filter(label -> !label.isEmpty())
+                  .collect(Collectors.toCollection(TreeSet::new));
+          if (row.group(2).equals("histogram")) {
+            metricLabels.add("le");
+            labels.put(row.group(1) + "_bucket", metricLabels);
+            labels.put(row.group(1) + "_sum", metricLabels);
+            labels.put(row.group(1) + "_count", metricLabels);
+          } else {
+            labels.put(row.group(1), metricLabels);
+          }
+        });
     return new MetricsPage(
         labels, page + Files.readString(Sources.root().resolve("docs/errors.md")));
   }

@@ -75,11 +75,10 @@ record MockedPlan(Map<String, JsonNode> runs, String summary, List<String> diagn
   /** Returns the changes of a run that planned, such as {@code update module.…}. */
   List<String> changes(String run) {
     return StreamSupport.stream(of(runs, run).path("resource_changes").spliterator(), false)
-        .map(
-            change ->
-                String.join("+", texts(change.at("/change/actions")))
-                    + " "
-                    + change.path("address").asText())
+        .map(change ->
+            String.join("+", texts(change.at("/change/actions")))
+                + " "
+                + change.path("address").asText())
         .filter(change -> !change.startsWith("no-op ") && !change.startsWith("read "))
         .toList();
   }

@@ -100,10 +100,9 @@ class ScalingTest {
   private void followAdvice(IsochroneClient client, int nodes) throws Exception {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(client.moves().nodes(EU_WEST).advice())
-                    .anyMatch(zone -> zone.advised() == nodes));
+        .untilAsserted(() ->
+            assertThat(client.moves().nodes(EU_WEST).advice())
+                .anyMatch(zone -> zone.advised() == nodes));
     Files.writeString(
         local.resolve("scale.auto.tfvars.json"),
         isochrone.run(local, TIMEOUT, "scale", "advice", "-o", "json"));

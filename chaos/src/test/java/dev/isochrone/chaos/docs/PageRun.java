@@ -58,11 +58,10 @@ record PageRun(Page page, Shell shell, UnaryOperator<String> localPaths) {
         Awaitility.await()
             .atMost(TIMEOUT)
             .pollInterval(Duration.ofMillis(500))
-            .until(
-                () -> {
-                  result[0] = shell.run(text);
-                  return matches(command, result[0], expected, earlierOutput);
-                });
+            .until(() -> {
+              result[0] = shell.run(text);
+              return matches(command, result[0], expected, earlierOutput);
+            });
       } catch (ConditionTimeoutException e) {
         // Reported below, with the last output.
       }
@@ -77,9 +76,8 @@ record PageRun(Page page, Shell shell, UnaryOperator<String> localPaths) {
           command.exitCode(),
           earlierOutput + result[0].output(),
           expected
-              .map(
-                  expectedOutput ->
-                      "expected output:\n" + String.join("\n", expectedOutput.lines()))
+              .map(expectedOutput ->
+                  "expected output:\n" + String.join("\n", expectedOutput.lines()))
               .orElse(""),
           first.code() == result[0].code() ? "" : "the first attempt: " + first);
     }

@@ -30,15 +30,11 @@ class PagesTest {
   void allPages_blocksAreMarked() {
     List<String> problems =
         Pages.all().stream()
-            .flatMap(
-                page ->
-                    page.blocks().stream()
-                        .flatMap(
-                            block ->
-                                block.problem().stream()
-                                    .map(
-                                        problem ->
-                                            page.path() + ":" + block.line() + ": " + problem)))
+            .flatMap(page ->
+                page.blocks().stream()
+                    .flatMap(block ->
+                        block.problem().stream()
+                            .map(problem -> page.path() + ":" + block.line() + ": " + problem)))
             .toList();
 
     assertThat(problems).isEmpty();

@@ -173,16 +173,15 @@ class CityImportTest {
     arguments.addAll(List.of("--endpoints", endpoints));
     deployment
         .clientTls()
-        .ifPresent(
-            files ->
-                arguments.addAll(
-                    List.of(
-                        "--tls-ca",
-                        files.ca().toString(),
-                        "--tls-cert",
-                        files.cert().toString(),
-                        "--tls-key",
-                        files.key().toString())));
+        .ifPresent(files ->
+            arguments.addAll(
+                List.of(
+                    "--tls-ca",
+                    files.ca().toString(),
+                    "--tls-cert",
+                    files.cert().toString(),
+                    "--tls-key",
+                    files.key().toString())));
     int code =
         Main.run(
             new PrintWriter(out, true),
@@ -202,32 +201,22 @@ class CityImportTest {
     for (Region region : DemoTable.regions().keySet()) {
       Awaitility.await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () -> {
-                JsonNode result =
-                    run(
-                        deployment,
-                        "scan",
-                        table,
-                        "--count",
-                        "--region",
-                        region.name(),
-                        "-o",
-                        "json");
-                assertThat(result.get("region").asText()).isEqualTo(region.name());
-                assertThat(JSON.convertValue(result.get("homes"), TreeMap.class).toString())
-                    .isEqualTo(homes.toString());
-              });
+          .untilAsserted(() -> {
+            JsonNode result =
+                run(deployment, "scan", table, "--count", "--region", region.name(), "-o", "json");
+            assertThat(result.get("region").asText()).isEqualTo(region.name());
+            assertThat(JSON.convertValue(result.get("homes"), TreeMap.class).toString())
+                .isEqualTo(homes.toString());
+          });
     }
   }
 
   private static void awaitRows(LocalDeployment deployment, long rowsMin) {
     Awaitility.await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                run(deployment, "scan", "again", "--count", "-o", "json").get("rows").asLong()
-                    >= rowsMin);
+        .until(() ->
+            run(deployment, "scan", "again", "--count", "-o", "json").get("rows").asLong()
+                >= rowsMin);
   }
 
   private static String leaderIn(LocalDeployment deployment, Region region) throws Exception {

@@ -170,12 +170,11 @@ class CommitKillsTest {
     List<KeyForm> rows = Lists.transform(keys, KeyForm.Text::new);
     long before = ++value;
     long after = ++value;
-    client.transact(
-        tx -> {
-          for (KeyForm key : rows) {
-            tx.put(table, key, Document.of(Map.of("value", before)));
-          }
-        });
+    client.transact(tx -> {
+      for (KeyForm key : rows) {
+        tx.put(table, key, Document.of(Map.of("value", before)));
+      }
+    });
     awaitNoTransactions();
     List<String> victim = Leaders.await(cluster, region);
     Files.createFile(stops.resolve(step.file));
@@ -245,10 +244,9 @@ class CommitKillsTest {
   private void awaitNoTransactions() {
     await()
         .during(Duration.ofSeconds(1)) // Nodes list prepares with a delay.
-        .untilAsserted(
-            () ->
-                assertThat(client.transactions(node -> true).values())
-                    .containsOnly(Outcome.done(List.of())));
+        .untilAsserted(() ->
+            assertThat(client.transactions(node -> true).values())
+                .containsOnly(Outcome.done(List.of())));
   }
 
   private static ConditionFactory await() {

@@ -151,11 +151,10 @@ class DiskCheckerTest {
     assertThat(DiskChecker.of(deployment, scratch).check(leaderships))
         .filteredOn(checkResult -> checkResult.verdict() instanceof Verdict.Failed)
         .hasSize(2)
-        .allSatisfy(
-            checkResult ->
-                assertThat(((Verdict.Failed) checkResult.verdict()).findings())
-                    .extracting(Finding::violation)
-                    .contains(Violation.VALUES_DIFFER));
+        .allSatisfy(checkResult ->
+            assertThat(((Verdict.Failed) checkResult.verdict()).findings())
+                .extracting(Finding::violation)
+                .contains(Violation.VALUES_DIFFER));
     assertThat(scratch).isEmptyDirectory();
   }
 
@@ -265,22 +264,21 @@ class DiskCheckerTest {
     Map<Region, String> leaders = new TreeMap<>();
     Awaitility.await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              for (NodeStatus node : runningNodes(client)) {
-                for (ReplicaStatus replica : node.replicas()) {
-                  if (replica.leadership().leads()) {
-                    leaders.put(node.region(), node.node().name());
-                    leaderships.add(
-                        new PartitionLog.Leadership(
-                            DiskChecker.partition(node.region(), replica.partition()),
-                            replica.leadership().term(),
-                            node.node().name()));
-                  }
-                }
+        .until(() -> {
+          for (NodeStatus node : runningNodes(client)) {
+            for (ReplicaStatus replica : node.replicas()) {
+              if (replica.leadership().leads()) {
+                leaders.put(node.region(), node.node().name());
+                leaderships.add(
+                    new PartitionLog.Leadership(
+                        DiskChecker.partition(node.region(), replica.partition()),
+                        replica.leadership().term(),
+                        node.node().name()));
               }
-              return leaders.containsKey(region);
-            });
+            }
+          }
+          return leaders.containsKey(region);
+        });
     return Objects.requireNonNull(leaders.get(region));
   }
 
@@ -307,11 +305,10 @@ class DiskCheckerTest {
     return leaders.size() == 1 + 2
         && leaders.stream()
             .map(ReplicaStatus::outbox)
-            .allMatch(
-                outbox ->
-                    !outbox.links().isEmpty()
-                        && outbox.links().stream()
-                            .allMatch(link -> link.acknowledged() == outbox.last()));
+            .allMatch(outbox ->
+                !outbox.links().isEmpty()
+                    && outbox.links().stream()
+                        .allMatch(link -> link.acknowledged() == outbox.last()));
   }
 
   private static String logOf(LocalDeployment deployment, String node) {

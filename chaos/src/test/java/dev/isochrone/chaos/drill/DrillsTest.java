@@ -92,14 +92,13 @@ class DrillsTest {
       Awaitility.await(workload)
           .atMost(RECOVERY_MAX)
           .pollInterval(Duration.ofMillis(500))
-          .untilAsserted(
-              () ->
-                  assertThat(history.get().operations())
-                      .filteredOn(
-                          write -> write.isAcknowledgedWrite() && write.key().startsWith(workload))
-                      .filteredOn(write -> write.invokedNanos() > since)
-                      .extracting(write -> write.client().region())
-                      .contains("ap-south", "eu-west", "us-east"));
+          .untilAsserted(() ->
+              assertThat(history.get().operations())
+                  .filteredOn(
+                      write -> write.isAcknowledgedWrite() && write.key().startsWith(workload))
+                  .filteredOn(write -> write.invokedNanos() > since)
+                  .extracting(write -> write.client().region())
+                  .contains("ap-south", "eu-west", "us-east"));
     }
   }
 

@@ -152,11 +152,10 @@ class KillDrillTest {
       for (String row : rows.subList(from, Math.min(from + CONCURRENT_READS, rows.size()))) {
         reads.put(row, table.getAsync(new KeyForm.Text(row), Consistency.STRONG));
       }
-      reads.forEach(
-          (row, read) ->
-              read.join()
-                  .document()
-                  .ifPresent(document -> values.put(row, DrillClients.number(document))));
+      reads.forEach((row, read) ->
+          read.join()
+              .document()
+              .ifPresent(document -> values.put(row, DrillClients.number(document))));
     }
     return values;
   }

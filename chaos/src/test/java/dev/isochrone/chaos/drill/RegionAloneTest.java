@@ -114,10 +114,8 @@ class RegionAloneTest {
   private static ClientConfig clientOf(LocalDeployment deployment, Region region) {
     return ClientConfig.forEndpoints(
             deployment.servers().stream()
-                .filter(
-                    server ->
-                        server.kind() == LocalDeployment.Kind.NODE
-                            && server.region().equals(region))
+                .filter(server ->
+                    server.kind() == LocalDeployment.Kind.NODE && server.region().equals(region))
                 .map(server -> server.address().toString())
                 .toArray(String[]::new))
         .withRegion(region)
@@ -168,13 +166,11 @@ class RegionAloneTest {
           String key = "eu-west/" + key(phase, i);
           Awaitility.await()
               .atMost(TIMEOUT)
-              .until(
-                  () -> {
-                    var read = orders.get(key, Consistency.EVENTUAL);
-                    // While the node is slow, another region may answer.
-                    return read.header().served().region().equals(US)
-                        && read.document().isPresent();
-                  });
+              .until(() -> {
+                var read = orders.get(key, Consistency.EVENTUAL);
+                // While the node is slow, another region may answer.
+                return read.header().served().region().equals(US) && read.document().isPresent();
+              });
         }
       }
     }
@@ -194,13 +190,12 @@ class RegionAloneTest {
     Awaitility.await()
         .atMost(TIMEOUT)
         .ignoreException(RefusedException.class)
-        .untilAsserted(
-            () -> {
-              try (IsochroneClient client =
-                  IsochroneClient.connect(
-                      ClientConfig.forEndpoints(address).withTimeout(Duration.ofSeconds(2)))) {
-                assertThat(client.directory().table(TableName.parse("orders"))).isPresent();
-              }
-            });
+        .untilAsserted(() -> {
+          try (IsochroneClient client =
+              IsochroneClient.connect(
+                  ClientConfig.forEndpoints(address).withTimeout(Duration.ofSeconds(2)))) {
+            assertThat(client.directory().table(TableName.parse("orders"))).isPresent();
+          }
+        });
   }
 }

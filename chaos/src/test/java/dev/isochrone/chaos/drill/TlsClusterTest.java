@@ -72,14 +72,12 @@ class TlsClusterTest {
         assertThat(client.status()).hasSize(1);
         await()
             .atMost(TIMEOUT)
-            .untilAsserted(
-                () ->
-                    assertThat(client.status().values())
-                        .allSatisfy(
-                            node ->
-                                assertThat(node.orThrow().around().controllers().get(0))
-                                    .extracting(NodeStatus.Controller::certificateExpires)
-                                    .isNotEqualTo(Optional.empty())));
+            .untilAsserted(() ->
+                assertThat(client.status().values())
+                    .allSatisfy(node ->
+                        assertThat(node.orThrow().around().controllers().get(0))
+                            .extracting(NodeStatus.Controller::certificateExpires)
+                            .isNotEqualTo(Optional.empty())));
       }
       assertThat(metrics(deployment, nodes(deployment.file()).get(0).http()))
           .contains(
@@ -158,9 +156,8 @@ class TlsClusterTest {
     }
     file.regions().values().stream()
         .flatMap(region -> region.controllers().values().stream())
-        .forEach(
-            controller ->
-                ports.addAll(List.of(controller.internal(), controller.raft(), controller.http())));
+        .forEach(controller ->
+            ports.addAll(List.of(controller.internal(), controller.raft(), controller.http())));
     return ports;
   }
 

@@ -89,11 +89,10 @@ class WorkloadsOnClusterTest {
         assertThat(client.schema().awaitPropagation(directory -> directory.tables().isEmpty()))
             .isEmpty();
         Awaitility.await()
-            .untilAsserted(
-                () ->
-                    assertThat(client.schema().droppedTables())
-                        .extracting(kept -> kept.undropped().name())
-                        .isEmpty());
+            .untilAsserted(() ->
+                assertThat(client.schema().droppedTables())
+                    .extracting(kept -> kept.undropped().name())
+                    .isEmpty());
       }
     } finally {
       workloads.values().forEach(DrillWorkload::close);
@@ -134,12 +133,11 @@ class WorkloadsOnClusterTest {
   private static void awaitIterations(int more, Collection<DrillWorkload> workloads) {
     Map<DrillWorkload, Long> goals = new LinkedHashMap<>();
     workloads.forEach(workload -> goals.put(workload, workload.fewestIterations() + more));
-    goals.forEach(
-        (workload, goal) ->
-            Awaitility.await(workload.name())
-                .atMost(TIMEOUT)
-                .pollInSameThread()
-                .until(() -> workload.fewestIterations() >= goal));
+    goals.forEach((workload, goal) ->
+        Awaitility.await(workload.name())
+            .atMost(TIMEOUT)
+            .pollInSameThread()
+            .until(() -> workload.fewestIterations() >= goal));
   }
 
   private static void setLinksPaused(IsochroneClient client, boolean paused) throws Exception {
@@ -212,11 +210,10 @@ class WorkloadsOnClusterTest {
     Awaitility.await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(200))
-        .until(
-            () -> {
-              Backlog now = backlog(client);
-              return now.pendingRows() == 0 && now.equals(last.getAndSet(now));
-            });
+        .until(() -> {
+          Backlog now = backlog(client);
+          return now.pendingRows() == 0 && now.equals(last.getAndSet(now));
+        });
   }
 
   private static Backlog backlog(IsochroneClient client) {

@@ -37,20 +37,19 @@ class CutCallsTest {
       // The leader refuses this cut for now. So a call tries further replicas, and may end with a
       // follower's redirect; the next one begins with another replica.
       RunningCluster.await()
-          .untilAsserted(
-              () -> {
-                for (int i = 0; i < cluster.nodes(EU_WEST).size(); i++) {
-                  String answer =
-                      calls
-                          .cut(directory, partition, unknown)
-                          .join()
-                          .fold(Object::toString, Refusal::message);
-                  assertThat(answer)
-                      .isIn(
-                          Refusals.OTHER_DIRECTORY.message(),
-                          "the leader is " + cluster.leader(EU_WEST));
-                }
-              });
+          .untilAsserted(() -> {
+            for (int i = 0; i < cluster.nodes(EU_WEST).size(); i++) {
+              String answer =
+                  calls
+                      .cut(directory, partition, unknown)
+                      .join()
+                      .fold(Object::toString, Refusal::message);
+              assertThat(answer)
+                  .isIn(
+                      Refusals.OTHER_DIRECTORY.message(),
+                      "the leader is " + cluster.leader(EU_WEST));
+            }
+          });
     }
   }
 }

@@ -79,14 +79,12 @@ class FullDiskTest {
     assertThat(cluster.leader(EU_WEST)).isNotEqualTo(A);
     IsochroneClient client = cluster.client(EU_WEST);
     RunningCluster.await()
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(
-                        () -> client.leadership().transfer(new LeaderOrder(EU_WEST, 0, A)))
-                    .isInstanceOfSatisfying(
-                        RefusedException.class,
-                        refused ->
-                            assertThat(refused.refusal().code()).isEqualTo(RefusalCode.DISK_FULL)));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> client.leadership().transfer(new LeaderOrder(EU_WEST, 0, A)))
+                .isInstanceOfSatisfying(
+                    RefusedException.class,
+                    refused ->
+                        assertThat(refused.refusal().code()).isEqualTo(RefusalCode.DISK_FULL)));
   }
 
   @Test
@@ -105,11 +103,10 @@ class FullDiskTest {
             () -> cluster.replica(C).checkWritable().map(Refusal::code),
             Optional.of(RefusalCode.DISK_FULL)::equals);
     RunningCluster.await()
-        .until(
-            () -> {
-              table.delete("FR/1");
-              return cluster.replica(A).group().logBytes() < 10 << 20;
-            });
+        .until(() -> {
+          table.delete("FR/1");
+          return cluster.replica(A).group().logBytes() < 10 << 20;
+        });
     assertThat(table.get("FR/1").document()).isEmpty();
   }
 
@@ -154,14 +151,13 @@ class FullDiskTest {
   }
 
   private ZoneNodeConfig withDisk(ZoneNodeConfig config) {
-    return config.with(
-        draft -> {
-          draft.store =
-              new StoreConfig(40L << 20, 192L << 20, Duration.ofSeconds(1), 64L << 20, 256L << 20);
-          draft.disk =
-              full.contains(config.node())
-                  ? new DiskWatermarks(1e-12, 2e-12, 1e-12, Optional.empty())
-                  : config.disk();
-        });
+    return config.with(draft -> {
+      draft.store =
+          new StoreConfig(40L << 20, 192L << 20, Duration.ofSeconds(1), 64L << 20, 256L << 20);
+      draft.disk =
+          full.contains(config.node())
+              ? new DiskWatermarks(1e-12, 2e-12, 1e-12, Optional.empty())
+              : config.disk();
+    });
   }
 }

@@ -118,29 +118,25 @@ abstract class KilledNodesCases {
     Table table = cluster.client(region).table("cities");
     int last = rows.lastKey();
     RunningCluster.await()
-        .untilAsserted(
-            () ->
-                assertThat(table.get(country + "/" + last, Consistency.EVENTUAL).document())
-                    .contains(rows.get(last)));
+        .untilAsserted(() ->
+            assertThat(table.get(country + "/" + last, Consistency.EVENTUAL).document())
+                .contains(rows.get(last)));
     List<PartitionMetadata> metadata = cluster.awaitConverged(region);
     assertThat(metadata.stream().map(PartitionMetadata::digest).distinct()).hasSize(1);
-    rows.forEach(
-        (id, document) -> {
-          try {
-            assertThat(table.get(country + "/" + id, Consistency.STRONG).document())
-                .contains(document);
-            RunningCluster.await()
-                .pollDelay(Duration.ZERO)
-                .until(
-                    () ->
-                        table
-                            .get(country + "/" + id, Consistency.EVENTUAL)
-                            .document()
-                            .equals(Optional.of(document)));
-          } catch (RefusedException e) {
-            throw new AssertionError(e);
-          }
-        });
+    rows.forEach((id, document) -> {
+      try {
+        assertThat(table.get(country + "/" + id, Consistency.STRONG).document()).contains(document);
+        RunningCluster.await()
+            .pollDelay(Duration.ZERO)
+            .until(() ->
+                table
+                    .get(country + "/" + id, Consistency.EVENTUAL)
+                    .document()
+                    .equals(Optional.of(document)));
+      } catch (RefusedException e) {
+        throw new AssertionError(e);
+      }
+    });
   }
 
   private SortedMap<Integer, Document> putAll(Table table, int from, int to) {

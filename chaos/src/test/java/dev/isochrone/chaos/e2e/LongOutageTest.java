@@ -90,18 +90,17 @@ class LongOutageTest {
   /** Creates checkpoints often and keeps few log entries. */
   private static ZoneNodeConfig withShortLog(ZoneNodeConfig config) {
     GroupConfig group = config.group();
-    return config.with(
-        draft -> {
-          draft.group =
-              new GroupConfig(
-                  group.electionTimeoutMin(),
-                  group.electionTimeoutMax(),
-                  group.confirmTimeout(),
-                  group.entryBytesMax(),
-                  LOG_ENTRIES_KEPT);
-          draft.store =
-              new StoreConfig(32L << 20, 96L << 20, Duration.ofMillis(200), 1L << 20, 1L << 20);
-        });
+    return config.with(draft -> {
+      draft.group =
+          new GroupConfig(
+              group.electionTimeoutMin(),
+              group.electionTimeoutMax(),
+              group.confirmTimeout(),
+              group.entryBytesMax(),
+              LOG_ENTRIES_KEPT);
+      draft.store =
+          new StoreConfig(32L << 20, 96L << 20, Duration.ofMillis(200), 1L << 20, 1L << 20);
+    });
   }
 
   private static NodeId follower(RunningCluster cluster) {
@@ -224,13 +223,12 @@ class LongOutageTest {
       table.put("FR/" + id, text("new"));
     }
     RunningCluster.await()
-        .until(
-            () -> {
-              table.put(
-                  "FR/1",
-                  text("newer")); // The store only checks its flush interval when entries arrive.
-              return cluster.replica(cluster.leader(EU_WEST)).durable().index() > 20;
-            });
+        .until(() -> {
+          table.put(
+              "FR/1",
+              text("newer")); // The store only checks its flush interval when entries arrive.
+          return cluster.replica(cluster.leader(EU_WEST)).durable().index() > 20;
+        });
     Path replica = dir.resolve(follower.name()).resolve("partition-0");
     try (StateSource state = cluster.replica(cluster.leader(EU_WEST)).store().exports().open();
         InputStream content = state.open();

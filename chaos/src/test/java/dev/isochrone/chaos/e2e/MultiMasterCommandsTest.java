@@ -84,9 +84,8 @@ class MultiMasterCommandsTest {
   private void checkSiblings(InProcessCluster cluster) {
     for (Region region : List.of(EU, ASIA)) {
       RunningCluster.await()
-          .until(
-              () ->
-                  runSuccessfully(cluster, region, "get carts ann").contains("2 siblings, above"));
+          .until(() ->
+              runSuccessfully(cluster, region, "get carts ann").contains("2 siblings, above"));
     }
     assertThat(runSuccessfully(cluster, EU, "get carts ann"))
         .contains("eu-west", "ap-south", "{\"from\":\"eu\"}", "{\"from\":\"asia\"}");
@@ -99,10 +98,9 @@ class MultiMasterCommandsTest {
 
     for (Region region : List.of(EU, ASIA)) {
       RunningCluster.await()
-          .until(
-              () ->
-                  runSuccessfully(cluster, region, "get carts ann -o json")
-                      .contains("\"row\":{\"from\":\"both\"}"));
+          .until(() ->
+              runSuccessfully(cluster, region, "get carts ann -o json")
+                  .contains("\"row\":{\"from\":\"both\"}"));
     }
     assertThat(runSuccessfully(cluster, ASIA, "conflicts list carts -o json"))
         .isEqualTo("{\"conflicts\":[]}\n");
@@ -113,10 +111,8 @@ class MultiMasterCommandsTest {
     List<String> lists = new ArrayList<>();
     for (Region region : List.of(EU, ASIA)) {
       RunningCluster.await()
-          .until(
-              () ->
-                  runSuccessfully(cluster, region, "get visits ann")
-                      .contains("{\"from\":\"asia\"}"));
+          .until(() ->
+              runSuccessfully(cluster, region, "get visits ann").contains("{\"from\":\"asia\"}"));
       RunningCluster.await()
           .until(
               () -> runSuccessfully(cluster, region, "conflicts list visits").contains("recorded"));
@@ -160,12 +156,9 @@ class MultiMasterCommandsTest {
 
   private static void put(InProcessCluster cluster, Region region, String from) {
     RunningCluster.await()
-        .untilAsserted(
-            () ->
-                assertThat(
-                        run(cluster, region, "put carts ann {\"from\":\"" + from + "\"}")
-                            .exitCode())
-                    .isZero());
+        .untilAsserted(() ->
+            assertThat(run(cluster, region, "put carts ann {\"from\":\"" + from + "\"}").exitCode())
+                .isZero());
     runSuccessfully(cluster, region, "put visits ann {\"from\":\"" + from + "\"}");
   }
 

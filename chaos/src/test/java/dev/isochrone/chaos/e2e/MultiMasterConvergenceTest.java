@@ -84,13 +84,12 @@ class MultiMasterConvergenceTest {
         .isEqualTo(KEYS); // Each loss is counted by one node in the loser's region.
     assertThat(lossesInMetrics(US_EAST)).isZero();
     assertThat(recorded)
-        .allSatisfy(
-            conflict -> {
-              assertThat(conflict.loser().region()).contains(EU_WEST);
-              assertThat(conflict.withdrawn()).isFalse();
-              assertThat(conflict.document().map(MultiMasterConvergenceTest::text))
-                  .contains("Europe's last");
-            });
+        .allSatisfy(conflict -> {
+          assertThat(conflict.loser().region()).contains(EU_WEST);
+          assertThat(conflict.withdrawn()).isFalse();
+          assertThat(conflict.document().map(MultiMasterConvergenceTest::text))
+              .contains("Europe's last");
+        });
   }
 
   @Test

@@ -168,28 +168,25 @@ class NearbyReadsTest {
 
     RunningCluster.await()
         .alias("a read that is fresher than the frontier")
-        .until(
-            () -> {
-              long before = System.currentTimeMillis();
-              Optional<Duration> stated =
-                  america.get(KEY, Consistency.EVENTUAL).header().staleness();
-              long frontier = copy.frontier(home).frontier().millis();
-              return stated.filter(age -> before - age.toMillis() > frontier).isPresent();
-            });
+        .until(() -> {
+          long before = System.currentTimeMillis();
+          Optional<Duration> stated = america.get(KEY, Consistency.EVENTUAL).header().staleness();
+          long frontier = copy.frontier(home).frontier().millis();
+          return stated.filter(age -> before - age.toMillis() > frontier).isPresent();
+        });
 
     pause(true);
     write(europe);
     long written = System.nanoTime();
     Duration someNotices = Duration.ofMillis(600);
     RunningCluster.await()
-        .until(
-            () -> {
-              Duration missedFor = Duration.ofNanos(System.nanoTime() - written);
-              ReadAnswer read = america.get(KEY, Consistency.EVENTUAL);
-              assertThat(withRounding(read.header().staleness().orElseThrow()))
-                  .isGreaterThanOrEqualTo(missedFor.toNanos());
-              return missedFor.compareTo(someNotices) > 0;
-            });
+        .until(() -> {
+          Duration missedFor = Duration.ofNanos(System.nanoTime() - written);
+          ReadAnswer read = america.get(KEY, Consistency.EVENTUAL);
+          assertThat(withRounding(read.header().staleness().orElseThrow()))
+              .isGreaterThanOrEqualTo(missedFor.toNanos());
+          return missedFor.compareTo(someNotices) > 0;
+        });
   }
 
   /** Staleness and bounds are rounded to milliseconds. */
@@ -279,11 +276,10 @@ class NearbyReadsTest {
     RefusedException cut = refusalOf(() -> client.session(validToken.substring(1)).token());
 
     assertThat(List.of(exception, cut))
-        .allSatisfy(
-            refused -> {
-              assertThat(refused.refusal().code()).isEqualTo(RefusalCode.INVALID_REQUEST);
-              assertThat(refused.refusal().message()).contains("begin another session");
-            });
+        .allSatisfy(refused -> {
+          assertThat(refused.refusal().code()).isEqualTo(RefusalCode.INVALID_REQUEST);
+          assertThat(refused.refusal().message()).contains("begin another session");
+        });
   }
 
   /** A request that may be refused. */

@@ -58,12 +58,11 @@ class NodeMetricsPageTest {
       }
 
       RunningCluster.await() // A scan counts when its stream ends, after the client has all rows.
-          .until(
-              () ->
-                  metrics
-                      .metrics()
-                      .text()
-                      .contains("isochrone_requests_total{kind=\"scan\",outcome=\"done\"} 1.0\n"));
+          .until(() ->
+              metrics
+                  .metrics()
+                  .text()
+                  .contains("isochrone_requests_total{kind=\"scan\",outcome=\"done\"} 1.0\n"));
       assertThat(metrics.metrics().text())
           .contains("isochrone_requests_total{kind=\"put\",outcome=\"done\"} 2.0\n")
           .contains("isochrone_requests_total{kind=\"delete\",outcome=\"done\"} 1.0\n")

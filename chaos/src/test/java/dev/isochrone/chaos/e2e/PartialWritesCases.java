@@ -169,12 +169,11 @@ abstract class PartialWritesCases {
   }
 
   private void mergeByGrpc(String field) {
-    withStub(
-        stub -> {
-          for (int i = 1; i <= WRITES; i++) {
-            assertThat(stub.merge(put("FR/5", field, i).build()).hasHeader()).isTrue();
-          }
-        });
+    withStub(stub -> {
+      for (int i = 1; i <= WRITES; i++) {
+        assertThat(stub.merge(put("FR/5", field, i).build()).hasHeader()).isTrue();
+      }
+    });
   }
 
   private static PutRequest.Builder put(String key, String field, long value) {

@@ -59,13 +59,12 @@ class RegionAwayTest {
       }
 
       RunningCluster.await()
-          .untilAsserted(
-              () -> {
-                assertThat(peer(cluster).state()).isEqualTo(PeerProgress.State.NEEDS_BOOTSTRAP);
-                table.put("FR/1", text("last"));
-                assertThat(cluster.replica(cluster.leader(EU_WEST)).metadata().outbox())
-                    .matches(outbox -> outbox.last() - outbox.trimmed() <= 1);
-              });
+          .untilAsserted(() -> {
+            assertThat(peer(cluster).state()).isEqualTo(PeerProgress.State.NEEDS_BOOTSTRAP);
+            table.put("FR/1", text("last"));
+            assertThat(cluster.replica(cluster.leader(EU_WEST)).metadata().outbox())
+                .matches(outbox -> outbox.last() - outbox.trimmed() <= 1);
+          });
 
       for (NodeId node : away) {
         cluster.servers.start(node);

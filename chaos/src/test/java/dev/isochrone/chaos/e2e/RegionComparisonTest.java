@@ -77,13 +77,12 @@ class RegionComparisonTest {
     List<String> different() {
       return comparisons.stream()
           .flatMap(result -> StreamSupport.stream(result.path("different").spliterator(), false))
-          .map(
-              row ->
-                  row.path("table").asText()
-                      + " "
-                      + row.path("key").asText()
-                      + " "
-                      + row.path("copy_is").asText())
+          .map(row ->
+              row.path("table").asText()
+                  + " "
+                  + row.path("key").asText()
+                  + " "
+                  + row.path("copy_is").asText())
           .toList();
     }
 
@@ -192,14 +191,10 @@ class RegionComparisonTest {
     client.setLinkPaused(new LinkOrder(ONE, THREE, false));
     String altered = "default.carts FR/3 altered";
     RunningCluster.await()
-        .untilAsserted(
-            () ->
-                assertThat(verify().different())
-                    .containsExactlyInAnyOrder(
-                        "default.carts FR/1 missing",
-                        "default.carts FR/2 older",
-                        altered,
-                        altered));
+        .untilAsserted(() ->
+            assertThat(verify().different())
+                .containsExactlyInAnyOrder(
+                    "default.carts FR/1 missing", "default.carts FR/2 older", altered, altered));
 
     assertThat(verify("--repair").exitCode()).isEqualTo(1);
 
@@ -234,18 +229,17 @@ class RegionComparisonTest {
       List<Future<?>> running = new ArrayList<>();
       for (int writer = 0; writer < 2; writer++) {
         running.add(
-            writers.submit(
-                () -> {
-                  while (!stopped.get()) {
-                    int count = written.incrementAndGet();
-                    if (count % 5 == 4) {
-                      cities.delete("FR/" + count % ROWS);
-                    } else {
-                      cities.put("FR/" + count % ROWS, row(count));
-                    }
-                  }
-                  return null;
-                }));
+            writers.submit(() -> {
+              while (!stopped.get()) {
+                int count = written.incrementAndGet();
+                if (count % 5 == 4) {
+                  cities.delete("FR/" + count % ROWS);
+                } else {
+                  cities.put("FR/" + count % ROWS, row(count));
+                }
+              }
+              return null;
+            }));
       }
       int matches = 0;
       while (matches < 10 || written.get() < 2 * ROWS) {

@@ -75,13 +75,12 @@ abstract class RegionCopiesCases {
     for (Region region : List.of(EU_WEST, US_EAST, AP_SOUTH)) {
       Table last = cluster.client(region).table("everywhere");
       RunningCluster.await()
-          .untilAsserted(
-              () -> {
-                for (Region home : List.of(EU_WEST, US_EAST, AP_SOUTH)) {
-                  assertThat(last.get(home + "/" + (ROWS - 1), Consistency.REGION_STRONG).isFound())
-                      .isTrue();
-                }
-              });
+          .untilAsserted(() -> {
+            for (Region home : List.of(EU_WEST, US_EAST, AP_SOUTH)) {
+              assertThat(last.get(home + "/" + (ROWS - 1), Consistency.REGION_STRONG).isFound())
+                  .isTrue();
+            }
+          });
     }
   }
 

@@ -92,13 +92,12 @@ abstract class RequestPathCases {
     assertThat(first).isLessThan(Duration.ofSeconds(30));
     var frontier = cluster.replica(cluster.leader(AP_SOUTH)).frontier(origin(EU_WEST)).frontier();
     RunningCluster.await()
-        .until(
-            () ->
-                cluster
-                    .replica(cluster.leader(AP_SOUTH))
-                    .frontier(origin(EU_WEST))
-                    .frontier()
-                    .isAfter(frontier));
+        .until(() ->
+            cluster
+                .replica(cluster.leader(AP_SOUTH))
+                .frontier(origin(EU_WEST))
+                .frontier()
+                .isAfter(frontier));
   }
 
   @Test
@@ -241,9 +240,8 @@ abstract class RequestPathCases {
     for (Region region : List.of(EU_WEST, US_EAST, AP_SOUTH)) {
       Table nearby = cluster.client(region).table("cities");
       RunningCluster.await()
-          .untilAsserted(
-              () ->
-                  assertThat(nearby.get(key, Consistency.EVENTUAL).document()).isEqualTo(expected));
+          .untilAsserted(() ->
+              assertThat(nearby.get(key, Consistency.EVENTUAL).document()).isEqualTo(expected));
     }
   }
 

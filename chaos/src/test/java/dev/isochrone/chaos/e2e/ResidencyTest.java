@@ -48,11 +48,10 @@ class ResidencyTest {
       bound = put(cluster.client(ONE).table("people"));
       unrestricted = put(cluster.client(ONE).table("cities"));
       RunningCluster.await()
-          .until(
-              () -> {
-                PartitionMetadata.OutboxMarks outbox = cluster.replica(ONE, 0).metadata().outbox();
-                return outbox.last() >= 2 * ROWS && outbox.last() == outbox.trimmed();
-              });
+          .until(() -> {
+            PartitionMetadata.OutboxMarks outbox = cluster.replica(ONE, 0).metadata().outbox();
+            return outbox.last() >= 2 * ROWS && outbox.last() == outbox.trimmed();
+          });
       assertThat(cluster.errors()).isEmpty();
     }
 

@@ -38,42 +38,36 @@ abstract class RoundTripCases {
     String endpoint = cluster.endpoint(EU_WEST);
 
     RunningCluster.await()
-        .untilAsserted(
-            () ->
-                assertThat(run("region", "list", "--endpoints", endpoint))
-                    .containsPattern("ROUND TRIP +ap-south +eu-west +us-east\n")
-                    .containsPattern("\neu-west" + TRIP + TRIP + TRIP + "\n")
-                    .containsPattern(
-                        "\nus-east" + TRIP + TRIP + " +-\n")); // The region has only one node.
+        .untilAsserted(() ->
+            assertThat(run("region", "list", "--endpoints", endpoint))
+                .containsPattern("ROUND TRIP +ap-south +eu-west +us-east\n")
+                .containsPattern("\neu-west" + TRIP + TRIP + TRIP + "\n")
+                .containsPattern(
+                    "\nus-east" + TRIP + TRIP + " +-\n")); // The region has only one node.
 
     RunningCluster.await()
-        .untilAsserted(
-            () ->
-                assertThat(run("region", "list", "-o", "json", "--endpoints", endpoint))
-                    .containsPattern(
-                        "\"round_trip_millis\":\\{\"ap-south\":[0-9.]+,\"eu-west\":[0-9.]+,\"us-east\":[0-9.]+}"));
+        .untilAsserted(() ->
+            assertThat(run("region", "list", "-o", "json", "--endpoints", endpoint))
+                .containsPattern(
+                    "\"round_trip_millis\":\\{\"ap-south\":[0-9.]+,\"eu-west\":[0-9.]+,\"us-east\":[0-9.]+}"));
     RunningCluster.await()
         .untilAsserted(
             () -> assertThat(run("status", "--endpoints", endpoint)).contains("no problems found"));
     RunningCluster.await() // Each node measures for itself, and the list above has what one of them
         // measured.
-        .untilAsserted(
-            () ->
-                assertThat(page(cluster.servers.node(cluster.leader(EU_WEST)).orElseThrow()))
-                    .containsPattern(
-                        TRIP_SECONDS + "\\{dst=\"eu-west\",src=\"eu-west\"} [0-9.E-]+\n")
-                    .containsPattern(
-                        TRIP_SECONDS + "\\{dst=\"us-east\",src=\"eu-west\"} [0-9.E-]+\n")
-                    .contains("isochrone_clock_offset_seconds{peer=\"us-east-a\"}")
-                    .contains("isochrone_clock_offset_error_seconds{peer=\"us-east-a\"}")
-                    .contains(
-                        "isochrone_rpo_seconds{dst=\"us-east\",partition=\"0\",src=\"eu-west\"} 0.0\n")
-                    .contains(
-                        "isochrone_conflicts_total{partition=\"0\",verdict=\"recorded\"} 0.0\n")
-                    .contains(
-                        "isochrone_link_bytes_total{dst=\"us-east\",form=\"raw\",src=\"eu-west\"}")
-                    .contains(
-                        "isochrone_link_bytes_total{dst=\"us-east\",form=\"wire\",src=\"eu-west\"}"));
+        .untilAsserted(() ->
+            assertThat(page(cluster.servers.node(cluster.leader(EU_WEST)).orElseThrow()))
+                .containsPattern(TRIP_SECONDS + "\\{dst=\"eu-west\",src=\"eu-west\"} [0-9.E-]+\n")
+                .containsPattern(TRIP_SECONDS + "\\{dst=\"us-east\",src=\"eu-west\"} [0-9.E-]+\n")
+                .contains("isochrone_clock_offset_seconds{peer=\"us-east-a\"}")
+                .contains("isochrone_clock_offset_error_seconds{peer=\"us-east-a\"}")
+                .contains(
+                    "isochrone_rpo_seconds{dst=\"us-east\",partition=\"0\",src=\"eu-west\"} 0.0\n")
+                .contains("isochrone_conflicts_total{partition=\"0\",verdict=\"recorded\"} 0.0\n")
+                .contains(
+                    "isochrone_link_bytes_total{dst=\"us-east\",form=\"raw\",src=\"eu-west\"}")
+                .contains(
+                    "isochrone_link_bytes_total{dst=\"us-east\",form=\"wire\",src=\"eu-west\"}"));
   }
 
   /** Returns the metrics page as a monitoring system receives it. */

@@ -79,16 +79,14 @@ abstract class ScanCases {
     Table nearby = cluster.client(US_EAST).table("cities");
 
     RunningCluster.await()
-        .untilAsserted(
-            () -> {
-              try (RowScan scan =
-                  nearby.scan(
-                      of("DE"), ScanOptions.DEFAULT.withConsistency(Consistency.EVENTUAL))) {
-                assertThat(ids(scan)).hasSize(200);
-                assertThat(scan.header().orElseThrow().served().region()).isEqualTo(US_EAST);
-                assertThat(scan.header().orElseThrow().staleness()).isPresent();
-              }
-            });
+        .untilAsserted(() -> {
+          try (RowScan scan =
+              nearby.scan(of("DE"), ScanOptions.DEFAULT.withConsistency(Consistency.EVENTUAL))) {
+            assertThat(ids(scan)).hasSize(200);
+            assertThat(scan.header().orElseThrow().served().region()).isEqualTo(US_EAST);
+            assertThat(scan.header().orElseThrow().staleness()).isPresent();
+          }
+        });
   }
 
   @Test
@@ -98,13 +96,12 @@ abstract class ScanCases {
     Table nearby = cluster.client(AP_SOUTH).table("cities");
 
     RunningCluster.await()
-        .untilAsserted(
-            () -> {
-              assertThat(keys(nearby, ScanRange.ALL)).doesNotHaveDuplicates();
-              assertThat(keys(nearby, ScanRange.ALL))
-                  .filteredOn(key -> isOf(key, "ES") || isOf(key, "IN"))
-                  .hasSize(100);
-            });
+        .untilAsserted(() -> {
+          assertThat(keys(nearby, ScanRange.ALL)).doesNotHaveDuplicates();
+          assertThat(keys(nearby, ScanRange.ALL))
+              .filteredOn(key -> isOf(key, "ES") || isOf(key, "IN"))
+              .hasSize(100);
+        });
   }
 
   @Test

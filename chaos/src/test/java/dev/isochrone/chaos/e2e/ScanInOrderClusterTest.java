@@ -75,10 +75,9 @@ class ScanInOrderClusterTest {
             List.of(
                 ReadLevel.EVENTUAL, ReadLevel.within(Duration.ofMinutes(1)), ReadLevel.SNAPSHOT)) {
           RunningCluster.await()
-              .untilAsserted(
-                  () ->
-                      assertThat(idsByGrpc(addresses(cluster, US).get(0), "orders", level))
-                          .isEqualTo(IDS));
+              .untilAsserted(() ->
+                  assertThat(idsByGrpc(addresses(cluster, US).get(0), "orders", level))
+                      .isEqualTo(IDS));
         }
         scanThroughSplit(client);
       }
@@ -96,11 +95,10 @@ class ScanInOrderClusterTest {
     assertThat(ids(first)).isEqualTo(IDS.subList(0, 10));
     RunningCluster.await()
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              assertThat(ids(orders.scan(ScanRange.ALL, DOWN))).isEqualTo(IDS);
-              return client.partitions().hasEnded(EU, split);
-            });
+        .until(() -> {
+          assertThat(ids(orders.scan(ScanRange.ALL, DOWN))).isEqualTo(IDS);
+          return client.partitions().hasEnded(EU, split);
+        });
     orders.delete("7");
     assertThat(ids(orders.scan(ScanRange.ALL, snapshot.resumeFrom(first.resumeToken()))))
         .isEqualTo(IDS.subList(10, IDS.size()));

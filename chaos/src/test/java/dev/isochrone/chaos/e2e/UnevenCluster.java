@@ -78,13 +78,12 @@ final class UnevenCluster implements AutoCloseable {
   }
 
   private static ZoneNodeConfig comparingOften(ZoneNodeConfig node) {
-    return node.with(
-        draft ->
-            draft.observability =
-                new ZoneNodeConfig.Observability(
-                    Duration.ZERO,
-                    /* compareEvery= */ Duration.ofSeconds(1),
-                    ProcessDiagnostics.GUEST));
+    return node.with(draft ->
+        draft.observability =
+            new ZoneNodeConfig.Observability(
+                Duration.ZERO,
+                /* compareEvery= */ Duration.ofSeconds(1),
+                ProcessDiagnostics.GUEST));
   }
 
   Queue<Throwable> errors() {

@@ -137,24 +137,21 @@ class UnevenRegionsTest {
         .containsExactly(ONE);
 
     RunningCluster.await() // A link that is not connected yet is a finding, too.
-        .untilAsserted(
-            () -> {
-              StringWriter json = new StringWriter();
-              assertThat(run(json, "status", "-o", "json")).isZero();
-              assertThat(new ObjectMapper().readTree(json.toString()).path("findings"))
-                  .extracting(finding -> finding.path("what").asText())
-                  .containsExactlyInAnyOrder(
-                      "residency", "few-votes"); // Two regions lack a witness.
-            });
+        .untilAsserted(() -> {
+          StringWriter json = new StringWriter();
+          assertThat(run(json, "status", "-o", "json")).isZero();
+          assertThat(new ObjectMapper().readTree(json.toString()).path("findings"))
+              .extracting(finding -> finding.path("what").asText())
+              .containsExactlyInAnyOrder("residency", "few-votes"); // Two regions lack a witness.
+        });
     StringWriter status = new StringWriter();
     assertThat(run(status, "status")).isZero();
     assertThat(status.toString().lines().toList())
-        .anyMatch(
-            line ->
-                line.startsWith(
-                        "warning  residency domain eu has only the region eu-west:"
-                            + " [default.people]")
-                    && line.endsWith("are lost if this region is destroyed"))
+        .anyMatch(line ->
+            line.startsWith(
+                    "warning  residency domain eu has only the region eu-west:"
+                        + " [default.people]")
+                && line.endsWith("are lost if this region is destroyed"))
         .contains("  next   isochrone residency list");
   }
 
@@ -200,32 +197,29 @@ class UnevenRegionsTest {
 
   private static void awaitRows(Table table, String country, int rows) {
     RunningCluster.await()
-        .untilAsserted(
-            () -> {
-              for (int i = 0; i < rows; i++) {
-                assertThat(table.get(country + "/" + i, Consistency.EVENTUAL).document())
-                    .contains(row(country, i));
-              }
-            });
+        .untilAsserted(() -> {
+          for (int i = 0; i < rows; i++) {
+            assertThat(table.get(country + "/" + i, Consistency.EVENTUAL).document())
+                .contains(row(country, i));
+          }
+        });
   }
 
   /** Waits until all changes of the sending region are acknowledged, also in its log. */
   private void awaitAcknowledged() {
     RunningCluster.await()
-        .until(
-            () -> {
-              PartitionMetadata.OutboxMarks outbox = cluster.replica(ONE, 0).metadata().outbox();
-              return outbox.last() == outbox.trimmed() && linkNumber("rows_behind") == 0;
-            });
+        .until(() -> {
+          PartitionMetadata.OutboxMarks outbox = cluster.replica(ONE, 0).metadata().outbox();
+          return outbox.last() == outbox.trimmed() && linkNumber("rows_behind") == 0;
+        });
   }
 
   private List<Long> liveCitiesPerPartition() {
     return IntStream.range(0, PARTITIONS)
-        .mapToObj(
-            partition ->
-                cluster.replica(THREE, partition).metadata().parts().rowCounts().values().stream()
-                    .mapToLong(rows -> rows)
-                    .sum())
+        .mapToObj(partition ->
+            cluster.replica(THREE, partition).metadata().parts().rowCounts().values().stream()
+                .mapToLong(rows -> rows)
+                .sum())
         .toList();
   }
 
@@ -233,15 +227,14 @@ class UnevenRegionsTest {
   private List<Long> cursors() {
     OriginPartition origin = new OriginPartition(new Origin(1), 0);
     return IntStream.range(0, PARTITIONS)
-        .mapToObj(
-            partition ->
-                cluster
-                    .replica(THREE, partition)
-                    .metadata()
-                    .parts()
-                    .cursors()
-                    .getOrDefault(origin, Cursor.NONE)
-                    .sequence())
+        .mapToObj(partition ->
+            cluster
+                .replica(THREE, partition)
+                .metadata()
+                .parts()
+                .cursors()
+                .getOrDefault(origin, Cursor.NONE)
+                .sequence())
         .toList();
   }
 

@@ -98,10 +98,9 @@ abstract class WriteConcernCases {
     cluster.servers.start(away);
     Table restarted = Objects.requireNonNull(elsewhere.get(AP_SOUTH));
     RunningCluster.await() // The row may be absent while the node replays its log.
-        .untilAsserted(
-            () ->
-                assertThat(restarted.get(KEY, Consistency.EVENTUAL).document())
-                    .contains(text("three")));
+        .untilAsserted(() ->
+            assertThat(restarted.get(KEY, Consistency.EVENTUAL).document())
+                .contains(text("three")));
     cities.with(WriteConcern.ALL).put(KEY, text("four"));
     assertThat(read(AP_SOUTH)).isEqualTo(text("four"));
   }

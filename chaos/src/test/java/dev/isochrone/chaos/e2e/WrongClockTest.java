@@ -68,11 +68,10 @@ class WrongClockTest {
 
     aheadMillis.put(wrong, stepMillis);
     RunningCluster.await()
-        .until(
-            () -> {
-              writeAndRead(table);
-              return !replica(wrong).isLeader();
-            });
+        .until(() -> {
+          writeAndRead(table);
+          return !replica(wrong).isLeader();
+        });
     NodeId other = cluster.leader(EU_WEST);
     replica(other).transferLeadership(wrong).join();
     RunningCluster.await().until(() -> !cluster.leader(EU_WEST).equals(wrong));
@@ -82,11 +81,10 @@ class WrongClockTest {
 
     aheadMillis.clear();
     RunningCluster.await()
-        .until(
-            () -> {
-              NodeId leader = cluster.leader(EU_WEST);
-              return leader.equals(wrong) || replica(leader).transferLeadership(wrong).join();
-            });
+        .until(() -> {
+          NodeId leader = cluster.leader(EU_WEST);
+          return leader.equals(wrong) || replica(leader).transferLeadership(wrong).join();
+        });
     writeAndRead(table);
   }
 

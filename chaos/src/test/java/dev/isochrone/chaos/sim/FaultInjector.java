@@ -120,16 +120,15 @@ final class FaultInjector {
 
   private void transfer(SimulatedRegion region) {
     leader(region)
-        .ifPresent(
-            simulatedReplica -> {
-              boolean unused =
-                  simulatedReplica
-                      .partition()
-                      .group()
-                      .member(simulatedReplica.node().id())
-                      .transfer(randomNode(region).id())
-                      .isDone();
-            });
+        .ifPresent(simulatedReplica -> {
+          boolean unused =
+              simulatedReplica
+                  .partition()
+                  .group()
+                  .member(simulatedReplica.node().id())
+                  .transfer(randomNode(region).id())
+                  .isDone();
+        });
   }
 
   /** A peer needs a copy of all rows, as if it had been away for too long. */

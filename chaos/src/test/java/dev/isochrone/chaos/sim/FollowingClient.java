@@ -117,19 +117,17 @@ final class FollowingClient {
           return homes
               .gateway(node, /* isForWrite= */ false)
               .read(request, deadline)
-              .thenApply(
-                  outcome ->
-                      outcome.map(
-                          answer ->
-                              new HomeHistory.Read(
-                                  place.key(),
-                                  level,
-                                  floor,
-                                  answer.header(),
-                                  node,
-                                  homeVersion,
-                                  began,
-                                  scheduler.millis())));
+              .thenApply(outcome ->
+                  outcome.map(answer ->
+                      new HomeHistory.Read(
+                          place.key(),
+                          level,
+                          floor,
+                          answer.header(),
+                          node,
+                          homeVersion,
+                          began,
+                          scheduler.millis())));
         };
     send(
         node,
@@ -263,14 +261,13 @@ final class FollowingClient {
           int incarnation = node.incarnation();
           CompletableFuture<?> unused =
               call.apply(TimeLimit.in(REQUEST_TIMEOUT, scheduler::nanos))
-                  .whenComplete(
-                      (outcome, failure) -> {
-                        if (failure != null) {
-                          scheduler.fail("a request failed", failure);
-                        } else if (node.isRunning(incarnation)) {
-                          travel(node, () -> once.accept(outcome));
-                        }
-                      });
+                  .whenComplete((outcome, failure) -> {
+                    if (failure != null) {
+                      scheduler.fail("a request failed", failure);
+                    } else if (node.isRunning(incarnation)) {
+                      travel(node, () -> once.accept(outcome));
+                    }
+                  });
         });
   }
 

@@ -84,13 +84,12 @@ class HomeMutantsTest {
     original
         .overrides()
         .byTable()
-        .forEach(
-            (table, homes) -> {
-              SortedMap<Bytes, HomeOverrides.MovedHome> plain = new TreeMap<>(homes);
-              plain.replaceAll(
-                  (token, moved) -> new HomeOverrides.MovedHome(moved.home(), moved.epoch()));
-              byTable.put(table, plain);
-            });
+        .forEach((table, homes) -> {
+          SortedMap<Bytes, HomeOverrides.MovedHome> plain = new TreeMap<>(homes);
+          plain.replaceAll(
+              (token, moved) -> new HomeOverrides.MovedHome(moved.home(), moved.epoch()));
+          byTable.put(table, plain);
+        });
     return with(original, byTable, original.overrides().versions());
   }
 

@@ -79,9 +79,8 @@ final class MovedRowChecker {
   /** Returns the row's versions, ascending, and checks that each write has taken effect once. */
   private List<Written> matchOperations(StoredKey key) {
     List<Operation> unmatched = new ArrayList<>(homes.history().writes());
-    unmatched.removeIf(
-        write ->
-            !write.request().keys().contains(key) || write.hasVerdict(Operation.Verdict.REFUSED));
+    unmatched.removeIf(write ->
+        !write.request().keys().contains(key) || write.hasVerdict(Operation.Verdict.REFUSED));
     unmatched.sort(Comparator.comparing(Operation::verdict)); // Acknowledged ones first.
     List<Written> versions = new ArrayList<>();
     for (InvariantChecker.WrittenChange change : changesOf(key)) {
@@ -253,10 +252,9 @@ final class MovedRowChecker {
         !wasAcknowledged
             || read.answer()
                 .staleness()
-                .filter(
-                    age ->
-                        write.version().stamp().at().millis()
-                            < read.answer().hlc().millis() - age.toMillis())
+                .filter(age ->
+                    write.version().stamp().at().millis()
+                        < read.answer().hlc().millis() - age.toMillis())
                 .isEmpty(),
         () -> read + " is staler than it says: it missed " + write);
   }
@@ -264,10 +262,9 @@ final class MovedRowChecker {
   /** Whether a read had returned the write before this one began. */
   private boolean wasShown(HomeHistory.Read read, Written write) {
     return homes.history().reads().stream()
-        .anyMatch(
-            earlier ->
-                earlier.endedMillis() < read.beganMillis()
-                    && earlier.answer().version().equals(Optional.of(write.version())));
+        .anyMatch(earlier ->
+            earlier.endedMillis() < read.beganMillis()
+                && earlier.answer().version().equals(Optional.of(write.version())));
   }
 
   /** Checks that all replicas have the newest version. Only a deletion may be missing. */

@@ -58,10 +58,9 @@ class MutantsTest {
         return (partition, origin, part) -> {
           CompletableFuture<Outcome<Inbox.Applied>> applied =
               original.deliver(partition, origin, part);
-          return part.map(
-                  batch ->
-                      CompletableFuture.completedFuture(
-                          Outcome.done(new Inbox.Applied(batch.interval().to(), batch.closed()))))
+          return part.map(batch ->
+                  CompletableFuture.completedFuture(
+                      Outcome.done(new Inbox.Applied(batch.interval().to(), batch.closed()))))
               .orElse(applied);
         };
       }
@@ -76,11 +75,10 @@ class MutantsTest {
         return (partition, origin, part) ->
             original
                 .deliver(partition, origin, Optional.empty())
-                .thenCompose(
-                    outcome ->
-                        outcome instanceof Outcome.Done<Inbox.Applied> done
-                            ? deliverAgain(original, partition, origin, part, done.value())
-                            : CompletableFuture.completedFuture(outcome));
+                .thenCompose(outcome ->
+                    outcome instanceof Outcome.Done<Inbox.Applied> done
+                        ? deliverAgain(original, partition, origin, part, done.value())
+                        : CompletableFuture.completedFuture(outcome));
       }
     },
 
@@ -105,16 +103,13 @@ class MutantsTest {
             original.deliver(
                 partition,
                 origin,
-                part.map(
-                    batch ->
-                        region
-                            .partitions()
-                            .get(partition)
-                            .leader()
-                            .map(
-                                simulatedReplica ->
-                                    withoutCompetingVersions(batch, simulatedReplica))
-                            .orElse(batch)));
+                part.map(batch ->
+                    region
+                        .partitions()
+                        .get(partition)
+                        .leader()
+                        .map(simulatedReplica -> withoutCompetingVersions(batch, simulatedReplica))
+                        .orElse(batch)));
       }
     },
 
@@ -166,12 +161,11 @@ class MutantsTest {
         try (StoreSnapshot snapshot = replica.store().snapshot()) {
           snapshot
               .rows(StoredKeyRange.ofTable(Tables.LWW))
-              .forEachRemaining(
-                  row -> {
-                    if (RecordCodec.isTombstone(row.row().record())) {
-                      deleted.add(new RowKey(row.key(), row.row().version()));
-                    }
-                  });
+              .forEachRemaining(row -> {
+                if (RecordCodec.isTombstone(row.row().record())) {
+                  deleted.add(new RowKey(row.key(), row.row().version()));
+                }
+              });
         }
         if (!deleted.isEmpty()) {
           var unused = replica.propose(new RetentionCommand.Remove(deleted, List.of()));
@@ -246,15 +240,14 @@ class MutantsTest {
       ChangeBatch batch, SimulatedReplica simulatedReplica) {
     List<Change> others =
         batch.changes().stream()
-            .filter(
-                change ->
-                    Tables.isHomed(change.key().tableId())
-                        || simulatedReplica
-                            .replica()
-                            .store()
-                            .newest(change.key())
-                            .filter(row -> isOwn(row, simulatedReplica))
-                            .isEmpty())
+            .filter(change ->
+                Tables.isHomed(change.key().tableId())
+                    || simulatedReplica
+                        .replica()
+                        .store()
+                        .newest(change.key())
+                        .filter(row -> isOwn(row, simulatedReplica))
+                        .isEmpty())
             .toList();
     ChangeBatch.Interval all = batch.interval();
     long removed = (long) batch.changes().size() - others.size();

@@ -77,16 +77,15 @@ final class OutcomeChecker {
 
   /** Takes the writes of a lost region that no survivor has received out of the history. */
   private void removeVanished() {
-    changesByKey.forEach(
-        (key, all) -> {
-          for (InvariantChecker.WrittenChange change : List.copyOf(all)) {
-            if (cluster.arrivals().hasVanished(key, version(change).stamp())) {
-              all.remove(change);
-              vanished.add(change);
-              writers.getOrDefault(key, new TreeMap<>()).remove(version(change));
-            }
-          }
-        });
+    changesByKey.forEach((key, all) -> {
+      for (InvariantChecker.WrittenChange change : List.copyOf(all)) {
+        if (cluster.arrivals().hasVanished(key, version(change).stamp())) {
+          all.remove(change);
+          vanished.add(change);
+          writers.getOrDefault(key, new TreeMap<>()).remove(version(change));
+        }
+      }
+    });
     changesByKey.values().removeIf(List::isEmpty);
   }
 
@@ -175,13 +174,10 @@ final class OutcomeChecker {
     List<RowVersion> versions = arrivedVersions(change, row);
     return row.context().upTo().entrySet().stream()
         .map(entry -> new Stamp(entry.getValue(), entry.getKey()))
-        .allMatch(
-            stamp ->
-                versions.stream()
-                    .anyMatch(
-                        arrived ->
-                            arrived.version().stamp().equals(stamp)
-                                || arrived.context().endsWith(stamp)));
+        .allMatch(stamp ->
+            versions.stream()
+                .anyMatch(arrived ->
+                    arrived.version().stamp().equals(stamp) || arrived.context().endsWith(stamp)));
   }
 
   private static long received(PartitionMetadata metadata, OriginPartition origin) {
@@ -297,11 +293,10 @@ final class OutcomeChecker {
     }
     read.version()
         .map(byVersion::get)
-        .ifPresent(
-            operation ->
-                scheduler.require(
-                    operation.invokedMillis() <= read.endedMillis(),
-                    () -> "a strong read returned " + operation + ", which began later"));
+        .ifPresent(operation ->
+            scheduler.require(
+                operation.invokedMillis() <= read.endedMillis(),
+                () -> "a strong read returned " + operation + ", which began later"));
   }
 
   /** The last deletion before the end of a read that found no version. */
@@ -320,13 +315,12 @@ final class OutcomeChecker {
    */
   private void checkRows(SimulatedPartition partition) {
     SortedMap<StoredKey, Bytes> expected = new TreeMap<>();
-    changesByKey.forEach(
-        (key, all) -> {
-          if (partition.holds(key.slot().orElseThrow().number())
-              && partition.region().mayHold(key.tableId())) {
-            expected.put(key, record(key, all));
-          }
-        });
+    changesByKey.forEach((key, all) -> {
+      if (partition.holds(key.slot().orElseThrow().number())
+          && partition.region().mayHold(key.tableId())) {
+        expected.put(key, record(key, all));
+      }
+    });
     for (SimulatedReplica simulatedReplica : partition.replicas()) {
       SortedMap<StoredKey, Bytes> actual = new TreeMap<>();
       try (StoreSnapshot snapshot = simulatedReplica.replica().store().snapshot()) {
@@ -336,12 +330,11 @@ final class OutcomeChecker {
               .forEachRemaining(row -> actual.put(row.key(), row.row().record()));
         }
       }
-      expected.forEach(
-          (key, record) -> {
-            if (isForgettable(key, record) && actual.putIfAbsent(key, record) == null) {
-              scheduler.count("forgotten");
-            }
-          });
+      expected.forEach((key, record) -> {
+        if (isForgettable(key, record) && actual.putIfAbsent(key, record) == null) {
+          scheduler.count("forgotten");
+        }
+      });
       scheduler.require(
           actual.equals(expected),
           () -> simulatedReplica + " has wrong values of the rows " + different(actual, expected));
@@ -377,10 +370,8 @@ final class OutcomeChecker {
   private static List<RowVersion> currentSiblings(List<InvariantChecker.WrittenChange> all) {
     List<RowVersion> versions = all.stream().map(change -> change.row().orElseThrow()).toList();
     return versions.stream()
-        .filter(
-            version ->
-                versions.stream()
-                    .noneMatch(other -> other.context().covers(version.version().stamp())))
+        .filter(version ->
+            versions.stream().noneMatch(other -> other.context().covers(version.version().stamp())))
         .toList();
   }
 

@@ -144,15 +144,14 @@ final class SimulatedClient {
         simulatedReplica
             .replica()
             .write(command(operation, target), TimeLimit.in(REQUEST_TIMEOUT, scheduler::nanos))
-            .whenComplete(
-                (outcome, failure) -> {
-                  clients.onRequestDone();
-                  if (failure != null) {
-                    scheduler.fail("a write failed", failure);
-                  } else if (simulatedReplica.node().isRunning(incarnation) && !isLost()) {
-                    scheduler.after(delay(target), () -> onResponse(operation, outcome, number));
-                  }
-                });
+            .whenComplete((outcome, failure) -> {
+              clients.onRequestDone();
+              if (failure != null) {
+                scheduler.fail("a write failed", failure);
+              } else if (simulatedReplica.node().isRunning(incarnation) && !isLost()) {
+                scheduler.after(delay(target), () -> onResponse(operation, outcome, number));
+              }
+            });
   }
 
   /** Returns whether the node's gateway would pass a request on, by the directory that it has. */
@@ -202,12 +201,8 @@ final class SimulatedClient {
     if (operation.complete(verdict, version.orElse(null), scheduler.millis())) {
       scheduler.trace(operation.toString());
       if (operation.request().isHomed()) {
-        version.ifPresent(
-            newVersion ->
-                operation
-                    .request()
-                    .keys()
-                    .forEach(key -> clients.addKnownVersion(key, newVersion)));
+        version.ifPresent(newVersion ->
+            operation.request().keys().forEach(key -> clients.addKnownVersion(key, newVersion)));
       }
       sendNext();
     }
@@ -246,20 +241,19 @@ final class SimulatedClient {
         simulatedReplica
             .replica()
             .confirmLeadership(Consistency.STRONG)
-            .whenComplete(
-                (refusal, failure) -> {
-                  if (failure != null) {
-                    scheduler.fail("a read failed", failure);
-                  } else if (refusal.isEmpty() && simulatedReplica.node().isRunning(incarnation)) {
-                    // A lost region that still runs can't know of its heir's writes.
-                    if (!cluster.directory().isLost(simulatedReplica.node().region().origin())) {
-                      clients.addRead(
-                          new SimulatedClients.StrongRead(
-                              key, newest(simulatedReplica, key), began, scheduler.millis()));
-                    }
-                    scheduler.after(1, end);
-                  }
-                });
+            .whenComplete((refusal, failure) -> {
+              if (failure != null) {
+                scheduler.fail("a read failed", failure);
+              } else if (refusal.isEmpty() && simulatedReplica.node().isRunning(incarnation)) {
+                // A lost region that still runs can't know of its heir's writes.
+                if (!cluster.directory().isLost(simulatedReplica.node().region().origin())) {
+                  clients.addRead(
+                      new SimulatedClients.StrongRead(
+                          key, newest(simulatedReplica, key), began, scheduler.millis()));
+                }
+                scheduler.after(1, end);
+              }
+            });
   }
 
   /** Any replica may answer. */

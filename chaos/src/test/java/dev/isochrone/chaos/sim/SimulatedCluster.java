@@ -258,10 +258,9 @@ final class SimulatedCluster {
   Residency residency() {
     return (table, region) ->
         regions.stream()
-                .anyMatch(
-                    simulatedRegion ->
-                        simulatedRegion.peer().region().equals(region)
-                            && simulatedRegion.mayHold(table))
+                .anyMatch(simulatedRegion ->
+                    simulatedRegion.peer().region().equals(region)
+                        && simulatedRegion.mayHold(table))
             ? Residency.ANYWHERE.of(table, region)
             : new Residency.Decision(Residency.Permission.MUST_NOT_HOLD, Optional.of(DOMAIN));
   }

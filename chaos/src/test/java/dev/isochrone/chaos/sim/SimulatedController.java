@@ -124,14 +124,13 @@ final class SimulatedController {
     CompletableFuture<?> unused =
         flush
             .run(asked.replica(), TimeLimit.in(FLUSH_TIMEOUT, scheduler::nanos))
-            .whenComplete(
-                (refusal, failure) -> {
-                  if (failure != null) {
-                    scheduler.fail("a flush failed", failure);
-                  } else if (asked.node().isRunning(incarnation)) {
-                    send(() -> onAnswer(asked.partition().self(), refusal, requestedIn));
-                  }
-                });
+            .whenComplete((refusal, failure) -> {
+              if (failure != null) {
+                scheduler.fail("a flush failed", failure);
+              } else if (asked.node().isRunning(incarnation)) {
+                send(() -> onAnswer(asked.partition().self(), refusal, requestedIn));
+              }
+            });
   }
 
   private void onAnswer(

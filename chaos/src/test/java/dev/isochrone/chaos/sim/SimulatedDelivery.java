@@ -65,12 +65,11 @@ record SimulatedDelivery(SimulatedCluster cluster, SimulatedNode node)
         PartitionReplica.advance(
                 led.stream().map(id -> node.replicas().get(id).replica()).toList(),
                 new AdvanceCursors(node.region().layout().version(), advances))
-            .thenCompose(
-                refusal ->
-                    refusal
-                        .<PartitionDelivery>map(why -> (partition, origin, part) -> refused(why))
-                        .orElse(queries)
-                        .advance(led, advances)));
+            .thenCompose(refusal ->
+                refusal
+                    .<PartitionDelivery>map(why -> (partition, origin, part) -> refused(why))
+                    .orElse(queries)
+                    .advance(led, advances)));
     answers.expect(
         PartitionDelivery.super.advance(
             partitions.stream().filter(id -> !led.contains(id)).toList(), advances));
@@ -102,16 +101,15 @@ record SimulatedDelivery(SimulatedCluster cluster, SimulatedNode node)
             CompletableFuture<?> unused =
                 deliverLocally(
                         simulatedReplica, origin, part.map(SimulatedDelivery::encodeAndDecode))
-                    .thenAccept(
-                        outcome ->
-                            scheduler.after(
-                                scheduler.between(1, 10),
-                                () -> {
-                                  if (node.isRunning(incarnation)
-                                      && simulatedReplica.node().isRunning(leaderIncarnation)) {
-                                    answer.complete(outcome);
-                                  }
-                                }));
+                    .thenAccept(outcome ->
+                        scheduler.after(
+                            scheduler.between(1, 10),
+                            () -> {
+                              if (node.isRunning(incarnation)
+                                  && simulatedReplica.node().isRunning(leaderIncarnation)) {
+                                answer.complete(outcome);
+                              }
+                            }));
           }
         });
     return answer;
@@ -138,22 +136,20 @@ record SimulatedDelivery(SimulatedCluster cluster, SimulatedNode node)
     if (simulatedReplica.replica().metadata().parts().departures().isSealed(origin.origin())) {
       return refused(DepartureRefusals.SEALED);
     }
-    return part.map(
-            batch ->
-                simulatedReplica
-                    .receive(batch)
-                    .thenApply(outcome -> outcome.map(received -> applied(received.cursor()))))
-        .orElseGet(
-            () ->
-                CompletableFuture.completedFuture(
-                    Outcome.done(
-                        applied(
-                            simulatedReplica
-                                .replica()
-                                .metadata()
-                                .parts()
-                                .cursors()
-                                .getOrDefault(origin, Cursor.NONE)))));
+    return part.map(batch ->
+            simulatedReplica
+                .receive(batch)
+                .thenApply(outcome -> outcome.map(received -> applied(received.cursor()))))
+        .orElseGet(() ->
+            CompletableFuture.completedFuture(
+                Outcome.done(
+                    applied(
+                        simulatedReplica
+                            .replica()
+                            .metadata()
+                            .parts()
+                            .cursors()
+                            .getOrDefault(origin, Cursor.NONE)))));
   }
 
   private static Inbox.Applied applied(Cursor cursor) {
@@ -165,11 +161,10 @@ record SimulatedDelivery(SimulatedCluster cluster, SimulatedNode node)
         simulatedReplica
             .replica()
             .leader()
-            .flatMap(
-                id ->
-                    simulatedReplica.partition().region().nodes().stream()
-                        .filter(other -> other.id().equals(id) && other != simulatedReplica.node())
-                        .findAny())
+            .flatMap(id ->
+                simulatedReplica.partition().region().nodes().stream()
+                    .filter(other -> other.id().equals(id) && other != simulatedReplica.node())
+                    .findAny())
             .map(SimulatedNode::endpoint);
     return Refusal.notLeader(simulatedReplica.partition().region().peer().region(), leader);
   }

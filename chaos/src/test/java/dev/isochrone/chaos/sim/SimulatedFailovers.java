@@ -116,12 +116,11 @@ final class SimulatedFailovers {
         .directory()
         .homes()
         .failovers()
-        .forEach(
-            (region, version) -> {
-              if (hasArrived(homes.region(region).origin(), version)) {
-                homes.endFailover(region);
-              }
-            });
+        .forEach((region, version) -> {
+          if (hasArrived(homes.region(region).origin(), version)) {
+            homes.endFailover(region);
+          }
+        });
     scheduler.after(CHECK_MILLIS, this::endFailovers);
   }
 
@@ -130,10 +129,9 @@ final class SimulatedFailovers {
     return cluster.regions().stream()
         .filter(region -> !marked.containsKey(region.peer().region()))
         .flatMap(region -> region.partitions().stream())
-        .allMatch(
-            partition ->
-                partition.replicas().stream()
-                    .map(replica -> replica.replica().metadata().parts())
-                    .anyMatch(tables -> OriginFrontier.receivedFreeze(tables, failed) >= version));
+        .allMatch(partition ->
+            partition.replicas().stream()
+                .map(replica -> replica.replica().metadata().parts())
+                .anyMatch(tables -> OriginFrontier.receivedFreeze(tables, failed) >= version));
   }
 }

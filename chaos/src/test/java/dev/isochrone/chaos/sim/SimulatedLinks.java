@@ -71,11 +71,10 @@ final class SimulatedLinks implements PartitionReplica.Listener {
       cluster
           .mutationPoints()
           .relay(relay, replica)
-          .ifPresent(
-              step -> {
-                cluster.scheduler().count("relayed rows");
-                copyStep = step;
-              });
+          .ifPresent(step -> {
+            cluster.scheduler().count("relayed rows");
+            copyStep = step;
+          });
     }
     for (SimulatedLink link : running) {
       applyPause(link);
@@ -88,11 +87,10 @@ final class SimulatedLinks implements PartitionReplica.Listener {
       if (copyStep.isDone()) {
         link.copier()
             .next()
-            .ifPresent(
-                step -> {
-                  cluster.scheduler().count("copied rows");
-                  copyStep = step;
-                });
+            .ifPresent(step -> {
+              cluster.scheduler().count("copied rows");
+              copyStep = step;
+            });
       }
     }
   }

@@ -70,12 +70,11 @@ final class SimulatedLossChecker {
 
   private void check(SimulatedPartition partition) {
     SortedSet<ConflictId> lost = new TreeSet<>();
-    changesByKey.forEach(
-        (key, all) -> {
-          if (key.tableId() == Tables.LWW && partition.holds(key.slot().orElseThrow().number())) {
-            lostStamps(key, all).forEach(stamp -> lost.add(new ConflictId(key, stamp)));
-          }
-        });
+    changesByKey.forEach((key, all) -> {
+      if (key.tableId() == Tables.LWW && partition.holds(key.slot().orElseThrow().number())) {
+        lostStamps(key, all).forEach(stamp -> lost.add(new ConflictId(key, stamp)));
+      }
+    });
     // A copy lacks versions that were replaced, and with them the proof that a writer had read one.
     boolean hasCopies = cluster.scheduler().counts().containsKey("copied rows");
     for (SimulatedReplica simulatedReplica : partition.replicas()) {
@@ -100,9 +99,8 @@ final class SimulatedLossChecker {
     }
     SimulatedReplica any = partition.replicas().get(0);
     records(any, Tables.LWW).stream()
-        .filter(
-            record ->
-                record.state() == ConflictRecord.State.RECORDED && !lost.contains(record.id()))
+        .filter(record ->
+            record.state() == ConflictRecord.State.RECORDED && !lost.contains(record.id()))
         .forEach(record -> cluster.scheduler().count("reported beyond the model"));
     any.replica().store().conflicts().list(Tables.LWW, Optional.empty(), RECORDS_MAX).stream()
         .filter(stored -> ConflictCodec.isUndecided(stored.record()))

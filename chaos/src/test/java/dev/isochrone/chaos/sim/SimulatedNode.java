@@ -174,17 +174,16 @@ final class SimulatedNode {
                         cluster
                             .mutationPoints()
                             .delivery(new SimulatedDelivery(cluster, this), region)),
-                new SimulatedLoop(
-                    (millis, task) ->
-                        cluster
-                            .scheduler()
-                            .after(
-                                millis,
-                                () -> {
-                                  if (isRunning(process)) {
-                                    task.run();
-                                  }
-                                }))));
+                new SimulatedLoop((millis, task) ->
+                    cluster
+                        .scheduler()
+                        .after(
+                            millis,
+                            () -> {
+                              if (isRunning(process)) {
+                                task.run();
+                              }
+                            }))));
   }
 
   MemberId id() {

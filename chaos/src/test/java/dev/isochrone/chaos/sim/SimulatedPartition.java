@@ -126,10 +126,9 @@ final class SimulatedPartition implements SimulatedGroup.MemberFactory<GenericPr
   Optional<SimulatedReplica> leader() {
     return group()
         .leader()
-        .flatMap(
-            leaderId ->
-                replicas.stream()
-                    .filter(simulatedReplica -> simulatedReplica.node().id().equals(leaderId))
-                    .findAny());
+        .flatMap(leaderId ->
+            replicas.stream()
+                .filter(simulatedReplica -> simulatedReplica.node().id().equals(leaderId))
+                .findAny());
   }
 }

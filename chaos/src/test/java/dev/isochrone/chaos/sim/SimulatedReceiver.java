@@ -88,14 +88,13 @@ final class SimulatedReceiver {
 
   private <T> void whenDone(CompletableFuture<T> result, Consumer<T> next) {
     CompletableFuture<?> unused =
-        result.whenComplete(
-            (value, failure) -> {
-              if (failure != null) {
-                scheduler.fail("an inbox failed", failure);
-              } else {
-                later.accept(() -> next.accept(value));
-              }
-            });
+        result.whenComplete((value, failure) -> {
+          if (failure != null) {
+            scheduler.fail("an inbox failed", failure);
+          } else {
+            later.accept(() -> next.accept(value));
+          }
+        });
   }
 
   private SenderEvent.OnStream answer(ReceiverAction action) {

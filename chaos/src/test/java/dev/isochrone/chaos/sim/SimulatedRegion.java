@@ -88,10 +88,9 @@ final class SimulatedRegion {
     return new Layout(
         1,
         partitions.stream()
-            .map(
-                partition ->
-                    new PartitionEntry(
-                        partition.self().partition(), partition.identity().slots(), nodeIds))
+            .map(partition ->
+                new PartitionEntry(
+                    partition.self().partition(), partition.identity().slots(), nodeIds))
             .toList());
   }
 

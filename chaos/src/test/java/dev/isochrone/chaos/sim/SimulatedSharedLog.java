@@ -68,12 +68,11 @@ final class SimulatedSharedLog implements SimulatedGroup.MemberFactory<SharedEnt
   void start(MemberId member) {
     try {
       Objects.requireNonNull(starting.remove(member))
-          .start(
-              (state, transfer) -> {
-                nextState = state;
-                group.restart(member);
-                return group.member(member);
-              });
+          .start((state, transfer) -> {
+            nextState = state;
+            group.restart(member);
+            return group.member(member);
+          });
     } catch (IOException e) {
       throw new AssertionError(e);
     }

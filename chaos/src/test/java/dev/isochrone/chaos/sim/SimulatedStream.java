@@ -73,16 +73,15 @@ final class SimulatedStream {
   /** Sends the hello. The receiving node may be down. */
   void open() {
     trace("opens");
-    toReceiver.send(
-        () -> {
-          receiverIncarnation = receiverNode.incarnation();
-          if (receiverNode.isUp()) {
-            cluster.wan().addStream(this);
-            sendHello();
-          } else {
-            reportBroken("the node is down");
-          }
-        });
+    toReceiver.send(() -> {
+      receiverIncarnation = receiverNode.incarnation();
+      if (receiverNode.isUp()) {
+        cluster.wan().addStream(this);
+        sendHello();
+      } else {
+        reportBroken("the node is down");
+      }
+    });
   }
 
   private void sendHello() {

@@ -106,13 +106,12 @@ class ConvertWithoutControllersTest {
     await()
         .atMost(DEADLINE)
         .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () -> {
-              output.getBuffer().setLength(0);
-              assertThat(Main.run(writer, writer, words))
-                  .as("%s%s", output, Files.readString(dir.resolve("log")))
-                  .isZero();
-            });
+        .untilAsserted(() -> {
+          output.getBuffer().setLength(0);
+          assertThat(Main.run(writer, writer, words))
+              .as("%s%s", output, Files.readString(dir.resolve("log")))
+              .isZero();
+        });
     return output.toString();
   }
 }

@@ -71,10 +71,9 @@ class KilledReleaseTest {
 
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.metrics(NODE))
-                    .containsPattern("transactions_recovered_total [1-9]"));
+        .untilAsserted(() ->
+            assertThat(cluster.metrics(NODE))
+                .containsPattern("transactions_recovered_total [1-9]"));
     verifyItems(state);
   }
 
@@ -208,12 +207,11 @@ class KilledReleaseTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () -> {
-              try (IsochroneClient client = connect()) {
-                assertThat(client.directory().sqlTables().inLoads()).isEmpty();
-              }
-            });
+        .untilAsserted(() -> {
+          try (IsochroneClient client = connect()) {
+            assertThat(client.directory().sqlTables().inLoads()).isEmpty();
+          }
+        });
   }
 
   private IsochroneClient connect() throws Exception {

@@ -249,11 +249,10 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptionsInstanceOf(IOException.class)
-        .untilAsserted(
-            () -> {
-              assertThat(get(server, "/readyz").statusCode()).isEqualTo(200);
-              String unused = command("status");
-            });
+        .untilAsserted(() -> {
+          assertThat(get(server, "/readyz").statusCode()).isEqualTo(200);
+          String unused = command("status");
+        });
   }
 
   private HttpResponse<String> get(String server, String page) throws Exception {

@@ -78,15 +78,8 @@ final class Rounds {
                 words.stream(), Stream.of("-o", "json", "--endpoints", String.join(",", endpoints)))
             .toArray(String[]::new);
     int exit = Main.run(new PrintWriter(output), new PrintWriter(errors), arguments);
-    story.detail(
-        () ->
-            "isochrone "
-                + String.join(" ", words)
-                + ": exit code "
-                + exit
-                + "\n"
-                + output
-                + errors);
+    story.detail(() ->
+        "isochrone " + String.join(" ", words) + ": exit code " + exit + "\n" + output + errors);
     return new Commands.Result(exit, output.toString(), errors.toString());
   }
 }

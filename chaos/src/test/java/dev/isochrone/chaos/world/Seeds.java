@@ -75,10 +75,9 @@ public final class Seeds {
     return Splitter.on(',')
         .splitToStream(ranges)
         .map(Splitter.on('-')::splitToList)
-        .flatMapToLong(
-            ends ->
-                LongStream.rangeClosed(
-                    Long.parseLong(ends.get(0)), Long.parseLong(ends.get(ends.size() - 1))));
+        .flatMapToLong(ends ->
+            LongStream.rangeClosed(
+                Long.parseLong(ends.get(0)), Long.parseLong(ends.get(ends.size() - 1))));
   }
 
   private static void tell(long seed, Story story, Throwable failure) {
@@ -86,9 +85,8 @@ public final class Seeds {
     for (Throwable cause : Throwables.getCausalChain(failure)) {
       System.out.println(Ascii.truncate(cause.toString(), MESSAGE_CHARS_MAX, "…"));
       Stream.of(cause.getStackTrace())
-          .filter(
-              frame ->
-                  frame.getClassName().matches("dev\\.isochrone\\.(?!chaos\\.world\\.kernel).*"))
+          .filter(frame ->
+              frame.getClassName().matches("dev\\.isochrone\\.(?!chaos\\.world\\.kernel).*"))
           .limit(FRAMES_MAX)
           .forEach(frame -> System.out.println("\tat " + frame));
     }

@@ -79,16 +79,15 @@ final class AuthEnableCommand extends ClientCommand {
     SortedSet<Losses.Loss> losses = new TreeSet<>();
     SortedSet<NodeId> unsure = new TreeSet<>(answers.keySet());
     List<Duration> watched = new ArrayList<>();
-    answers.forEach(
-        (node, answer) -> {
-          if (answer instanceof Outcome.Done<Losses> done) {
-            losses.addAll(done.value().losses());
-            watched.add(done.value().watched());
-            if (!done.value().isIncomplete()) {
-              unsure.remove(node);
-            }
-          }
-        });
+    answers.forEach((node, answer) -> {
+      if (answer instanceof Outcome.Done<Losses> done) {
+        losses.addAll(done.value().losses());
+        watched.add(done.value().watched());
+        if (!done.value().isIncomplete()) {
+          unsure.remove(node);
+        }
+      }
+    });
     if (losses.isEmpty()) {
       result.text("losses", "none known").json("losses", List.of());
     } else {

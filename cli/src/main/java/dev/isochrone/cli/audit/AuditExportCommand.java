@@ -113,10 +113,9 @@ final class AuditExportCommand extends Subcommand {
         client.directory().tables().values().stream()
             .filter(each -> each.name().toString().equals(wanted))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new InputException(
-                        "--table " + table + ": there is no such table, or you may not see it"));
+            .orElseThrow(() ->
+                new InputException(
+                    "--table " + table + ": there is no such table, or you may not see it"));
     return KeyHasher.digest(wanted, KeyTuple.encode(KeyText.parse(found, key).orThrow()));
   }
 

@@ -43,12 +43,10 @@ final class CursorFile {
 
   static void write(Path file, SortedMap<String, ChainHead> heads) throws IOException {
     StringBuilder text = new StringBuilder();
-    heads.forEach(
-        (node, head) ->
-            text.append(
-                    String.join(
-                        " ", node, head.chain(), Long.toString(head.sequence()), head.hash()))
-                .append('\n'));
+    heads.forEach((node, head) ->
+        text.append(
+                String.join(" ", node, head.chain(), Long.toString(head.sequence()), head.hash()))
+            .append('\n'));
     FileReplacement.write(file, text.toString().getBytes(StandardCharsets.US_ASCII));
   }
 }

@@ -79,9 +79,8 @@ final class NodeLogs {
   /** One line for each node that was not read completely. */
   List<String> unreached() {
     return unreached.entrySet().stream()
-        .map(
-            node ->
-                node.getKey() + ": " + node.getValue().code() + ": " + node.getValue().message())
+        .map(node ->
+            node.getKey() + ": " + node.getValue().code() + ": " + node.getValue().message())
         .toList();
   }
 

@@ -91,11 +91,9 @@ public final class BackupCommand extends CommandGroup {
           backup.outages().stream()
               .filter(away -> !backup.momentsOnlyWithout(away).isEmpty())
               .toList();
-      outages.forEach(
-          away ->
-              result.text(
-                  "with " + Backup.optionFor(away),
-                  Backup.describe(backup.momentsOnlyWithout(away))));
+      outages.forEach(away ->
+          result.text(
+              "with " + Backup.optionFor(away), Backup.describe(backup.momentsOnlyWithout(away))));
       output.print(
           result.json(
               "without_latest",

@@ -61,17 +61,15 @@ final class KeyOptions {
       throw new InputException("--vault and --vault-token-file need each other");
     }
     KeyServiceConfig services =
-        Inputs.parse(
-            () ->
-                new KeyServiceConfig(
-                    Optional.ofNullable(vault)
-                        .map(
-                            address ->
-                                new KeyServiceConfig.Vault(
-                                    address,
-                                    Objects.requireNonNull(vaultToken),
-                                    Optional.ofNullable(vaultAuthorities))),
-                    Optional.ofNullable(kmsEndpoint)));
+        Inputs.parse(() ->
+            new KeyServiceConfig(
+                Optional.ofNullable(vault)
+                    .map(address ->
+                        new KeyServiceConfig.Vault(
+                            address,
+                            Objects.requireNonNull(vaultToken),
+                            Optional.ofNullable(vaultAuthorities))),
+                Optional.ofNullable(kmsEndpoint)));
     return uri -> WrappingKeys.open(uri, services);
   }
 }

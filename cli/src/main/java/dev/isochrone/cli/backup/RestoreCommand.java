@@ -191,10 +191,9 @@ public final class RestoreCommand extends ClientCommand {
           Enums.getIfPresent(
                   RestoreOrder.Waiver.class, text.toUpperCase(Locale.ROOT).replace('-', '_'))
               .toJavaUtil()
-              .orElseThrow(
-                  () ->
-                      new InputException(
-                          "--waive takes access-control, erasures, changed-keys, foreign-keys, domain or transit")));
+              .orElseThrow(() ->
+                  new InputException(
+                      "--waive takes access-control, erasures, changed-keys, foreign-keys, domain or transit")));
     }
     Set<Region> away = new TreeSet<>();
     for (String name : awayRegions) {

@@ -254,10 +254,8 @@ final class RunCommand extends ClientCommand {
                 progress.rows(),
                 newest.map(time -> "restorable up to " + time).orElse("nothing is restorable yet"),
                 partly
-                    .map(
-                        time ->
-                            ", and with %s up to %s"
-                                .formatted(Backup.optionFor(progress.away()), time))
+                    .map(time ->
+                        ", and with %s up to %s".formatted(Backup.optionFor(progress.away()), time))
                     .orElse(""),
                 progress.copying().isEmpty()
                     ? ""

@@ -32,34 +32,34 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
             region.nodes().values().stream().map(node -> node.client().host()))
         .filter(host -> !HOST.matcher(host).matches())
         .findAny()
-        .ifPresent(
-            host -> {
-              throw new IllegalArgumentException("'" + host + "' is not a host name or an address");
-            });
+        .ifPresent(host -> {
+          throw new IllegalArgumentException("'" + host + "' is not a host name or an address");
+        });
   }
 
   /** HAProxy asks each node whether it shall get connections. */
   String haproxy() {
     return """
-        # The nodes of %s, for HAProxy 2.3 or newer.
-        %s
-        defaults
-          mode tcp
-          balance leastconn
-          retries 3
-          option redispatch 1
-          option clitcpka
-          clitcpka-idle 5s
-          clitcpka-intvl 3s
-          clitcpka-cnt 3
-          option srvtcpka
-          timeout connect 2s
-          timeout client 1d
-          timeout server 1d
-          default-server check inter 1s fall 2 rise 1%s
+    # The nodes of %s, for HAProxy 2.3 or newer.
+    %s
+    defaults
+      mode tcp
+      balance leastconn
+      retries 3
+      option redispatch 1
+      option clitcpka
+      clitcpka-idle 5s
+      clitcpka-intvl 3s
+      clitcpka-cnt 3
+      option srvtcpka
+      timeout connect 2s
+      timeout client 1d
+      timeout server 1d
+      default-server check inter 1s fall 2 rise 1%s
 
-        %s
-        %s"""
+    %s
+    %s\
+    """
         .formatted(
             region.region(),
             RETRIES_NOTE,
@@ -73,16 +73,16 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
    */
   String nginx() {
     return """
-        # The nodes of %s, for the top level of nginx.conf, with the module stream.
-        %s
-        stream {
-          proxy_connect_timeout 2s;
-          proxy_timeout 1d;
-          proxy_socket_keepalive on;
+    # The nodes of %s, for the top level of nginx.conf, with the module stream.
+    %s
+    stream {
+      proxy_connect_timeout 2s;
+      proxy_timeout 1d;
+      proxy_socket_keepalive on;
 
-        %s
-        %s}
-        """
+    %s
+    %s}
+    """
         .formatted(
             region.region(),
             RETRIES_NOTE,
@@ -93,38 +93,36 @@ record BalancerFiles(RegionEntry region, Address listen, boolean hasTls) {
   private String haproxyPort(String name, int offset, String check) {
     return "listen isochrone_%s\n  bind %s\n  option httpchk GET %s\n"
             .formatted(name, above(listen, offset), check)
-        + eachNode(
-            node ->
-                "  server %s %s weight %s port %s\n"
-                    .formatted(
-                        node.id(),
-                        above(Address.of(node.client()), offset),
-                        node.weight(),
-                        node.client().port() + HttpPages.PORT_OFFSET));
+        + eachNode(node ->
+            "  server %s %s weight %s port %s\n"
+                .formatted(
+                    node.id(),
+                    above(Address.of(node.client()), offset),
+                    node.weight(),
+                    node.client().port() + HttpPages.PORT_OFFSET));
   }
 
   private String nginxPort(String name, int offset) {
     return """
-        upstream isochrone_%s {
-          zone isochrone_%s 256k;
-          least_conn;
-        %s}
-        server {
-          listen %s so_keepalive=5s:3s:3;
-          proxy_pass isochrone_%s;
-        }
-        """
+    upstream isochrone_%s {
+      zone isochrone_%s 256k;
+      least_conn;
+    %s}
+    server {
+      listen %s so_keepalive=5s:3s:3;
+      proxy_pass isochrone_%s;
+    }
+    """
         .formatted(
             name,
             name,
-            eachNode(
-                node ->
-                    "  server %s weight=%s max_fails=1 fail_timeout=5s%s; # %s\n"
-                        .formatted(
-                            above(Address.of(node.client()), offset),
-                            node.weight(),
-                            BalancerTargets.contains(region, node.id()) ? "" : " down",
-                            node.id())),
+            eachNode(node ->
+                "  server %s weight=%s max_fails=1 fail_timeout=5s%s; # %s\n"
+                    .formatted(
+                        above(Address.of(node.client()), offset),
+                        node.weight(),
+                        BalancerTargets.contains(region, node.id()) ? "" : " down",
+                        node.id())),
             above(listen, offset),
             name);
   }

@@ -155,9 +155,8 @@ final class BenchRunner implements AutoCloseable {
             sent.getAndIncrement() % sampleEvery == 0
                 ? requests
                     .put(row)
-                    .thenAccept(
-                        answer ->
-                            probe.follow(rows.key(row), answer.header().version().orElseThrow()))
+                    .thenAccept(answer ->
+                        probe.follow(rows.key(row), answer.header().version().orElseThrow()))
                 : requests.put(row);
     Duration time = plan.runDuration();
     try (ProgressBar bar =

@@ -99,12 +99,11 @@ final class LagProbe {
   /** Reads a row and notes the staleness that the region states. */
   CompletableFuture<?> sampleStaleness(KeyForm key) {
     return read(key)
-        .thenAccept(
-            header ->
-                header
-                    .flatMap(AnswerHeader::staleness)
-                    .map(Duration::toMillis)
-                    .ifPresent(staleness::recordValue));
+        .thenAccept(header ->
+            header
+                .flatMap(AnswerHeader::staleness)
+                .map(Duration::toMillis)
+                .ifPresent(staleness::recordValue));
   }
 
   /** The staleness in milliseconds that was noted since the last call. */
@@ -121,28 +120,23 @@ final class LagProbe {
     return new CompletableFuture<KeyForm>()
         .completeOnTimeout(key, pauseMillis, TimeUnit.MILLISECONDS)
         .thenCompose(this::read)
-        .thenCompose(
-            header -> {
-              long millis = TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - sinceNanos);
-              boolean isSeen = header.filter(condition).isPresent();
-              return isSeen || millis >= lagMax.toMillis()
-                  ? CompletableFuture.completedFuture(new Sample(millis, isSeen))
-                  : poll(
-                      key,
-                      condition,
-                      sinceNanos,
-                      Math.max(PAUSE_MILLIS_MIN, millis / PAUSES_PER_LAG));
-            });
+        .thenCompose(header -> {
+          long millis = TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - sinceNanos);
+          boolean isSeen = header.filter(condition).isPresent();
+          return isSeen || millis >= lagMax.toMillis()
+              ? CompletableFuture.completedFuture(new Sample(millis, isSeen))
+              : poll(
+                  key, condition, sinceNanos, Math.max(PAUSE_MILLIS_MIN, millis / PAUSES_PER_LAG));
+        });
   }
 
   /** The header of the region's own answer; empty if it gave none. */
   private CompletableFuture<Optional<AnswerHeader>> read(KeyForm key) {
     return reads
         .apply(key)
-        .handle(
-            (answer, failure) ->
-                Optional.ofNullable(answer)
-                    .map(ReadAnswer::header)
-                    .filter(header -> header.served().region().equals(region)));
+        .handle((answer, failure) ->
+            Optional.ofNullable(answer)
+                .map(ReadAnswer::header)
+                .filter(header -> header.served().region().equals(region)));
   }
 }

@@ -80,8 +80,7 @@ final class RequestFactory {
     Condition condition = last == null ? Condition.None.NONE : new Condition.IsVersion(last);
     return table
         .putAsync(rows.key(row), rows.document(sent++), condition)
-        .whenComplete(
-            (answer, failure) ->
-                versions.set(row, answer == null ? null : answer.header().version().orElse(null)));
+        .whenComplete((answer, failure) ->
+            versions.set(row, answer == null ? null : answer.header().version().orElse(null)));
   }
 }

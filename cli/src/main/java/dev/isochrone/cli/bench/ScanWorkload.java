@@ -70,14 +70,13 @@ final class ScanWorkload implements AutoCloseable {
   /** Scans the rows after this one. */
   CompletableFuture<Scanned> scanAfter(Key row) {
     CompletableFuture<Scanned> answer = new CompletableFuture<>();
-    threads.execute(
-        () -> {
-          try {
-            answer.complete(new Scanned(scan(row)));
-          } catch (RefusedException | RuntimeException e) {
-            answer.completeExceptionally(e);
-          }
-        });
+    threads.execute(() -> {
+      try {
+        answer.complete(new Scanned(scan(row)));
+      } catch (RefusedException | RuntimeException e) {
+        answer.completeExceptionally(e);
+      }
+    });
     return answer;
   }
 

@@ -105,15 +105,14 @@ final class TransferWorkload implements AutoCloseable {
     List<KeyForm> pair = accounts.drawPair(random);
     long amount = random.nextInt(1, AMOUNT_MAX + 1) * (random.nextBoolean() ? 1L : -1L);
     CompletableFuture<Transaction.Committed> answer = new CompletableFuture<>();
-    threads.execute(
-        () -> {
-          try {
-            answer.complete(transfer(pair, amount));
-          } catch (RefusedException | RuntimeException e) {
-            failed.increment();
-            answer.completeExceptionally(e);
-          }
-        });
+    threads.execute(() -> {
+      try {
+        answer.complete(transfer(pair, amount));
+      } catch (RefusedException | RuntimeException e) {
+        failed.increment();
+        answer.completeExceptionally(e);
+      }
+    });
     return answer;
   }
 
@@ -157,14 +156,13 @@ final class TransferWorkload implements AutoCloseable {
   /** Sums the accounts at one moment. The table may also have those of an earlier benchmark. */
   private long total() throws RefusedException {
     List<KeyForm> keys = IntStream.range(0, accounts.count()).mapToObj(accounts::key).toList();
-    return client.transactAndGet(
-        tx -> {
-          long sum = 0;
-          for (List<KeyForm> part : Lists.partition(keys, 1_000)) {
-            sum += tx.getAll(table, part).stream().mapToLong(TransferWorkload::balance).sum();
-          }
-          return sum;
-        });
+    return client.transactAndGet(tx -> {
+      long sum = 0;
+      for (List<KeyForm> part : Lists.partition(keys, 1_000)) {
+        sum += tx.getAll(table, part).stream().mapToLong(TransferWorkload::balance).sum();
+      }
+      return sum;
+    });
   }
 
   private static Document row(long balance) {

@@ -21,18 +21,17 @@ final class DiagnosticsArchive {
       Map<String, Outcome<Collected>> collected, List<Problem> problems) {
     SortedMap<String, String> files = new TreeMap<>();
     StringBuilder servers = new StringBuilder();
-    collected.forEach(
-        (server, outcome) -> {
-          if (outcome instanceof Outcome.Done<Collected> done) {
-            String directory = directory(done.value().server());
-            done.value().files().forEach(f -> files.put(directory + "/" + f.name(), f.text()));
-            servers.append(server).append(" is in ").append(directory).append("/\n");
-          } else if (outcome instanceof Outcome.Refused<Collected> refused) {
-            String reason = refused.refusal().code() + ": " + refused.refusal().message();
-            files.put(directory(server) + "/not-reached.txt", reason + "\n");
-            servers.append(server).append(" did not respond (").append(reason).append(")\n");
-          }
-        });
+    collected.forEach((server, outcome) -> {
+      if (outcome instanceof Outcome.Done<Collected> done) {
+        String directory = directory(done.value().server());
+        done.value().files().forEach(f -> files.put(directory + "/" + f.name(), f.text()));
+        servers.append(server).append(" is in ").append(directory).append("/\n");
+      } else if (outcome instanceof Outcome.Refused<Collected> refused) {
+        String reason = refused.refusal().code() + ": " + refused.refusal().message();
+        files.put(directory(server) + "/not-reached.txt", reason + "\n");
+        servers.append(server).append(" did not respond (").append(reason).append(")\n");
+      }
+    });
     files.put("servers.txt", servers.toString());
     files.put("findings.txt", text(problems));
     return files;

@@ -71,10 +71,9 @@ final class LevelCommand extends ClientCommand {
     String levelName = loggerAndLevel.get(loggerAndLevel.size() - 1);
     LogLevel level =
         LogLevel.of(levelName)
-            .orElseThrow(
-                () ->
-                    new InputException(
-                        levelName + " is not a log level; use error, warn, info, debug or trace"));
+            .orElseThrow(() ->
+                new InputException(
+                    levelName + " is not a log level; use error, warn, info, debug or trace"));
     return Inputs.parse(
         loggerAndLevel.get(0) + ": ",
         () ->

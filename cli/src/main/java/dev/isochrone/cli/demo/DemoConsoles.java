@@ -26,18 +26,17 @@ public final class DemoConsoles implements DemoControls {
   public static void serve(InProcessCluster cluster, boolean hasControllers) throws IOException {
     Optional<DemoControls> controls =
         hasControllers ? Optional.of(new DemoConsoles(cluster)) : Optional.empty();
-    cluster.attach(
-        node -> {
-          Endpoint client = node.frontEnd().self().client();
-          Optional<TlsConfig> tls =
-              cluster.certificates().map(files -> files.ofServer(client.node().name()));
-          return HttpPages.ofNode(
-                  new Address(client.host(), client.port() + HttpPages.PORT_OFFSET),
-                  tls,
-                  node,
-                  Optional.of(new Console(node.frontEnd(), controls)))
-              ::close;
-        });
+    cluster.attach(node -> {
+      Endpoint client = node.frontEnd().self().client();
+      Optional<TlsConfig> tls =
+          cluster.certificates().map(files -> files.ofServer(client.node().name()));
+      return HttpPages.ofNode(
+              new Address(client.host(), client.port() + HttpPages.PORT_OFFSET),
+              tls,
+              node,
+              Optional.of(new Console(node.frontEnd(), controls)))
+          ::close;
+    });
   }
 
   @Override

@@ -40,12 +40,14 @@ final class DemoTour {
       CREATE TABLE customers (id serial PRIMARY KEY, name text, city text);
       CREATE TABLE orders (id serial PRIMARY KEY, product_id int REFERENCES products,
         customer_id int NOT NULL REFERENCES customers);
-      INSERT INTO products (name, price) VALUES ('tea', 4.50), ('teapot', 29)""";
+      INSERT INTO products (name, price) VALUES ('tea', 4.50), ('teapot', 29)\
+      """;
   private static final String PAYMENTS =
       """
       CREATE TABLE payments (id serial PRIMARY KEY, amount numeric(8,2),
         customer_id int NOT NULL REFERENCES customers)
-        WITH (home_of = 'customer_id', survive = 'region')""";
+        WITH (home_of = 'customer_id', survive = 'region')\
+      """;
 
   private static final String PRICE = "SELECT price FROM products WHERE id = 1";
 

@@ -25,9 +25,8 @@ record ConnectStruct(String name, SortedMap<String, ValueType> types) {
     SortedMap<String, ValueType> types = new TreeMap<>();
     for (Document document : documents) {
       Maps.filterValues(document.fields(), value -> value != Value.Null.NULL)
-          .forEach(
-              (field, value) ->
-                  types.merge(field, typeOf(value), (a, b) -> a == b ? a : ValueType.STRING));
+          .forEach((field, value) ->
+              types.merge(field, typeOf(value), (a, b) -> a == b ? a : ValueType.STRING));
     }
     declared.forEach(column -> types.putIfAbsent(column.name(), column.type()));
     return new ConnectStruct(name, types);
@@ -43,9 +42,8 @@ record ConnectStruct(String name, SortedMap<String, ValueType> types) {
   ObjectNode schema(boolean isOptional) {
     ObjectNode struct = type("struct").put("name", name).put("optional", isOptional);
     ArrayNode fields = struct.putArray("fields");
-    types.forEach(
-        (field, type) ->
-            fields.add(schemaOf(type).put("field", field).put("optional", isOptional)));
+    types.forEach((field, type) ->
+        fields.add(schemaOf(type).put("field", field).put("optional", isOptional)));
     return struct;
   }
 
@@ -69,10 +67,8 @@ record ConnectStruct(String name, SortedMap<String, ValueType> types) {
 
   ObjectNode payload(Document document) {
     SortedMap<String, Value> fields = new TreeMap<>();
-    types.forEach(
-        (field, type) ->
-            fields.put(
-                field, convert(document.fields().getOrDefault(field, Value.Null.NULL), type)));
+    types.forEach((field, type) ->
+        fields.put(field, convert(document.fields().getOrDefault(field, Value.Null.NULL), type)));
     return DocumentJson.toJson(new Document(fields));
   }
 

@@ -69,16 +69,13 @@ record DebeziumEnvelope(
     Optional<Document> before =
         change
             .before()
-            .map(
-                row ->
-                    withKey(
-                        table.key(), change, omitted == Omitted.NOTHING ? row : Document.EMPTY));
+            .map(row ->
+                withKey(table.key(), change, omitted == Omitted.NOTHING ? row : Document.EMPTY));
     Optional<Document> after =
         change
             .after()
-            .map(
-                row ->
-                    withKey(table.key(), change, omitted == Omitted.BOTH ? Document.EMPTY : row));
+            .map(row ->
+                withKey(table.key(), change, omitted == Omitted.BOTH ? Document.EMPTY : row));
     Optional<ConnectStruct> struct =
         hasSchemas
             ? Optional.of(

@@ -172,12 +172,11 @@ final class SinkCommand extends FollowingCommand {
         feed.scope()
             .domain()
             .map(Set::of)
-            .orElseGet(
-                () ->
-                    table.placement().isResidentByHome()
-                        ? new ScopePaths(directory, table)
-                            .findDomains(feed.scope().prefix().orElseThrow())
-                        : table.placement().domains());
+            .orElseGet(() ->
+                table.placement().isResidentByHome()
+                    ? new ScopePaths(directory, table)
+                        .findDomains(feed.scope().prefix().orElseThrow())
+                    : table.placement().domains());
     for (DomainName domain : domains) {
       Optional<String> problem = Transit.check(client, directory, domain);
       if (problem.isPresent()) {

@@ -37,10 +37,9 @@ final class CutCommand extends Subcommand {
     ProxyNetwork network =
         deployment
             .network()
-            .orElseThrow(
-                () ->
-                    new InputException(
-                        "this cluster has no proxies between its servers; create one in another --dir with: isochrone local up --proxies"));
+            .orElseThrow(() ->
+                new InputException(
+                    "this cluster has no proxies between its servers; create one in another --dir with: isochrone local up --proxies"));
     var unused =
         network.rejectConnections(
             ProxyNetwork.Traffic.between(inside, outside, /* oneWay= */ false));

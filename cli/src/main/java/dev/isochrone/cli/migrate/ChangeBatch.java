@@ -143,7 +143,8 @@ final class ChangeBatch {
         row -> Map.entry(Objects.requireNonNull(byText.get(row.getString(1))), row.getLong(2)),
         """
         WITH gone (r) AS (DELETE FROM %1$s WHERE ROW%2$s::text IN (SELECT unnest(ARRAY[%3$s]::text[])) RETURNING ROW%2$s::text)
-        SELECT r, count(*) FROM gone GROUP BY r"""
+        SELECT r, count(*) FROM gone GROUP BY r\
+        """
             .formatted(
                 table.name(),
                 PublishedTable.list(table.columns(), PublishedTable.Column::name),

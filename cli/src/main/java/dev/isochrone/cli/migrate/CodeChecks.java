@@ -146,7 +146,8 @@ final class CodeChecks {
           """
           SELECT rtrim(query, '; ') FROM %s.pg_stat_statements
           WHERE query IS NOT NULL AND dbid = (SELECT oid FROM pg_database WHERE datname = current_database())
-          GROUP BY 1 ORDER BY sum(calls) DESC, 1"""
+          GROUP BY 1 ORDER BY sum(calls) DESC, 1\
+          """
               .formatted(schema));
     } catch (SQLException e) {
       if (!Set.of("55000", "42501").contains(e.getSQLState())) {
@@ -178,13 +179,12 @@ final class CodeChecks {
             "PREPARE isochrone_migrate %s AS %s\n; DEALLOCATE isochrone_migrate"
                 .formatted(types.get(), sql))
         .filter(answer -> !(answer instanceof SQLWarning))
-        .ifPresent(
-            answer ->
-                findings.add(
-                    Finding.warning(
-                        "statement \"" + Ascii.truncate(shown, SHOWN_CHARACTERS_MAX, "...") + "\"",
-                        SchemaRestore.describe(answer),
-                        "If the application sends it, rewrite it there: see docs/sql-differences.md.")));
+        .ifPresent(answer ->
+            findings.add(
+                Finding.warning(
+                    "statement \"" + Ascii.truncate(shown, SHOWN_CHARACTERS_MAX, "...") + "\"",
+                    SchemaRestore.describe(answer),
+                    "If the application sends it, rewrite it there: see docs/sql-differences.md.")));
     return true;
   }
 

@@ -92,12 +92,11 @@ final class Preflight {
         Jdbc.texts(target, Catalog.relationsWhere("relkind IN ('r', 'p', 'v', 'm')"));
     return existing.stream()
         .findFirst()
-        .map(
-            first ->
-                Finding.error(
-                    "the target",
-                    "It is not empty: it has " + first + ". The schema was not checked.",
-                    "Run CREATE DATABASE in Isochrone, and migrate into that database."));
+        .map(first ->
+            Finding.error(
+                "the target",
+                "It is not empty: it has " + first + ". The schema was not checked.",
+                "Run CREATE DATABASE in Isochrone, and migrate into that database."));
   }
 
   private void compareLocales() throws SQLException {
@@ -146,13 +145,12 @@ final class Preflight {
   private void checkRowSecurity() throws SQLException {
     for (String table : Jdbc.texts(target, Catalog.relationsWhere("relrowsecurity"))) {
       SchemaRestore.attempt(target, "SELECT FROM " + table)
-          .ifPresent(
-              answer ->
-                  findings.add(
-                      Finding.error(
-                          table,
-                          SchemaRestore.describe(answer),
-                          "Connect to Isochrone as a role with BYPASSRLS.")));
+          .ifPresent(answer ->
+              findings.add(
+                  Finding.error(
+                      table,
+                      SchemaRestore.describe(answer),
+                      "Connect to Isochrone as a role with BYPASSRLS.")));
     }
   }
 }

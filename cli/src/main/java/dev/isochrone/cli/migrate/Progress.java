@@ -118,12 +118,9 @@ final class Progress {
     Source.Slot slot =
         source
             .slot()
-            .orElseThrow(
-                () ->
-                    Migration.broken(
-                        "the slot "
-                            + source.slotName()
-                            + " is gone, or the source has given it up"));
+            .orElseThrow(() ->
+                Migration.broken(
+                    "the slot " + source.slotName() + " is gone, or the source has given it up"));
     long kept = slot.end() - slot.oldest();
     if (kept >= nextWarningBytes) {
       print(

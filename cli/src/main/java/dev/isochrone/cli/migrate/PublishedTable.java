@@ -32,7 +32,8 @@ record PublishedTable(
           AND indnatts = indnkeyatts AND NOT EXISTS (
             SELECT FROM pg_attribute WHERE attrelid = indrelid AND attnum = ANY (indkey) AND (NOT attnotnull OR attgenerated <> ''))
         ORDER BY indisprimary DESC, indexrelid LIMIT 1)::int2[])
-      FROM pg_attribute a WHERE attrelid = ? AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum""";
+      FROM pg_attribute a WHERE attrelid = ? AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum\
+      """;
 
   /** Lists the tables in the order of their copy, which is the same in every run. */
   static List<PublishedTable> readAll(Connection source) throws SQLException {

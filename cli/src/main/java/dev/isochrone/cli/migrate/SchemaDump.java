@@ -138,11 +138,10 @@ record SchemaDump(List<Step> steps) {
   /** A line for each statement: a hash, and the subject. Another pg_dump can give other lines. */
   String fingerprint() {
     return steps.stream()
-        .map(
-            step ->
-                Long.toHexString(Hashing.sha256().hashString(step.sql(), UTF_8).asLong())
-                    + " "
-                    + step.subject())
+        .map(step ->
+            Long.toHexString(Hashing.sha256().hashString(step.sql(), UTF_8).asLong())
+                + " "
+                + step.subject())
         .collect(Collectors.joining("\n"));
   }
 

@@ -31,7 +31,8 @@ final class Source implements AutoCloseable {
           PERFORM FROM pg_catalog.pg_proc WHERE proname = 'fence' AND starts_with(prosrc, '/* PAUSED ') AND xmax = 0;
           IF FOUND THEN RETURN NULL; END IF;
         END IF;
-        RAISE read_only_sql_transaction USING MESSAGE = 'this database is moving to Isochrone'"""
+        RAISE read_only_sql_transaction USING MESSAGE = 'this database is moving to Isochrone'\
+        """
             .formatted(PAUSE_LOCK)),
     MOVED("RAISE read_only_sql_transaction USING MESSAGE = 'this database has moved to Isochrone'");
 
@@ -117,28 +118,30 @@ final class Source implements AutoCloseable {
         CASE was WHEN 'f' THEN 'FULL' WHEN 'n' THEN 'NOTHING'
           ELSE coalesce((SELECT 'USING INDEX ' || quote_ident(relname) FROM pg_class WHERE oid::text = was), 'DEFAULT') END)
       FROM pg_trigger, encode(btrim(tgargs, decode('00', 'hex')), 'escape') was
-      WHERE tgfoid = to_regprocedure('isochrone_migrate.fence()')""";
+      WHERE tgfoid = to_regprocedure('isochrone_migrate.fence()')\
+      """;
 
   /** Rows of pg_class count by their content, because TRUNCATE writes them too. */
   private static final String CATALOG_VERSION =
       "WITH c AS "
           + Catalog.RELATIONS
           + """
-      SELECT md5(string_agg(part, ',' ORDER BY part COLLATE "C")) FROM (
-        SELECT (oid, name, relowner, relacl, relreplident, relrowsecurity, relforcerowsecurity)::text FROM c
-        UNION ALL SELECT version::text FROM c JOIN (
-          SELECT attrelid, xmin FROM pg_attribute UNION ALL SELECT adrelid, xmin FROM pg_attrdef
-          UNION ALL SELECT conrelid, xmin FROM pg_constraint UNION ALL SELECT tgrelid, xmin FROM pg_trigger
-          UNION ALL SELECT ev_class, xmin FROM pg_rewrite UNION ALL SELECT polrelid, xmin FROM pg_policy
-          UNION ALL SELECT seqrelid, xmin FROM pg_sequence UNION ALL SELECT prrelid, xmin FROM pg_publication_rel
-        ) parts (oid, version) USING (oid)
-        UNION ALL SELECT version::text FROM pg_namespace JOIN (
-          SELECT oid, xmin FROM pg_namespace UNION ALL SELECT pronamespace, xmin FROM pg_proc
-          UNION ALL SELECT typnamespace, xmin FROM pg_type UNION ALL SELECT connamespace, xmin FROM pg_constraint
-        ) parts (oid, version) USING (oid) WHERE nspname !~ '^pg_' AND nspname <> 'isochrone_migrate'
-        UNION ALL SELECT xmin::text FROM pg_enum UNION ALL SELECT xmin::text FROM pg_publication
-        UNION ALL SELECT EXISTS (SELECT FROM pg_largeobject_metadata)::text
-      ) parts (part)""";
+          SELECT md5(string_agg(part, ',' ORDER BY part COLLATE "C")) FROM (
+            SELECT (oid, name, relowner, relacl, relreplident, relrowsecurity, relforcerowsecurity)::text FROM c
+            UNION ALL SELECT version::text FROM c JOIN (
+              SELECT attrelid, xmin FROM pg_attribute UNION ALL SELECT adrelid, xmin FROM pg_attrdef
+              UNION ALL SELECT conrelid, xmin FROM pg_constraint UNION ALL SELECT tgrelid, xmin FROM pg_trigger
+              UNION ALL SELECT ev_class, xmin FROM pg_rewrite UNION ALL SELECT polrelid, xmin FROM pg_policy
+              UNION ALL SELECT seqrelid, xmin FROM pg_sequence UNION ALL SELECT prrelid, xmin FROM pg_publication_rel
+            ) parts (oid, version) USING (oid)
+            UNION ALL SELECT version::text FROM pg_namespace JOIN (
+              SELECT oid, xmin FROM pg_namespace UNION ALL SELECT pronamespace, xmin FROM pg_proc
+              UNION ALL SELECT typnamespace, xmin FROM pg_type UNION ALL SELECT connamespace, xmin FROM pg_constraint
+            ) parts (oid, version) USING (oid) WHERE nspname !~ '^pg_' AND nspname <> 'isochrone_migrate'
+            UNION ALL SELECT xmin::text FROM pg_enum UNION ALL SELECT xmin::text FROM pg_publication
+            UNION ALL SELECT EXISTS (SELECT FROM pg_largeobject_metadata)::text
+          ) parts (part)\
+          """;
 
   private final Connection connection;
   private final String slotName;
@@ -235,7 +238,8 @@ final class Source implements AutoCloseable {
             connection,
             """
             BEGIN; SET LOCAL lock_timeout = '10s'; LOCK ONLY %1$s IN SHARE UPDATE EXCLUSIVE MODE;
-            SET LOCAL lock_timeout = '500ms'; LOCK ONLY %1$s; %2$s; COMMIT"""
+            SET LOCAL lock_timeout = '500ms'; LOCK ONLY %1$s; %2$s; COMMIT\
+            """
                 .formatted(table.getKey(), table.getValue()));
       } catch (SQLException e) {
         throw new SQLException(
@@ -252,8 +256,9 @@ final class Source implements AutoCloseable {
             connection,
             row -> new Slot(row.getLong(1), row.getLong(2), row.getLong(3)),
             """
-        SELECT restart_lsn - '0/0', confirmed_flush_lsn - '0/0', pg_current_wal_lsn() - '0/0'
-        FROM pg_replication_slots s WHERE slot_name = ? AND restart_lsn IS NOT NULL AND to_jsonb(s) ->> 'invalidation_reason' IS NULL""",
+            SELECT restart_lsn - '0/0', confirmed_flush_lsn - '0/0', pg_current_wal_lsn() - '0/0'
+            FROM pg_replication_slots s WHERE slot_name = ? AND restart_lsn IS NOT NULL AND to_jsonb(s) ->> 'invalidation_reason' IS NULL\
+            """,
             slotName)
         .stream()
         .findAny();
@@ -348,7 +353,8 @@ final class Source implements AutoCloseable {
           WHEN NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgname = 'isochrone_migrate' AND tgenabled = 'A')
             THEN ' has lost its ENABLE ALWAYS TRIGGER isochrone_migrate' END) p (problem)
         WHERE relkind IN ('r', 'p') AND problem IS NOT NULL
-        UNION ALL SELECT 'there are large objects' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)"""
+        UNION ALL SELECT 'there are large objects' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)\
+        """
             .formatted(Catalog.RELATIONS, PUBLISHED, HAS_KEY));
   }
 

@@ -39,7 +39,8 @@ final class SourceUrl {
       SET row_security = off; SET statement_timeout = 0; SET lock_timeout = 0; SET idle_in_transaction_session_timeout = 0;
       SET default_transaction_isolation = 'read committed'; SET synchronous_commit = on; SET wal_sender_timeout = 0;
       SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 4;
-      SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout')""";
+      SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout')\
+      """;
 
   private final Map<String, String> libpq = new HashMap<>();
 

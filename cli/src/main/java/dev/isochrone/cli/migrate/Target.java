@@ -47,7 +47,8 @@ final class Target implements AutoCloseable {
         """
         SET TIME ZONE 'UTC'; SET intervalstyle = postgres; SET bytea_output = hex;
         SET session_replication_role = replica; SET row_security = off; SET isochrone.consistency = strong;
-        SET default_transaction_isolation = 'read committed'; SET idle_in_transaction_session_timeout = '5min'; SET idle_session_timeout = 0""");
+        SET default_transaction_isolation = 'read committed'; SET idle_in_transaction_session_timeout = '5min'; SET idle_session_timeout = 0\
+        """);
     opened.setAutoCommit(false);
     return opened;
   }
@@ -80,7 +81,8 @@ final class Target implements AutoCloseable {
         CREATE SCHEMA isochrone_migrate;
         CREATE TABLE isochrone_migrate.progress (
           one int PRIMARY KEY, id uuid, fingerprint text, token text, wal_position bigint, copied_tables int);
-        INSERT INTO isochrone_migrate.progress VALUES (1, gen_random_uuid(), ?, '', 0, 0)""",
+        INSERT INTO isochrone_migrate.progress VALUES (1, gen_random_uuid(), ?, '', 0, 0)\
+        """,
         dump.fingerprint());
     connection.commit();
   }
@@ -172,9 +174,8 @@ final class Target implements AutoCloseable {
     // The driver may fetch other types than text in binary, and print them in its own way.
     String texts =
         table.columns().stream()
-            .map(
-                column ->
-                    "CASE num_nulls(%1$s) WHEN 0 THEN concat(%1$s) END".formatted(column.name()))
+            .map(column ->
+                "CASE num_nulls(%1$s) WHEN 0 THEN concat(%1$s) END".formatted(column.name()))
             .collect(Collectors.joining(", "));
     List<List<@Nullable String>> found =
         Jdbc.query(

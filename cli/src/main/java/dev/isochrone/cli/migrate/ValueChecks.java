@@ -103,14 +103,13 @@ final class ValueChecks {
             .toList();
     return IntStream.range(0, counts.size())
         .filter(i -> !counts.get(i).equals("0"))
-        .mapToObj(
-            i ->
-                Finding.error(
-                    table,
-                    "Isochrone can't take %s. Rows affected: %s."
-                        .formatted(conditions.get(i).get(1), counts.get(i)),
-                    "Change the rows of SELECT * FROM %s WHERE %s"
-                        .formatted(table, conditions.get(i).get(0))))
+        .mapToObj(i ->
+            Finding.error(
+                table,
+                "Isochrone can't take %s. Rows affected: %s."
+                    .formatted(conditions.get(i).get(1), counts.get(i)),
+                "Change the rows of SELECT * FROM %s WHERE %s"
+                    .formatted(table, conditions.get(i).get(0))))
         .toList();
   }
 }

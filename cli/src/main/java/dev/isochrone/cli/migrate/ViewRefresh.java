@@ -13,19 +13,20 @@ final class ViewRefresh {
   /** Each comes after those that its query names. */
   private static final String VIEWS =
       """
-        WITH RECURSIVE reads(view, relation) AS (
-          SELECT oid, oid FROM pg_class WHERE relkind = 'm' AND relispopulated
-          UNION
-          SELECT view, refobjid FROM reads JOIN pg_rewrite r ON ev_class = relation
-          JOIN pg_depend ON (classid, objid, refclassid) = (r.tableoid, r.oid, 'pg_class'::regclass))
-        SELECT name FROM reads JOIN %s c ON c.oid = view GROUP BY name ORDER BY count(*)
-        """
+      WITH RECURSIVE reads(view, relation) AS (
+        SELECT oid, oid FROM pg_class WHERE relkind = 'm' AND relispopulated
+        UNION
+        SELECT view, refobjid FROM reads JOIN pg_rewrite r ON ev_class = relation
+        JOIN pg_depend ON (classid, objid, refclassid) = (r.tableoid, r.oid, 'pg_class'::regclass))
+      SELECT name FROM reads JOIN %s c ON c.oid = view GROUP BY name ORDER BY count(*)
+      """
           .formatted(Catalog.RELATIONS);
 
   private static final String STORED_ZONE =
       """
       SELECT split_part(s, '=', 2) FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) s
-      WHERE setrole = 0 AND datname = current_database() AND s ILIKE 'timezone=%'""";
+      WHERE setrole = 0 AND datname = current_database() AND s ILIKE 'timezone=%'\
+      """;
 
   private static final String NOT_POPULATED = "55000";
 

@@ -58,10 +58,9 @@ public final class CommandOutput {
   /** Adds a table, which is an array of objects in JSON. */
   public <T> CommandOutput table(String member, TableColumns<T> columns, Collection<T> rows) {
     alignFields();
-    text.add(
-        labels ->
-            TextTable.of(
-                columns.headers(), rows.stream().map(row -> columns.cells(row, labels)).toList()));
+    text.add(labels ->
+        TextTable.of(
+            columns.headers(), rows.stream().map(row -> columns.cells(row, labels)).toList()));
     return json(member, columns.toJson(rows));
   }
 

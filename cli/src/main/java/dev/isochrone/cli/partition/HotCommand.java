@@ -154,13 +154,12 @@ public final class HotCommand extends PrintingCommand {
             partition
                 .traffic()
                 .dominantKey()
-                .map(
-                    key ->
-                        "the partition key %s of %s causes %s of them, so a split would not help"
-                            .formatted(
-                                KeyText.forTerminal(key.key()),
-                                key.table(),
-                                percent(key.rate().total(), load)))
+                .map(key ->
+                    "the partition key %s of %s causes %s of them, so a split would not help"
+                        .formatted(
+                            KeyText.forTerminal(key.key()),
+                            key.table(),
+                            percent(key.rate().total(), load)))
                 .orElse("no single key causes that"));
   }
 

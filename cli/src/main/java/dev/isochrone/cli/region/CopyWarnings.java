@@ -49,10 +49,8 @@ record CopyWarnings(
       }
       long remaining =
           others.stream()
-              .filter(
-                  other ->
-                      directory.departure(other).isEmpty()
-                          && directory.mayHold(table, region, other))
+              .filter(other ->
+                  directory.departure(other).isEmpty() && directory.mayHold(table, region, other))
               .count();
       if (!copies.isAll() && remaining <= copies.elsewhere()) {
         fewerCopies.add(table.name());

@@ -120,10 +120,9 @@ final class FailoverCommand extends ClientCommand {
   /** The time of the cut of the region's open failover. */
   private static Optional<HlcTimestamp> findCut(HomeVersions versions, Region region) {
     return versions.cuts().stream()
-        .filter(
-            cut ->
-                cut.region().equals(region)
-                    && cut.since() == versions.failovers().getOrDefault(region, 0))
+        .filter(cut ->
+            cut.region().equals(region)
+                && cut.since() == versions.failovers().getOrDefault(region, 0))
         .findAny()
         .flatMap(Cut::at);
   }
@@ -185,12 +184,11 @@ final class FailoverCommand extends ClientCommand {
     result.text("lost", summary(region, preview));
     preview
         .lostTransactions()
-        .ifPresent(
-            lost ->
-                result
-                    .text("lost transactions", count(lost))
-                    .json("lost_transactions", lost.count())
-                    .json("lost_transactions_exact", lost.isExact()));
+        .ifPresent(lost ->
+            result
+                .text("lost transactions", count(lost))
+                .json("lost_transactions", lost.count())
+                .json("lost_transactions_exact", lost.isExact()));
     result.text("fence", fence(region, preview));
     preview.warnings().forEach(warning -> result.text("warning", warning));
     return result;

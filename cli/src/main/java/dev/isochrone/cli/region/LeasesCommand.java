@@ -100,14 +100,11 @@ final class LeasesCommand extends ClientCommand {
     } else if (isOff || length.isEmpty()) {
       throw new InputException("give either --off, or --length with or without --automatic-after");
     }
-    return Inputs.parse(
-        () ->
-            Optional.of(
-                new LeasePolicy.Settings(
-                    DurationText.parse(length),
-                    automaticAfter.isEmpty()
-                        ? Duration.ZERO
-                        : DurationText.parse(automaticAfter))));
+    return Inputs.parse(() ->
+        Optional.of(
+            new LeasePolicy.Settings(
+                DurationText.parse(length),
+                automaticAfter.isEmpty() ? Duration.ZERO : DurationText.parse(automaticAfter))));
   }
 
   private static CommandOutput describe(LeaseState state) {

@@ -37,11 +37,9 @@ record NodeRoundTrips(SortedMap<NodeId, List<Duration>> trips) {
     for (int round = 0; round < (allAnswered ? ROUNDS : 1); round++) {
       client
           .roundTrips()
-          .forEach(
-              (node, trip) ->
-                  trip.map(
-                      duration ->
-                          trips.computeIfAbsent(node, id -> new ArrayList<>()).add(duration)));
+          .forEach((node, trip) ->
+              trip.map(
+                  duration -> trips.computeIfAbsent(node, id -> new ArrayList<>()).add(duration)));
     }
     return new NodeRoundTrips(trips);
   }

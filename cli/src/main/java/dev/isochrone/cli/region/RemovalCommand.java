@@ -174,11 +174,10 @@ abstract class RemovalCommand extends ClientCommand {
                 table ->
                     table
                         .lostAfter()
-                        .map(
-                            at ->
-                                at.equals(HlcTimestamp.MIN)
-                                    ? "any time"
-                                    : Instant.ofEpochMilli(at.millis()).toString()))
+                        .map(at ->
+                            at.equals(HlcTimestamp.MIN)
+                                ? "any time"
+                                : Instant.ofEpochMilli(at.millis()).toString()))
             .json("lost_after", TableChange::lostAfter)
         : columns;
   }
@@ -189,12 +188,10 @@ abstract class RemovalCommand extends ClientCommand {
     }
     return table
         .rows()
-        .map(
-            rows ->
-                table.inheritedRowsMax() == 0
-                    ? String.format(Locale.ROOT, "%,d", rows)
-                    : String.format(
-                        Locale.ROOT, "%,d to %,d", rows, rows + table.inheritedRowsMax()))
+        .map(rows ->
+            table.inheritedRowsMax() == 0
+                ? String.format(Locale.ROOT, "%,d", rows)
+                : String.format(Locale.ROOT, "%,d to %,d", rows, rows + table.inheritedRowsMax()))
         .orElse("?");
   }
 }

@@ -40,9 +40,8 @@ abstract class PauseResumeCommand extends ClientCommand {
     client
         .directory()
         .region(order.from())
-        .ifPresent(
-            sender ->
-                sender.layout().partitions().forEach(partition -> unconfirmed.add(partition.id())));
+        .ifPresent(sender ->
+            sender.layout().partitions().forEach(partition -> unconfirmed.add(partition.id())));
     unconfirmed.removeAll(confirmed);
     print(order, confirmed, unconfirmed);
     return unconfirmed.isEmpty() ? ExitCode.DONE : ExitCode.LATER;

@@ -134,11 +134,10 @@ public final class EraseCommand extends ClientCommand {
   /** The table, and those that an erasure can reach from it by foreign keys and views. */
   private static List<TableSpec> withDescendants(SqlTables all, TableSpec root) {
     Traverser<TableSpec> children =
-        Traverser.forGraph(
-            parent ->
-                all.linkedTo(parent.name()).stream()
-                    .filter(child -> !child.attributes().links().isInternal())
-                    .toList());
+        Traverser.forGraph(parent ->
+            all.linkedTo(parent.name()).stream()
+                .filter(child -> !child.attributes().links().isInternal())
+                .toList());
     return Lists.newArrayList(children.breadthFirst(root));
   }
 

@@ -182,11 +182,10 @@ public final class DevCommand extends Subcommand {
 
     @Override
     public ZoneNodeConfig settings(ZoneNodeConfig defaults) {
-      return defaults.with(
-          draft -> {
-            draft.sql = draft.sql.map(address -> new Address(host, address.port()));
-            draft.usesScram = true;
-          });
+      return defaults.with(draft -> {
+        draft.sql = draft.sql.map(address -> new Address(host, address.port()));
+        draft.usesScram = true;
+      });
     }
   }
 

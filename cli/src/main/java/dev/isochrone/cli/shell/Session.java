@@ -85,8 +85,7 @@ record Session(
     return command
         .setOut(out)
         .setErr(err)
-        .setDefaultValueProvider(
-            argument ->
-                argument instanceof OptionSpec option ? defaults.get(option.longestName()) : null);
+        .setDefaultValueProvider(argument ->
+            argument instanceof OptionSpec option ? defaults.get(option.longestName()) : null);
   }
 }

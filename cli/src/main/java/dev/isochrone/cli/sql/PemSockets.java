@@ -35,10 +35,9 @@ public final class PemSockets extends WrappedFactory {
     properties.setProperty("sslmode", "verify-full");
     properties.setProperty("sslfactory", PemSockets.class.getName());
     properties.setProperty("sslrootcert", authority.toString());
-    certificate.ifPresent(
-        files -> {
-          properties.setProperty("sslcert", files.cert().toString());
-          properties.setProperty("sslkey", files.key().toString());
-        });
+    certificate.ifPresent(files -> {
+      properties.setProperty("sslcert", files.cert().toString());
+      properties.setProperty("sslkey", files.key().toString());
+    });
   }
 }

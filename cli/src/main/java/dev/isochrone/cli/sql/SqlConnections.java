@@ -53,10 +53,9 @@ public final class SqlConnections {
     }
     String hosts =
         nodes.stream()
-            .map(
-                node ->
-                    new Address(node.host(), port.orElse(node.port() + NodeFile.Sql.PORT_OFFSET))
-                        .toString())
+            .map(node ->
+                new Address(node.host(), port.orElse(node.port() + NodeFile.Sql.PORT_OFFSET))
+                    .toString())
             .collect(Collectors.joining(","));
     String database =
         URLEncoder.encode(settings.getProperty(DATABASE, DEFAULT_DATABASE), StandardCharsets.UTF_8);

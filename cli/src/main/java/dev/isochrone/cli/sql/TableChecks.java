@@ -72,9 +72,8 @@ public final class TableChecks {
         schema.databases().stream()
             .filter(each -> database.isEmpty() || each.name().equals(database))
             .flatMap(each -> schema.in(each).tables().stream())
-            .filter(
-                table ->
-                    List.of("", nameOf(table), table.schema() + "." + table.name()).contains(name))
+            .filter(table ->
+                List.of("", nameOf(table), table.schema() + "." + table.name()).contains(name))
             .toList();
     if (tables.isEmpty() && !(database + name).isEmpty()) {
       throw new InputException(

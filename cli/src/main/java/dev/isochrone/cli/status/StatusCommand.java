@@ -183,11 +183,10 @@ public final class StatusCommand extends ClientCommand {
    */
   private static void addSuspicions(CommandOutput result, StatusResponses responses) {
     SortedMap<NodeId, Long> suspicions = responses.suspicions();
-    suspicions.forEach(
-        (node, count) ->
-            result.text(
-                "suspected",
-                "%s, by %s of %s nodes".formatted(node, count, responses.responding().size())));
+    suspicions.forEach((node, count) ->
+        result.text(
+            "suspected",
+            "%s, by %s of %s nodes".formatted(node, count, responses.responding().size())));
     result.json("suspected", suspicions);
   }
 

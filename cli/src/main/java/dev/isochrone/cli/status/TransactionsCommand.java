@@ -52,14 +52,13 @@ public final class TransactionsCommand extends ClientCommand {
     Access.requirePermitted(answers.values());
     List<Row> rows = new ArrayList<>();
     Map<String, String> missing = new TreeMap<>();
-    answers.forEach(
-        (node, answer) -> {
-          try {
-            answer.orThrow().forEach(transaction -> rows.add(new Row(node, transaction)));
-          } catch (RefusedException e) {
-            missing.put(node.name(), e.refusal().message());
-          }
-        });
+    answers.forEach((node, answer) -> {
+      try {
+        answer.orThrow().forEach(transaction -> rows.add(new Row(node, transaction)));
+      } catch (RefusedException e) {
+        missing.put(node.name(), e.refusal().message());
+      }
+    });
     rows.sort(Comparator.comparing(row -> row.transaction().age().negated()));
     CommandOutput result =
         rows.isEmpty()

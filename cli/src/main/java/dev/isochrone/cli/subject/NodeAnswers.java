@@ -38,22 +38,21 @@ record NodeAnswers(String name, SortedMap<NodeId, Outcome<List<Status>>> answers
   /** The nodes whose status is missing or not accepted, each with the reason. */
   List<String> nodesWithout(Predicate<Status> isAccepted) {
     List<String> nodes = new ArrayList<>();
-    answers.forEach(
-        (node, answer) -> {
-          Optional<Status> status = status(answer);
-          if (status.filter(isAccepted).isEmpty()) {
-            String problem =
-                status
-                    .map(Status::problem)
-                    .filter(text -> !text.isEmpty())
-                    .orElse("it has not heard of the change");
-            nodes.add(
-                node
-                    + ": "
-                    + answer.fold(
-                        all -> problem, refusal -> refusal.code() + ": " + refusal.message()));
-          }
-        });
+    answers.forEach((node, answer) -> {
+      Optional<Status> status = status(answer);
+      if (status.filter(isAccepted).isEmpty()) {
+        String problem =
+            status
+                .map(Status::problem)
+                .filter(text -> !text.isEmpty())
+                .orElse("it has not heard of the change");
+        nodes.add(
+            node
+                + ": "
+                + answer.fold(
+                    all -> problem, refusal -> refusal.code() + ": " + refusal.message()));
+      }
+    });
     return nodes;
   }
 
@@ -82,11 +81,8 @@ record NodeAnswers(String name, SortedMap<NodeId, Outcome<List<Status>>> answers
   /** The nodes that can still use the wrapping key. */
   List<NodeId> nodesWithWrappingKey() {
     return answers.entrySet().stream()
-        .filter(
-            answer ->
-                status(answer.getValue())
-                    .filter(status -> status.key() == KeyState.EXISTS)
-                    .isPresent())
+        .filter(answer ->
+            status(answer.getValue()).filter(status -> status.key() == KeyState.EXISTS).isPresent())
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -124,14 +124,13 @@ final class SubjectCreateCommand extends ClientCommand {
       return List.of(new Rows(table, ScanRange.ALL, SubjectScope.all(spec.firstId()), false));
     }
     return HomePrefixes.parse(client, spec, parts[1]).stream()
-        .map(
-            prefix ->
-                new Rows(
-                    table,
-                    ScanRange.of(prefix),
-                    SubjectScope.ofPrefix(spec.firstId(), prefix),
-                    spec.partitionKeyColumns() == prefix.parts().size()
-                        && spec.placement().locality().isHomed()))
+        .map(prefix ->
+            new Rows(
+                table,
+                ScanRange.of(prefix),
+                SubjectScope.ofPrefix(spec.firstId(), prefix),
+                spec.partitionKeyColumns() == prefix.parts().size()
+                    && spec.placement().locality().isHomed()))
         .toList();
   }
 

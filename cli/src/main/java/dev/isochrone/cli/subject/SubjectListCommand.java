@@ -44,17 +44,15 @@ final class SubjectListCommand extends ClientCommand {
     List<String> problems = new ArrayList<>();
     SortedMap<NodeId, Outcome<List<Status>>> answered = new TreeMap<>();
     SortedMap<String, Status> newest = new TreeMap<>();
-    answers.forEach(
-        (node, answer) -> {
-          if (answer instanceof Outcome.Done<List<Status>> done) {
-            answered.put(node, answer);
-            done.value()
-                .forEach(
-                    status -> newest.merge(status.name(), status, (a, b) -> a.isErased() ? a : b));
-          } else if (answer instanceof Outcome.Refused<List<Status>> refused) {
-            problems.add(node + ": " + refused.refusal().message());
-          }
-        });
+    answers.forEach((node, answer) -> {
+      if (answer instanceof Outcome.Done<List<Status>> done) {
+        answered.put(node, answer);
+        done.value()
+            .forEach(status -> newest.merge(status.name(), status, (a, b) -> a.isErased() ? a : b));
+      } else if (answer instanceof Outcome.Refused<List<Status>> refused) {
+        problems.add(node + ": " + refused.refusal().message());
+      }
+    });
     for (Status status : newest.values()) {
       new NodeAnswers(status.name(), answered)
           .nodesWithout(status.isErased() ? Status::isErased : NodeAnswers::isReady)
@@ -74,13 +72,12 @@ final class SubjectListCommand extends ClientCommand {
   private static Row row(Status status, Directory directory) {
     List<String> rows =
         status.scopes().stream()
-            .map(
-                scope ->
-                    directory
-                            .tableByFirstId(scope.table())
-                            .map(table -> table.name().toString())
-                            .orElse("(dropped)")
-                        + (scope.selector().isEmpty() ? "" : "/(one value)"))
+            .map(scope ->
+                directory
+                        .tableByFirstId(scope.table())
+                        .map(table -> table.name().toString())
+                        .orElse("(dropped)")
+                    + (scope.selector().isEmpty() ? "" : "/(one value)"))
             .toList();
     // Only `subject erase` looks for the wrapping key, so this state must not claim more.
     return new Row(

@@ -99,10 +99,8 @@ final class AlterCommand extends ClientCommand {
                         .table(tableSpec.id())
                         .filter(spec -> spec.columns().containsAll(columns))
                         .filter(spec -> made.isMetBy(spec.attributes()))
-                        .filter(
-                            spec ->
-                                following.isEmpty()
-                                    || spec.placement().equals(tableSpec.placement()))
+                        .filter(spec ->
+                            following.isEmpty() || spec.placement().equals(tableSpec.placement()))
                         .isPresent()));
     return ExitCode.DONE;
   }

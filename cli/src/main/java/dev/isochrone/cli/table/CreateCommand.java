@@ -145,10 +145,9 @@ final class CreateCommand extends ClientCommand {
 
   private static boolean isKnown(Directory directory, List<CreatedTable> createdTables) {
     return createdTables.stream()
-        .allMatch(
-            createdTable ->
-                directory.table(createdTable.table().id()).isPresent()
-                    || directory.wasDropped(createdTable.table().id()));
+        .allMatch(createdTable ->
+            directory.table(createdTable.table().id()).isPresent()
+                || directory.wasDropped(createdTable.table().id()));
   }
 
   private void print(

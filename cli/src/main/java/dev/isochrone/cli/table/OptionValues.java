@@ -51,15 +51,14 @@ public final class OptionValues {
     return Arrays.stream(type.getEnumConstants())
         .filter(constant -> format(constant).equalsIgnoreCase(word))
         .findAny()
-        .orElseThrow(
-            () ->
-                new TypeConversionException(
-                    "'"
-                        + word
-                        + "' is not one of "
-                        + Arrays.stream(type.getEnumConstants())
-                            .filter(isListed)
-                            .map(OptionValues::format)
-                            .collect(Collectors.joining(", "))));
+        .orElseThrow(() ->
+            new TypeConversionException(
+                "'"
+                    + word
+                    + "' is not one of "
+                    + Arrays.stream(type.getEnumConstants())
+                        .filter(isListed)
+                        .map(OptionValues::format)
+                        .collect(Collectors.joining(", "))));
   }
 }

@@ -126,10 +126,9 @@ final class ResidencyCheckCommand extends ClientCommand {
       }
       tables.add(table);
       directory.tables().values().stream()
-          .filter(
-              each ->
-                  each.attributes().links().isOwnedBy(table.name())
-                      && !each.placement().domains().isEmpty())
+          .filter(each ->
+              each.attributes().links().isOwnedBy(table.name())
+                  && !each.placement().domains().isEmpty())
           .forEach(tables::add);
     }
     return names.isEmpty()

@@ -159,29 +159,28 @@ final class TableOptions {
     }
     TableLocality effectiveLocality =
         locality == null ? Inputs.parse(() -> TablePart.defaultLocality(home(), policy)) : locality;
-    return Inputs.parse(
-        () ->
-            new TablePart(
-                null,
-                keyParts(),
-                partitionKeyColumns,
-                columns.isEmpty() ? null : columnParts(),
-                effectiveLocality,
-                home(),
-                partitioning == null ? Partitioning.HASH : partitioning,
-                effectiveLocality == TableLocality.MULTI_MASTER && policy == null
-                    ? ConflictPolicy.LWW
-                    : policy,
-                residency,
-                copies,
-                consistency == null && maxStaleness != null
-                    ? Consistency.BOUNDED_STALENESS
-                    : consistency,
-                maxStaleness,
-                follow.toPart().orElse(null),
-                attributes.history,
-                attributes.transactional,
-                attributes.ttl));
+    return Inputs.parse(() ->
+        new TablePart(
+            null,
+            keyParts(),
+            partitionKeyColumns,
+            columns.isEmpty() ? null : columnParts(),
+            effectiveLocality,
+            home(),
+            partitioning == null ? Partitioning.HASH : partitioning,
+            effectiveLocality == TableLocality.MULTI_MASTER && policy == null
+                ? ConflictPolicy.LWW
+                : policy,
+            residency,
+            copies,
+            consistency == null && maxStaleness != null
+                ? Consistency.BOUNDED_STALENESS
+                : consistency,
+            maxStaleness,
+            follow.toPart().orElse(null),
+            attributes.history,
+            attributes.transactional,
+            attributes.ttl));
   }
 
   /** Returns null to use the default home rule of the locality. */

@@ -143,12 +143,11 @@ final class TablePrinter {
         ? "any document"
         : OutputValue.text(
             table.columns().stream()
-                .map(
-                    column ->
-                        column.name()
-                            + " "
-                            + OptionValues.format(column.type())
-                            + column.merge().map(merge -> " (" + merge + ")").orElse(""))
+                .map(column ->
+                    column.name()
+                        + " "
+                        + OptionValues.format(column.type())
+                        + column.merge().map(merge -> " (" + merge + ")").orElse(""))
                 .toList());
   }
 

@@ -72,10 +72,8 @@ record TableRequest(TableName name, TablePart part, String source) {
     boolean named =
         part.key().stream()
             .limit(Math.max(0, partitionKey))
-            .anyMatch(
-                column ->
-                    column.name().equals(HomeRule.REGION_COLUMN)
-                        && column.type() == KeyType.STRING);
+            .anyMatch(column ->
+                column.name().equals(HomeRule.REGION_COLUMN) && column.type() == KeyType.STRING);
     if (part.locality() == TableLocality.REGIONAL_BY_ROW && part.home() == null && !named) {
       throw new InputException(
           source

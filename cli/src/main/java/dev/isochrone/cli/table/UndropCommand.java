@@ -138,11 +138,10 @@ final class UndropCommand extends ClientCommand {
     return client.schema().droppedTables().stream()
         .filter(table -> table.undropped().name().equals(name) && (id == null || id == table.id()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new InputException(
-                    "no such table is kept; see 'isochrone table list --dropped', or restore "
-                        + name
-                        + " from a backup"));
+        .orElseThrow(() ->
+            new InputException(
+                "no such table is kept; see 'isochrone table list --dropped', or restore "
+                    + name
+                    + " from a backup"));
   }
 }

@@ -173,16 +173,15 @@ final class ColumnOptions {
     return Arrays.stream(ValueType.values())
         .filter(type -> type != ValueType.NULL && name(type).equals(word))
         .findAny()
-        .orElseThrow(
-            () ->
-                new InputException(
-                    "--types: unknown type "
-                        + word
-                        + "; use one of "
-                        + Arrays.stream(ValueType.values())
-                            .filter(type -> type != ValueType.NULL)
-                            .map(ColumnOptions::name)
-                            .toList()));
+        .orElseThrow(() ->
+            new InputException(
+                "--types: unknown type "
+                    + word
+                    + "; use one of "
+                    + Arrays.stream(ValueType.values())
+                        .filter(type -> type != ValueType.NULL)
+                        .map(ColumnOptions::name)
+                        .toList()));
   }
 
   /** Returns the name of a type in options. */

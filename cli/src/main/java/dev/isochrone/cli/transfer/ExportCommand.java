@@ -278,13 +278,12 @@ public final class ExportCommand extends ClientCommand {
 
   private static String types(SortedMap<String, Set<ValueType>> undeclared) {
     List<String> types = new ArrayList<>();
-    undeclared.forEach(
-        (column, valueTypes) ->
-            types.add(
-                column
-                    + ":"
-                    + ColumnOptions.name(
-                        valueTypes.size() == 1 ? valueTypes.iterator().next() : ValueType.STRING)));
+    undeclared.forEach((column, valueTypes) ->
+        types.add(
+            column
+                + ":"
+                + ColumnOptions.name(
+                    valueTypes.size() == 1 ? valueTypes.iterator().next() : ValueType.STRING)));
     return String.join(",", types);
   }
 

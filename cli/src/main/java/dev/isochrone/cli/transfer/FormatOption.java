@@ -25,16 +25,14 @@ final class FormatOption {
   Format resolve(String file) throws InputException {
     if (format != null) {
       return Format.find(format)
-          .orElseThrow(
-              () ->
-                  new InputException("--format " + format + ": must be one of " + Format.labels()));
+          .orElseThrow(() ->
+              new InputException("--format " + format + ": must be one of " + Format.labels()));
     }
     return Format.ofFileName(file)
-        .orElseThrow(
-            () ->
-                new InputException(
-                    (file.equals(STANDARD) ? "standard input or output" : file)
-                        + " has no file name extension that tells the format; use --format with one of "
-                        + Format.labels()));
+        .orElseThrow(() ->
+            new InputException(
+                (file.equals(STANDARD) ? "standard input or output" : file)
+                    + " has no file name extension that tells the format; use --format with one of "
+                    + Format.labels()));
   }
 }

@@ -145,30 +145,28 @@ class ClosedLoopTest {
 
   @Test
   void run_unexpectedFailure_fails() {
-    assertThatThrownBy(
-            () ->
-                loop.run(
-                    row -> {
-                      nanos.addAndGet(1_000_000);
-                      return CompletableFuture.failedFuture(new ArithmeticException("defect"));
-                    },
-                    new ClosedLoop.Run(1, Duration.ofMillis(2), RequestRate.AT_ONCE),
-                    passed -> {}))
+    assertThatThrownBy(() ->
+            loop.run(
+                row -> {
+                  nanos.addAndGet(1_000_000);
+                  return CompletableFuture.failedFuture(new ArithmeticException("defect"));
+                },
+                new ClosedLoop.Run(1, Duration.ofMillis(2), RequestRate.AT_ONCE),
+                passed -> {}))
         .isInstanceOf(IllegalStateException.class)
         .hasCauseInstanceOf(ArithmeticException.class);
   }
 
   @Test
   void run_unansweredRequest_fails() {
-    assertThatThrownBy(
-            () ->
-                loop.run(
-                    row -> {
-                      nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-                      return new CompletableFuture<>();
-                    },
-                    new ClosedLoop.Run(2, Duration.ofMillis(1), RequestRate.AT_ONCE),
-                    passed -> {}))
+    assertThatThrownBy(() ->
+            loop.run(
+                row -> {
+                  nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+                  return new CompletableFuture<>();
+                },
+                new ClosedLoop.Run(2, Duration.ofMillis(1), RequestRate.AT_ONCE),
+                passed -> {}))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("not answered");
   }

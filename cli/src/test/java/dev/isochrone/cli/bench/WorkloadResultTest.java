@@ -42,15 +42,14 @@ class WorkloadResultTest {
 
     assertThat(plan.seconds()).isEqualTo(2 * (45 + 2 * (1 + 30)));
     assertThat(plan.maxConcurrency()).isEqualTo(64);
-    assertThatThrownBy(
-            () ->
-                new BenchPlan(
-                    List.of(Workload.PUT),
-                    List.of(0),
-                    Duration.ZERO,
-                    Duration.ofSeconds(1),
-                    1,
-                    RequestRate.AT_ONCE))
+    assertThatThrownBy(() ->
+            new BenchPlan(
+                List.of(Workload.PUT),
+                List.of(0),
+                Duration.ZERO,
+                Duration.ofSeconds(1),
+                1,
+                RequestRate.AT_ONCE))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

@@ -81,10 +81,9 @@ class CertCommandTest {
     assertThat(lists.get(0).getRevokedCertificates()).isNull();
     lists.get(1).verify(Pem.certificates(dir.resolve("ca/client-ca.crt")).get(0).getPublicKey());
     assertThat(List.of("all/alice.crt", "all/bob.crt"))
-        .allSatisfy(
-            file ->
-                assertThat(lists.get(1).isRevoked(Pem.certificates(dir.resolve(file)).get(0)))
-                    .isTrue());
+        .allSatisfy(file ->
+            assertThat(lists.get(1).isRevoked(Pem.certificates(dir.resolve(file)).get(0)))
+                .isTrue());
     assertThat(run("revoke", "--ca", out("foreign"), out("all/bob.crt"))).isEqualTo(2);
     assertThat(output).contains("CN=bob was not issued by");
   }

@@ -225,11 +225,10 @@ class EncryptionAtRestTest {
   private String underLoad(Canary canary, String... command) throws Exception {
     AtomicBoolean isDone = new AtomicBoolean();
     FutureTask<Void> load =
-        new FutureTask<>(
-            () -> {
-              writeUntil(canary, SMALL, isDone::get);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          writeUntil(canary, SMALL, isDone::get);
+          return null;
+        });
     new Thread(load, "load").start();
     try {
       return run(command);
@@ -331,16 +330,15 @@ class EncryptionAtRestTest {
               Optional.of(
                   new KeyServiceConfig.Vault(vault.address(), vault.tokenFile(), Optional.empty())),
               Optional.empty());
-      return node.with(
-          draft -> {
-            draft.group = GROUP;
-            draft.store = node.region().equals(EU) ? STORE : StoreConfig.DEFAULT;
-            draft.security =
-                new SecurityConfig(
-                    node.security().oidc(),
-                    node.security().audit(),
-                    new EncryptionConfig(services, Optional.empty(), rewritesAtStart));
-          });
+      return node.with(draft -> {
+        draft.group = GROUP;
+        draft.store = node.region().equals(EU) ? STORE : StoreConfig.DEFAULT;
+        draft.security =
+            new SecurityConfig(
+                node.security().oidc(),
+                node.security().audit(),
+                new EncryptionConfig(services, Optional.empty(), rewritesAtStart));
+      });
     }
   }
 }

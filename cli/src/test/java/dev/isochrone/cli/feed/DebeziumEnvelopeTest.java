@@ -57,7 +57,8 @@ class DebeziumEnvelopeTest {
             """
             {"before":{"id":7,"note":"a"},"after":{"id":7,"note":"b"},"source":{"connector":"isochrone","name":"local",\
             "ts_ms":1798560000000,"snapshot":"false","db":"default","table":"parcels","region":"eu-west","home_epoch":1,\
-            "hlc":117870428160000001,"hlc_text":"117870428160000001"},"op":"u","ts_ms":0}""");
+            "hlc":117870428160000001,"hlc_text":"117870428160000001"},"op":"u","ts_ms":0}\
+            """);
   }
 
   @Test
@@ -98,7 +99,8 @@ class DebeziumEnvelopeTest {
     assertThat(value.at("/payload/after"))
         .hasToString(
             """
-            {"bytes":"/w==","day":3,"gone":null,"id":7,"list":"[1]","mixed":"x","nan":"NaN","note":null}""");
+            {"bytes":"/w==","day":3,"gone":null,"id":7,"list":"[1]","mixed":"x","nan":"NaN","note":null}\
+            """);
     assertThat(value.at("/payload/before/mixed").textValue()).isEqualTo("1");
   }
 

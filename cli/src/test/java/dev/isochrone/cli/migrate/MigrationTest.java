@@ -60,7 +60,8 @@ class MigrationTest {
       CREATE TABLE large (id int PRIMARY KEY, place int UNIQUE DEFERRABLE);
       CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN INSERT INTO audit (op) VALUES (TG_OP); RETURN NULL; END$$;
       CREATE TRIGGER audit AFTER INSERT OR UPDATE OR DELETE ON parent FOR EACH ROW EXECUTE FUNCTION audit();
-      INSERT INTO parent (rank, big) SELECT g, (SELECT string_agg(md5(g || '.' || i), '') FROM generate_series(1, 300) i) FROM generate_series(1, 20) g""";
+      INSERT INTO parent (rank, big) SELECT g, (SELECT string_agg(md5(g || '.' || i), '') FROM generate_series(1, 300) i) FROM generate_series(1, 20) g\
+      """;
 
   /** Each # becomes the same random number. */
   private static final List<String> WRITES =
@@ -123,12 +124,11 @@ class MigrationTest {
     FutureTask<String> writer = inBackground(() -> writeUntilRefused(new Random(seed)));
     Random random = new Random(-seed);
     for (String phase : List.of("copying", "copying", "following", "compared")) {
-      assertThatThrownBy(
-              () ->
-                  run(
-                      phase.equals("following") ? Migration.Goal.FOLLOW : Migration.Goal.CUT_OVER,
-                      failing(1 + random.nextInt(14), random.nextBoolean()),
-                      killAt(phase)))
+      assertThatThrownBy(() ->
+              run(
+                  phase.equals("following") ? Migration.Goal.FOLLOW : Migration.Goal.CUT_OVER,
+                  failing(1 + random.nextInt(14), random.nextBoolean()),
+                  killAt(phase)))
           .isInstanceOf(CancellationException.class);
     }
     assertThat(cutOver(phase -> {})).isEqualTo(ExitCode.DONE);
@@ -141,20 +141,21 @@ class MigrationTest {
   void cutOver_changesByKeyAndGeneratedFloats_hasAllRowsAndWarns() throws Exception {
     write(
         """
-     CREATE PUBLICATION ranks FOR TABLE parent (id, rank);
-     CREATE TABLE angles (a float8, c float8 GENERATED ALWAYS AS (cos(radians(a))) STORED);
-     INSERT INTO angles SELECT g / 37.0 FROM generate_series(1, 2000) g""");
+        CREATE PUBLICATION ranks FOR TABLE parent (id, rank);
+        CREATE TABLE angles (a float8, c float8 GENERATED ALWAYS AS (cos(radians(a))) STORED);
+        INSERT INTO angles SELECT g / 37.0 FROM generate_series(1, 2000) g\
+        """);
     List<String> phases = new ArrayList<>();
-    cutOver(
-        phase -> {
-          if (phase.equals("copied")) {
-            write(
-                """
-        UPDATE parent SET n = 1; UPDATE parent SET id = DEFAULT WHERE rank < 9; DELETE FROM parent WHERE rank % 4 = 0;
-        UPDATE parent SET n = 0 WHERE rank % 3 = 0; UPDATE parent SET rank = -rank WHERE rank % 6 = 0""");
-          }
-          phases.add(phase);
-        });
+    cutOver(phase -> {
+      if (phase.equals("copied")) {
+        write(
+            """
+            UPDATE parent SET n = 1; UPDATE parent SET id = DEFAULT WHERE rank < 9; DELETE FROM parent WHERE rank % 4 = 0;
+            UPDATE parent SET n = 0 WHERE rank % 3 = 0; UPDATE parent SET rank = -rank WHERE rank % 6 = 0\
+            """);
+      }
+      phases.add(phase);
+    });
     assertThat(phases).containsSequence("comparing", "warning", "compared");
     write("DROP PUBLICATION ranks");
     assertMoved();
@@ -165,21 +166,21 @@ class MigrationTest {
   void cutOver_withGeneratedColumns_followsTheirUpdates() throws Exception {
     write(
         """
-     CREATE TABLE computed (g int GENERATED ALWAYS AS (2 * n) %s, id int PRIMARY KEY, n int);
-     CREATE TABLE published (g int GENERATED ALWAYS AS (2 * n) STORED, id int PRIMARY KEY, n int);
-     CREATE TABLE unkeyed (g int GENERATED ALWAYS AS (2 * n) STORED, id int, n int);
-     CREATE PUBLICATION others FOR TABLE published"""
+        CREATE TABLE computed (g int GENERATED ALWAYS AS (2 * n) %s, id int PRIMARY KEY, n int);
+        CREATE TABLE published (g int GENERATED ALWAYS AS (2 * n) STORED, id int PRIMARY KEY, n int);
+        CREATE TABLE unkeyed (g int GENERATED ALWAYS AS (2 * n) STORED, id int, n int);
+        CREATE PUBLICATION others FOR TABLE published\
+        """
             .formatted(
                 source.getMetaData().getDatabaseMajorVersion() >= 18 ? "VIRTUAL" : "STORED"));
     List<String> tables = List.of("computed", "published", "unkeyed");
-    cutOver(
-        phase -> {
-          for (String table : phase.equals("copied") ? tables : List.<String>of()) {
-            write(
-                "INSERT INTO %1$s (id, n) VALUES (1, 1), (2, 2); UPDATE %1$s SET n = 5; DELETE FROM %1$s WHERE id = 1"
-                    .formatted(table));
-          }
-        });
+    cutOver(phase -> {
+      for (String table : phase.equals("copied") ? tables : List.<String>of()) {
+        write(
+            "INSERT INTO %1$s (id, n) VALUES (1, 1), (2, 2); UPDATE %1$s SET n = 5; DELETE FROM %1$s WHERE id = 1"
+                .formatted(table));
+      }
+    });
     for (String table : tables) {
       assertThat(Jdbc.texts(target, "SELECT r::text FROM " + table + " r"))
           .containsExactly("(10,2,5)");
@@ -190,22 +191,22 @@ class MigrationTest {
   void cutOver_partitionedTable_followsMovesAndStopsWritesThroughTheParent() throws Exception {
     write(
         """
-     CREATE TABLE logs (id serial, month int, PRIMARY KEY (id, month), owner int REFERENCES parent) PARTITION BY RANGE (month);
-     CREATE INDEX ON logs (owner);
-     CREATE TABLE logs_1 PARTITION OF logs FOR VALUES FROM (1) TO (2);
-     CREATE TABLE logs_2 PARTITION OF logs FOR VALUES FROM (2) TO (3);
-     CREATE TABLE logs_rest PARTITION OF logs DEFAULT;
-     CREATE TRIGGER audit AFTER INSERT ON logs FOR EACH ROW EXECUTE FUNCTION audit();
-     INSERT INTO logs (month) VALUES (1), (1), (2), (7)""");
+        CREATE TABLE logs (id serial, month int, PRIMARY KEY (id, month), owner int REFERENCES parent) PARTITION BY RANGE (month);
+        CREATE INDEX ON logs (owner);
+        CREATE TABLE logs_1 PARTITION OF logs FOR VALUES FROM (1) TO (2);
+        CREATE TABLE logs_2 PARTITION OF logs FOR VALUES FROM (2) TO (3);
+        CREATE TABLE logs_rest PARTITION OF logs DEFAULT;
+        CREATE TRIGGER audit AFTER INSERT ON logs FOR EACH ROW EXECUTE FUNCTION audit();
+        INSERT INTO logs (month) VALUES (1), (1), (2), (7)\
+        """);
     List<String> phases = new ArrayList<>();
-    cutOver(
-        phase -> {
-          if (phase.equals("copied") && !phases.contains(phase)) {
-            write(
-                "TRUNCATE logs_2; UPDATE logs SET month = 2 WHERE id = 1; INSERT INTO logs (month) VALUES (1); DELETE FROM logs WHERE id = 4");
-          }
-          phases.add(phase);
-        });
+    cutOver(phase -> {
+      if (phase.equals("copied") && !phases.contains(phase)) {
+        write(
+            "TRUNCATE logs_2; UPDATE logs SET month = 2 WHERE id = 1; INSERT INTO logs (month) VALUES (1); DELETE FROM logs WHERE id = 4");
+      }
+      phases.add(phase);
+    });
 
     assertThat(Jdbc.texts(target, "SELECT tableoid::regclass || ' ' || id FROM logs ORDER BY id"))
         .containsExactly("logs_2 1", "logs_1 2", "logs_1 5");
@@ -224,7 +225,8 @@ class MigrationTest {
         """
         RESET ROLE; CREATE SCHEMA "Provider*"; CREATE TABLE "Provider*".beats (at money);
         CREATE FUNCTION "Provider*".watch() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END';
-        CREATE EVENT TRIGGER watch ON ddl_command_end EXECUTE FUNCTION "Provider*".watch()""");
+        CREATE EVENT TRIGGER watch ON ddl_command_end EXECUTE FUNCTION "Provider*".watch()\
+        """);
     Jdbc.execute(target, "ALTER DATABASE isochrone SET intervalstyle = iso_8601");
     assertThat(command("--check").code()).isOne();
     AtomicBoolean isUpdated = new AtomicBoolean();
@@ -282,15 +284,14 @@ class MigrationTest {
   void cutOver_afterTruncationsAndAHugeTransaction_hasAllRows() throws Exception {
     write("INSERT INTO large SELECT g, g FROM generate_series(1, 7000) g");
     AtomicBoolean isTruncated = new AtomicBoolean();
-    cutOver(
-        phase -> {
-          if (phase.equals("copying") && !isTruncated.getAndSet(true)) {
-            write("UPDATE audit SET op = 'late'; TRUNCATE audit");
-          } else if (phase.equals("compared")) {
-            write(
-                "UPDATE large SET place = 7001 - place; UPDATE parent SET n = 1; TRUNCATE parent RESTART IDENTITY CASCADE; INSERT INTO parent (rank) VALUES (1)");
-          }
-        });
+    cutOver(phase -> {
+      if (phase.equals("copying") && !isTruncated.getAndSet(true)) {
+        write("UPDATE audit SET op = 'late'; TRUNCATE audit");
+      } else if (phase.equals("compared")) {
+        write(
+            "UPDATE large SET place = 7001 - place; UPDATE parent SET n = 1; TRUNCATE parent RESTART IDENTITY CASCADE; INSERT INTO parent (rank) VALUES (1)");
+      }
+    });
     assertMoved();
   }
 
@@ -352,7 +353,8 @@ class MigrationTest {
     write(
         """
         CREATE SEQUENCE pooled INCREMENT 50; CREATE SEQUENCE falling INCREMENT -50;
-        CREATE SEQUENCE short AS smallint INCREMENT 50; CREATE SEQUENCE ring INCREMENT 50 CYCLE""");
+        CREATE SEQUENCE short AS smallint INCREMENT 50; CREATE SEQUENCE ring INCREMENT 50 CYCLE\
+        """);
     String next =
         "SELECT nextval(unnest(ARRAY['pooled', 'falling', 'short', 'ring'])::regclass)::text";
     cutOver(phase -> {});
@@ -376,15 +378,14 @@ class MigrationTest {
   @Tag("full")
   void cutOver_withAWriterOpenInThePause_reopensAndKeepsItsWrite() throws Exception {
     List<String> phases = new ArrayList<>();
-    cutOver(
-        phase -> {
-          if (phase.equals("ready") && !phases.contains(phase)) {
-            write("BEGIN; UPDATE parent SET n = 7");
-          } else if (phase.equals("retrying")) {
-            write("COMMIT; DELETE FROM parent WHERE rank = 1");
-          }
-          phases.add(phase);
-        });
+    cutOver(phase -> {
+      if (phase.equals("ready") && !phases.contains(phase)) {
+        write("BEGIN; UPDATE parent SET n = 7");
+      } else if (phase.equals("retrying")) {
+        write("COMMIT; DELETE FROM parent WHERE rank = 1");
+      }
+      phases.add(phase);
+    });
     assertThat(phases).containsSubsequence("pausing", "retrying", "pausing", "switch");
     assertMoved();
   }
@@ -415,12 +416,11 @@ class MigrationTest {
 
     public static void main(String[] args) throws Exception {
       Progress progress =
-          observed(
-              phase -> {
-                if (phase.equals("pausing")) {
-                  Runtime.getRuntime().exit(130);
-                }
-              });
+          observed(phase -> {
+            if (phase.equals("pausing")) {
+              Runtime.getRuntime().exit(130);
+            }
+          });
       new Migration(
               new SourceUrl(args[0], Map.of()),
               () -> DriverManager.getConnection(args[1], args[2], ""),
@@ -434,15 +434,14 @@ class MigrationTest {
   @Tag("full")
   void pause_thatHangs_reopensTheSourceAndIsRepeated() throws Exception {
     AtomicInteger pauses = new AtomicInteger();
-    cutOver(
-        phase -> {
-          if (phase.equals("pausing") && pauses.incrementAndGet() == 1) {
-            await()
-                .atMost(Duration.ofSeconds(40))
-                .ignoreExceptions()
-                .untilAsserted(() -> write("UPDATE parent SET n = 7"));
-          }
-        });
+    cutOver(phase -> {
+      if (phase.equals("pausing") && pauses.incrementAndGet() == 1) {
+        await()
+            .atMost(Duration.ofSeconds(40))
+            .ignoreExceptions()
+            .untilAsserted(() -> write("UPDATE parent SET n = 7"));
+      }
+    });
     assertThat(pauses).hasValue(2);
     assertMoved();
   }
@@ -477,14 +476,12 @@ class MigrationTest {
   @Test
   void truncate_duringTheComparison_neitherWaitsNorRestartsIt() throws Exception {
     List<String> phases = new ArrayList<>();
-    cutOver(
-        phase -> {
-          phases.add(phase);
-          if (phase.equals("comparing") && Collections.frequency(phases, phase) == 2) {
-            write(
-                "SET lock_timeout = '15s'; TRUNCATE audit; UPDATE parent SET n = 3 WHERE rank = 1");
-          }
-        });
+    cutOver(phase -> {
+      phases.add(phase);
+      if (phase.equals("comparing") && Collections.frequency(phases, phase) == 2) {
+        write("SET lock_timeout = '15s'; TRUNCATE audit; UPDATE parent SET n = 3 WHERE rank = 1");
+      }
+    });
     assertThat(phases).doesNotContain("retrying");
     assertThat(Jdbc.texts(target, "SELECT op FROM audit")).containsExactly("UPDATE");
     assertMoved();
@@ -547,12 +544,11 @@ class MigrationTest {
   @Tag("full")
   void cutOver_afterARewriteThatTheStreamLacks_leavesTheSourceOpen() throws Exception {
     ExitCode code =
-        cutOver(
-            phase -> {
-              if (phase.equals("compared")) {
-                write("ALTER TABLE audit ALTER op TYPE text USING lower(op)");
-              }
-            });
+        cutOver(phase -> {
+          if (phase.equals("compared")) {
+            write("ALTER TABLE audit ALTER op TYPE text USING lower(op)");
+          }
+        });
     assertThat(code).isEqualTo(ExitCode.NEGATIVE);
     assertThat(command("--cut-over").out()).contains("different: public.audit");
     write("DELETE FROM parent");

@@ -98,16 +98,16 @@ class PreflightTest extends TwoDatabases {
       quoteCharacter = '"',
       textBlock =
           """
-      numeric          | 1.5                     | 'NaN'
-      numeric          | repeat('9', 153)::numeric | repeat('9', 160)::numeric
-      item[]           | ARRAY[ROW(1)::item]     | ARRAY[ROW('Infinity')::item]
-      int[]            | '{}'                    | '{{1}}'
-      int[]            | '{1}'                   | '[0:0]={1}'
-      timestamptz      | 'infinity'              | '294270-01-01'
-      jsonb            | concat(repeat('[', 200), repeat(']', 200))::jsonb | concat(repeat('[', 201), repeat(']', 201))::jsonb
-      text UNIQUE      | repeat('a', 4000)       | repeat('a', 4097)
-      text             | 'a'                     | repeat('a', 16777217)
-      """)
+          numeric          | 1.5                     | 'NaN'
+          numeric          | repeat('9', 153)::numeric | repeat('9', 160)::numeric
+          item[]           | ARRAY[ROW(1)::item]     | ARRAY[ROW('Infinity')::item]
+          int[]            | '{}'                    | '{{1}}'
+          int[]            | '{1}'                   | '[0:0]={1}'
+          timestamptz      | 'infinity'              | '294270-01-01'
+          jsonb            | concat(repeat('[', 200), repeat(']', 200))::jsonb | concat(repeat('[', 201), repeat(']', 201))::jsonb
+          text UNIQUE      | repeat('a', 4000)       | repeat('a', 4097)
+          text             | 'a'                     | repeat('a', 16777217)
+          """)
   void run_valueAtALimit_agreesWithTheEngine(String type, String good, String bad)
       throws Exception {
     Jdbc.execute(

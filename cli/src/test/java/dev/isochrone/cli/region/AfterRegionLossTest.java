@@ -90,15 +90,13 @@ class AfterRegionLossTest {
     asked = THIRD;
 
     bringBack(THIRD);
-    eventually(
-        () ->
-            assertThat(attempt("status").out())
-                .contains("must reach eu-west first", "region failover eu-west, then"));
+    eventually(() ->
+        assertThat(attempt("status").out())
+            .contains("must reach eu-west first", "region failover eu-west, then"));
     String forget = "region forget eu-west --lost --yes --wait 60";
-    eventually(
-        () ->
-            assertThat(attempt(forget + " --timeout 3").err())
-                .contains("first run 'isochrone region failover eu-west'"));
+    eventually(() ->
+        assertThat(attempt(forget + " --timeout 3").err())
+            .contains("first run 'isochrone region failover eu-west'"));
     run("region failover eu-west --isolated");
     run(forget);
 
@@ -118,21 +116,18 @@ class AfterRegionLossTest {
     run("put notes 1 {\"v\":\"late\"} --write-concern regions=2");
     asked = THIRD;
     IntStream.range(10, 20)
-        .forEach(
-            id ->
-                eventually(
-                    () -> run("get orders " + id + " --consistency eventual --region " + THIRD)));
+        .forEach(id ->
+            eventually(
+                () -> run("get orders " + id + " --consistency eventual --region " + THIRD)));
     asked = HEIR;
     failOver();
     cluster.startControllers(FAILED); // For a majority without the heir.
     String orders = "SELECT string_agg(id || v, ' ' ORDER BY id) FROM orders";
     assertThat(sql(orders)).contains("\"1a 2b\"");
     assertThat(run("get notes 1")).contains("served\"");
-    eventually(
-        () ->
-            assertThat(
-                    run("conflicts list orders").lines().filter(line -> line.contains("recorded")))
-                .hasSize(12));
+    eventually(() ->
+        assertThat(run("conflicts list orders").lines().filter(line -> line.contains("recorded")))
+            .hasSize(12));
     sql("SET isochrone.write_concern = 'regions=2'; INSERT INTO orders VALUES (4, 'd')");
 
     cluster.stop(HEIR);
@@ -155,11 +150,10 @@ class AfterRegionLossTest {
     assertThat(run("history people 1")).contains("Ada");
     sql("SET isochrone.write_concern = 'all'; TRUNCATE people");
     run("replication pause --from us-east --to eu-west");
-    eventually(
-        () -> {
-          assertThat(attempt("erase people 1 --yes --timeout 2").code()).isNotZero();
-          assertThat(run("history people 1")).doesNotContain("Ada");
-        });
+    eventually(() -> {
+      assertThat(attempt("erase people 1 --yes --timeout 2").code()).isNotZero();
+      assertThat(run("history people 1")).doesNotContain("Ada");
+    });
 
     assertThat(run("table undrop people --as-of " + before)).contains("inserted 0 of the 1 rows");
   }

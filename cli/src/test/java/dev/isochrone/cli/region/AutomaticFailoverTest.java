@@ -38,10 +38,9 @@ class AutomaticFailoverTest {
       cluster.startControllers(ALL);
       done(Command.run("init", "-f", file));
       cluster.startNodes(EU, US);
-      eventually(
-          () ->
-              assertThat(done(Command.at(cluster.endpoint(US), "status")))
-                  .contains("the loss of eu-west needs no operator"));
+      eventually(() ->
+          assertThat(done(Command.at(cluster.endpoint(US), "status")))
+              .contains("the loss of eu-west needs no operator"));
 
       assertBriefStatusHasLag(cluster);
       loseLease(cluster);
@@ -54,12 +53,11 @@ class AutomaticFailoverTest {
   private static void assertBriefStatusHasLag(SmallRegions cluster) throws Exception {
     done(Command.at(cluster.endpoint(US), "table", "create", "users", "--key", "region,id"));
     try (var client = IsochroneClient.connect(ClientConfig.forEndpoints(cluster.endpoint(US)))) {
-      eventually(
-          () -> {
-            var brief = client.monitoring().briefStatus(List.of());
-            assertThat(RegionLoss.ofAll(new StatusResponses(client.directory(), brief)))
-                .allMatch(loss -> loss.lagging() == 1 && loss.lag().isPresent());
-          });
+      eventually(() -> {
+        var brief = client.monitoring().briefStatus(List.of());
+        assertThat(RegionLoss.ofAll(new StatusResponses(client.directory(), brief)))
+            .allMatch(loss -> loss.lagging() == 1 && loss.lag().isPresent());
+      });
     }
   }
 

@@ -120,14 +120,11 @@ final class BackedUpCluster implements AutoCloseable {
   void awaitCovered() {
     HlcTimestamp now = now();
     Path log = dir.resolve("backup.log");
-    eventually(
-        () ->
-            assertThat(client.backups().readState(Coverage.ALL, Coverage::of))
-                .as(
-                    "the backup, which has printed: %s",
-                    Files.exists(log) ? Files.readString(log) : "")
-                .singleElement()
-                .matches(backup -> backup.upTo().isAfter(now)));
+    eventually(() ->
+        assertThat(client.backups().readState(Coverage.ALL, Coverage::of))
+            .as("the backup, which has printed: %s", Files.exists(log) ? Files.readString(log) : "")
+            .singleElement()
+            .matches(backup -> backup.upTo().isAfter(now)));
   }
 
   /** A moment after all acknowledged writes, and before all later ones. */

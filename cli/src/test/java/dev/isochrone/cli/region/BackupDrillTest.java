@@ -212,20 +212,16 @@ class BackupDrillTest {
               .toList();
       long amount = own.nextLong(-9, 10);
       try {
-        client.transact(
-            transaction -> {
-              for (int side = 0; side < 2; side++) {
-                long balance =
-                    transaction
-                        .get(tables.get(side), keys.get(side))
-                        .orElseThrow()
-                        .getLong("balance");
-                transaction.put(
-                    tables.get(side),
-                    keys.get(side),
-                    Document.of(Map.of("balance", balance + (side == 0 ? amount : -amount))));
-              }
-            });
+        client.transact(transaction -> {
+          for (int side = 0; side < 2; side++) {
+            long balance =
+                transaction.get(tables.get(side), keys.get(side)).orElseThrow().getLong("balance");
+            transaction.put(
+                tables.get(side),
+                keys.get(side),
+                Document.of(Map.of("balance", balance + (side == 0 ? amount : -amount))));
+          }
+        });
         transfers.incrementAndGet();
       } catch (RefusedException e) {
         assertThat(e.refusal().kind()).isNotEqualTo(RefusalKind.NEVER);

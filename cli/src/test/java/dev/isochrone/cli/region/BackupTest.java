@@ -72,25 +72,24 @@ class BackupTest {
         backup run --to DIR/eu KEY --once --domain eu
         backup run --to DIR/us KEY --once --domain us --region us-east
         backup run --to DIR/all KEY --once
-        backup run --to DIR/eu KEY --once --domain eu""");
+        backup run --to DIR/eu KEY --once --domain eu\
+        """);
     cluster.assertRefused("backup run --to DIR/eu KEY --once", "has the backup of", "domain eu");
     cluster.assertRefused("backup run --to DIR/unmounted KEY --once", "has run before");
-    eventually(
-        () ->
-            assertThat(done(cluster.run("status")))
-                .containsOnlyOnce("no backup covers")
-                .contains("covers default.plain"));
-    eventually(
-        () ->
-            assertThat(
-                    cluster
-                        .regions
-                        .node("eu-west")
-                        .metrics()
-                        .registry()
-                        .find("isochrone_backup_age_seconds")
-                        .gauges())
-                .hasSize(3));
+    eventually(() ->
+        assertThat(done(cluster.run("status")))
+            .containsOnlyOnce("no backup covers")
+            .contains("covers default.plain"));
+    eventually(() ->
+        assertThat(
+                cluster
+                    .regions
+                    .node("eu-west")
+                    .metrics()
+                    .registry()
+                    .find("isochrone_backup_age_seconds")
+                    .gauges())
+            .hasSize(3));
 
     String restore = RESTORE + " --from DIR/eu --from DIR/us --map eu-west=north --waive transit";
     try (BackedUpCluster next = new BackedUpCluster(dir, "north", "south", SmallRegions.WITNESS)) {
@@ -143,7 +142,8 @@ class BackupTest {
         put patients us-east/1 {"name":"Bob"}
         put invoices 42/1 {"sum":42}
         put invoices 7/1 {"sum":7}
-        patch pages tea --add views=3 --add tags=green""");
+        patch pages tea --add views=3 --add tags=green\
+        """);
     ContextToken none = cluster.client.table("carts").get("7").context().orElseThrow();
     cluster.client.table("carts").put("7", Document.of(Map.of("item", "tea")), none);
     cluster.client.table("carts").put("7", Document.of(Map.of("item", "milk")), none);
@@ -238,7 +238,8 @@ class BackupTest {
         put notes ann/2 {"text":"secret3"}
         delete notes ann/2
         put notes anna/1 {"text":"kept"}
-        backup run --to DIR/all KEY --once""");
+        backup run --to DIR/all KEY --once\
+        """);
     HlcTimestamp before = cluster.now();
     cluster.assertRefused("erase notes ann", "--yes");
 
@@ -296,7 +297,8 @@ class BackupTest {
         put profiles bob {"city":"Denver"} --region us-east
         replication resume --from eu-west --to us-east
         replication resume --from us-east --to eu-west
-        erase profiles ann --yes""");
+        erase profiles ann --yes\
+        """);
 
     for (String region : List.of(" --region eu-west", " --region us-east")) {
       assertThat(done(cluster.run("conflicts list profiles" + region)))
@@ -313,7 +315,8 @@ class BackupTest {
         residency create small --regions eu-west
         table create few --key id --pinned eu-west --residency small
         put few a {}
-        backup run --to DIR/small KEY --once --domain small""");
+        backup run --to DIR/small KEY --once --domain small\
+        """);
     String verify = "backup verify --from DIR/small KEY";
     Path root = dir.resolve("small");
     List<Path> files;

@@ -119,11 +119,10 @@ class FeedsTest {
     Table orders = client.table("orders");
     Feed byRegion = orders.watch();
     Feed whole = orders.watch(FeedScope.ALL.with(FeedOrder.TRANSACTION), FeedStart.NOW);
-    client.transact(
-        transaction -> {
-          transaction.put(orders, new KeyForm.Text("eu-west/1"), Document.EMPTY);
-          transaction.put(orders, new KeyForm.Text("us-east/1"), Document.EMPTY);
-        });
+    client.transact(transaction -> {
+      transaction.put(orders, new KeyForm.Text("eu-west/1"), Document.EMPTY);
+      transaction.put(orders, new KeyForm.Text("us-east/1"), Document.EMPTY);
+    });
     assertThat(read(byRegion, 2)).containsExactlyInAnyOrder("eu-west/1", "us-east/1");
     FeedPage both = nextWithChanges(whole);
     assertThat(both.changes()).hasSize(2);
@@ -190,17 +189,16 @@ class FeedsTest {
     first.close();
 
     assertThat(total()).isEqualTo(20);
-    eventually(
-        () ->
-            assertThat(
-                    cluster
-                        .node(EU)
-                        .metrics()
-                        .registry()
-                        .find("isochrone_feed_group_lag_seconds")
-                        .tag("group", "counter")
-                        .gauge())
-                .isNotNull());
+    eventually(() ->
+        assertThat(
+                cluster
+                    .node(EU)
+                    .metrics()
+                    .registry()
+                    .find("isochrone_feed_group_lag_seconds")
+                    .tag("group", "counter")
+                    .gauge())
+            .isNotNull());
     done(run("feed reset counter --from -1h"));
     assertThat(done(run("feed consume counter --limit 20"))).hasLineCount(20);
   }
@@ -366,12 +364,11 @@ class FeedsTest {
   private boolean count(GroupMember.Batch batch) throws RefusedException {
     Table totals = client.table("totals");
     KeyForm key = new KeyForm.Text("events");
-    return batch.commit(
-        transaction -> {
-          long before = transaction.get(totals, key).map(row -> row.getLong("n")).orElse(0L);
-          transaction.put(
-              totals, key, Document.of(Map.of("n", before + batch.page().changes().size())));
-        });
+    return batch.commit(transaction -> {
+      long before = transaction.get(totals, key).map(row -> row.getLong("n")).orElse(0L);
+      transaction.put(
+          totals, key, Document.of(Map.of("n", before + batch.page().changes().size())));
+    });
   }
 
   private long total() throws RefusedException {

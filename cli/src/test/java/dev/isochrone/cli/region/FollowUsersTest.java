@@ -80,12 +80,11 @@ class FollowUsersTest {
             "table create users --key region,id:int64 --follow-users dry-run --follow-by"
                 + " partition-key --follow-period 2s --follow-writes 5"));
     try (IsochroneClient client = connectFrom(EU)) {
-      eventually(
-          () -> {
-            client.table("users").put("us-east/4711", ROW);
-            assertThat(done(run("home candidates users")))
-                .containsPattern("key #\\w+ +us-east +eu-west .* 100 % .* would-move");
-          });
+      eventually(() -> {
+        client.table("users").put("us-east/4711", ROW);
+        assertThat(done(run("home candidates users")))
+            .containsPattern("key #\\w+ +us-east +eu-west .* 100 % .* would-move");
+      });
       LinkOrder pause = new LinkOrder(new Region(US), new Region(EU), /* paused= */ true);
       client.setLinkPaused(pause);
       eventually(
@@ -95,13 +94,12 @@ class FollowUsersTest {
 
       assertThat(done(run("table alter users --follow-users on")))
           .contains("on, by partition-key", "at least 5 for 2s");
-      eventually(
-          () -> {
-            client.table("users").put("us-east/4711", ROW);
-            assertThat(client.homes().history())
-                .extracting(HomeChange::reason)
-                .containsExactly(MoveReason.FOLLOWS_USERS);
-          });
+      eventually(() -> {
+        client.table("users").put("us-east/4711", ROW);
+        assertThat(client.homes().history())
+            .extracting(HomeChange::reason)
+            .containsExactly(MoveReason.FOLLOWS_USERS);
+      });
 
       eventually(() -> assertThat(homeOf(client, "us-east/4711")).isEqualTo(EU));
       assertThat(done(run("home history"))).contains("follows users");
@@ -118,19 +116,17 @@ class FollowUsersTest {
     try (IsochroneClient client = connectFrom(AP)) {
       List<String> keys = keysOfFirstPartition(client.directory());
 
-      eventually(
-          () -> {
-            read(client, Collections.nCopies(100, keys.get(0)));
-            assertThat(run("status").out()).containsPattern("ap-south: partition 0 .* One key");
-          });
+      eventually(() -> {
+        read(client, Collections.nCopies(100, keys.get(0)));
+        assertThat(run("status").out()).containsPattern("ap-south: partition 0 .* One key");
+      });
       assertThat(done(run("hot items"))).contains("partition key " + keys.get(0) + " of");
       assertThat(partitionsInAsia()).isEqualTo(2);
 
-      eventually(
-          () -> {
-            read(client, keys);
-            assertThat(partitionsInAsia()).isGreaterThan(2);
-          });
+      eventually(() -> {
+        read(client, keys);
+        assertThat(partitionsInAsia()).isGreaterThan(2);
+      });
     }
   }
 

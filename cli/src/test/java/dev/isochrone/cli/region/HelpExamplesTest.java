@@ -35,7 +35,8 @@ class HelpExamplesTest {
       """
       put, get, batch, scan, where, export, import, delete, conflicts list, table list, table describe, table alter, \
       residency create, residency list, residency drop, status, hot, region list, node list, partition list, \
-      replication status, home list, home history, home candidates, table drop""";
+      replication status, home list, home history, home candidates, table drop\
+      """;
 
   @TempDir private Path dir;
   private String endpoint = "";

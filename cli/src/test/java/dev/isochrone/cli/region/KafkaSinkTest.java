@@ -77,11 +77,10 @@ class KafkaSinkTest {
         }
         awaitMirror(topic, sink);
         try (Killable second = cluster.start(run, Map.of())) {
-          eventually(
-              () -> {
-                write(orders, 100);
-                assertThat(second.output()).contains("another sink has taken over");
-              });
+          eventually(() -> {
+            write(orders, 100);
+            assertThat(second.output()).contains("another sink has taken over");
+          });
           assertThat(sink.await()).as("%s", sink.output()).isEqualTo(ExitCode.INPUT.number());
 
           write(orders, 300);
@@ -154,26 +153,23 @@ class KafkaSinkTest {
         assertThat(awaitKeyOf("{\"id\":5,\"number\":1}", topic, sink)).isEqualTo(key);
 
         sql.execute("ALTER TABLE orders RENAME number TO k");
-        eventually(
-            () -> {
-              sql.execute("UPDATE orders SET id = id + 1");
-              assertThat(topic.poll(Duration.ofSeconds(1)))
-                  .anyMatch(
-                      record -> record.key().equals(key) && record.value().contains("\"k\":1"));
-            });
+        eventually(() -> {
+          sql.execute("UPDATE orders SET id = id + 1");
+          assertThat(topic.poll(Duration.ofSeconds(1)))
+              .anyMatch(record -> record.key().equals(key) && record.value().contains("\"k\":1"));
+        });
       }
     }
   }
 
   private static String awaitKeyOf(String row, Consumer<String, String> topic, Killable sink) {
     Map<String, String> keys = new TreeMap<>();
-    eventually(
-        () -> {
-          for (ConsumerRecord<String, String> record : topic.poll(Duration.ofMillis(200))) {
-            keys.put(JSON.readTree(record.value()).at("/payload/after").toString(), record.key());
-          }
-          assertThat(keys).as("%s", sink.output()).containsKey(row);
-        });
+    eventually(() -> {
+      for (ConsumerRecord<String, String> record : topic.poll(Duration.ofMillis(200))) {
+        keys.put(JSON.readTree(record.value()).at("/payload/after").toString(), record.key());
+      }
+      assertThat(keys).as("%s", sink.output()).containsKey(row);
+    });
     return Objects.requireNonNull(keys.get(row));
   }
 
@@ -198,18 +194,16 @@ class KafkaSinkTest {
             Map.of(topic, List.of(new AlterConfigOp(limit, AlterConfigOp.OpType.SET))))
         .all()
         .get();
-    eventually(
-        () ->
-            assertThat(admin.describeConfigs(List.of(topic)).all().get().values())
-                .allMatch(config -> config.get(limit.name()).value().equals(limit.value())));
+    eventually(() ->
+        assertThat(admin.describeConfigs(List.of(topic)).all().get().values())
+            .allMatch(config -> config.get(limit.name()).value().equals(limit.value())));
   }
 
   private void awaitMirror(Consumer<String, String> topic, Killable sink) {
-    eventually(
-        () -> {
-          assertThat(read(topic)).as("%s", sink.output()).isZero();
-          assertThat(mirror).isEqualTo(table);
-        });
+    eventually(() -> {
+      assertThat(read(topic)).as("%s", sink.output()).isZero();
+      assertThat(mirror).isEqualTo(table);
+    });
   }
 
   private void write(Table orders, int count) throws RefusedException {

@@ -140,25 +140,24 @@ class LargeDirectoryTest {
             .mapToObj(id -> tokens.tokenOfPartitionKey(users, Key.of(new KeyPart.Int64(id))))
             .map(token -> moved.as(new ScopeId(ScopeId.Kind.KEY, token, Optional.empty())))
             .toList();
-    return small.change(
-        next -> {
-          next.homes = small.homes().with(scopes);
-          while (next.tables.size() < LIMITS.tables() - 1) {
-            TableName name = TableName.parse("t" + next.numbers.table());
-            next.tables.put(
+    return small.change(next -> {
+      next.homes = small.homes().with(scopes);
+      while (next.tables.size() < LIMITS.tables() - 1) {
+        TableName name = TableName.parse("t" + next.numbers.table());
+        next.tables.put(
+            name,
+            new TableSpec(
+                next.numbers.table(),
                 name,
-                new TableSpec(
-                    next.numbers.table(),
-                    name,
-                    users.key(),
-                    1,
-                    List.of(),
-                    users.placement(),
-                    TableSpec.Versions.FIRST));
-            next.numbers =
-                next.numbers.remembering(name.toString(), next.numbers.table()).skippingTables(1);
-          }
-        });
+                users.key(),
+                1,
+                List.of(),
+                users.placement(),
+                TableSpec.Versions.FIRST));
+        next.numbers =
+            next.numbers.remembering(name.toString(), next.numbers.table()).skippingTables(1);
+      }
+    });
   }
 
   /** The checkpoint has a position after the whole log. */

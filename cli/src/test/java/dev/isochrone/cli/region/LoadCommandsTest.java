@@ -128,11 +128,10 @@ class LoadCommandsTest {
 
   private static List<Version> versionsOf(List<WriteBlock> blocks) {
     return blocks.stream()
-        .flatMap(
-            block ->
-                block.send().values().stream()
-                    .map(answer -> answer.join().header().version().orElseThrow())
-                    .distinct())
+        .flatMap(block ->
+            block.send().values().stream()
+                .map(answer -> answer.join().header().version().orElseThrow())
+                .distinct())
         .toList();
   }
 
@@ -175,12 +174,11 @@ class LoadCommandsTest {
       if (rows.size() == 1) {
         table.put(rows.get(0));
       } else {
-        client.transact(
-            tx -> {
-              for (Row row : rows) {
-                tx.put(table, row);
-              }
-            });
+        client.transact(tx -> {
+          for (Row row : rows) {
+            tx.put(table, row);
+          }
+        });
       }
       acknowledged.addAll(rows);
     }
@@ -249,12 +247,10 @@ class LoadCommandsTest {
         if (row.id() == 16) {
           done(run("partition split us-east 0"));
           cluster.stopController(leader);
-          eventually(
-              () ->
-                  assertThat(ALL)
-                      .anyMatch(
-                          name ->
-                              !name.equals(leader) && cluster.controller(name).isGlobalLeader()));
+          eventually(() ->
+              assertThat(ALL)
+                  .anyMatch(
+                      name -> !name.equals(leader) && cluster.controller(name).isGlobalLeader()));
           cluster.startControllers(leader);
         }
       }

@@ -60,7 +60,8 @@ class LogReplayTest {
         put memos ann {"n":1}
         put memos ann {"n":2} --region us-east
         replication resume --from eu-west --to us-east
-        replication resume --from us-east --to eu-west""");
+        replication resume --from us-east --to eu-west\
+        """);
     eventually(() -> assertThat(done(cluster.run("conflicts list memos"))).contains("recorded"));
 
     assertThat(restartAndRun("conflicts list memos")).contains("recorded");
@@ -91,15 +92,11 @@ class LogReplayTest {
       // The backup can be restored to moments before the put, too.
       HlcTimestamp written = context.source().catalog(0).at();
       restart();
-      eventually(
-          () ->
-              assertThat(cluster.client.status().values())
-                  .allMatch(Outcome.Done.class::isInstance));
-      eventually(
-          () ->
-              assertThat(
-                      writer.runRound(Duration.ofMillis(300), new CountDownLatch(1)).restorable())
-                  .hasValueSatisfying(moment -> assertThat(moment).isGreaterThan(written)));
+      eventually(() ->
+          assertThat(cluster.client.status().values()).allMatch(Outcome.Done.class::isInstance));
+      eventually(() ->
+          assertThat(writer.runRound(Duration.ofMillis(300), new CountDownLatch(1)).restorable())
+              .hasValueSatisfying(moment -> assertThat(moment).isGreaterThan(written)));
     }
 
     done(cluster.run("restore --from DIR/all KEY --table carts --as restored"));
@@ -113,7 +110,8 @@ class LogReplayTest {
     cluster.runAll(
         """
         put notes ann {"text":"secret"}
-        put notes ann {"text":"public"}""");
+        put notes ann {"text":"public"}\
+        """);
 
     assertThat(restartAndRun("history purge notes --yes")).contains("on all nodes");
 

@@ -93,22 +93,19 @@ class MergeAndExpiryTest {
     cutOff(EU, "resume");
 
     for (String region : ALL) {
-      eventually(
-          () ->
-              assertThat(done(run(region, "get pages tea")))
-                  .contains("\"tags\":[\"kept\",\"new\"],\"title\":\"Black\",\"views\":7", "2101"));
+      eventually(() ->
+          assertThat(done(run(region, "get pages tea")))
+              .contains("\"tags\":[\"kept\",\"new\"],\"title\":\"Black\",\"views\":7", "2101"));
       assertThat(done(run(region, "scan pages"))).contains("\"views\":7");
-      eventually(
-          () ->
-              assertThat(done(run(region, "conflicts list pages -o json")))
-                  .contains("Green")
-                  .doesNotContain("views"));
+      eventually(() ->
+          assertThat(done(run(region, "conflicts list pages -o json")))
+              .contains("Green")
+              .doesNotContain("views"));
     }
     done(run(AP, "patch pages tea --add views=1"));
     done(run(AP, "conflicts replay pages --all"));
-    eventually(
-        () ->
-            assertThat(done(run(US, "get pages tea"))).contains("\"title\":\"Green\",\"views\":8"));
+    eventually(() ->
+        assertThat(done(run(US, "get pages tea"))).contains("\"title\":\"Green\",\"views\":8"));
 
     done(Command.at(cluster.endpoint(US), "put", "pages", "tea", "{\"title\": \"White\"}"));
     assertThat(done(run(US, "get pages tea"))).contains("{\"title\":\"White\",\"views\":8}");
@@ -131,11 +128,10 @@ class MergeAndExpiryTest {
     eventually(() -> assertThat(done(run(EU, "get notes a"))).contains("last"));
     setLinks(EU, US, "resume");
 
-    eventually(
-        () ->
-            assertThat(done(run(US, "conflicts list notes -o json")))
-                .contains("loser")
-                .doesNotContain("\"text\":\"winner\""));
+    eventually(() ->
+        assertThat(done(run(US, "conflicts list notes -o json")))
+            .contains("loser")
+            .doesNotContain("\"text\":\"winner\""));
   }
 
   @Test
@@ -207,15 +203,10 @@ class MergeAndExpiryTest {
     done(run(EU, "table alter leases --ttl until"));
 
     for (String region : ALL) {
-      eventually(
-          () ->
-              assertThat(done(run(region, "scan leases")))
-                  .contains("2 rows", "renewed", "endless"));
-      eventually(
-          () ->
-              assertThat(done(run(region, "scan events")))
-                  .contains("1 row")
-                  .doesNotContain("2001"));
+      eventually(() ->
+          assertThat(done(run(region, "scan leases"))).contains("2 rows", "renewed", "endless"));
+      eventually(() ->
+          assertThat(done(run(region, "scan events"))).contains("1 row").doesNotContain("2001"));
       eventually(() -> assertThat(done(run(region, "scan visits"))).contains("0 rows"));
     }
     assertThat(done(run(EU, "table describe events -o yaml"))).contains("ttl: \"at+1d\"");
@@ -226,15 +217,14 @@ class MergeAndExpiryTest {
   @Test
   void multiMasterRow_renewedInACutOffRegion_survivesItsFirstDeadline() {
     List<String> policies = List.of("lww", "vector", "merge");
-    policies.forEach(
-        policy ->
-            done(
-                run(
-                    EU,
-                    "table create t_"
-                        + policy
-                        + " --key id --columns until:timestamp --ttl until --policy "
-                        + policy)));
+    policies.forEach(policy ->
+        done(
+            run(
+                EU,
+                "table create t_"
+                    + policy
+                    + " --key id --columns until:timestamp --ttl until --policy "
+                    + policy)));
     done(
         run(
             EU,
@@ -260,13 +250,11 @@ class MergeAndExpiryTest {
     cutOff(US, "resume");
 
     for (String region : ALL) {
-      policies.forEach(
-          policy ->
-              eventually(
-                  () ->
-                      assertThat(done(run(region, "scan t_" + policy)))
-                          .contains("renewed")
-                          .doesNotContain("ended")));
+      policies.forEach(policy ->
+          eventually(() ->
+              assertThat(done(run(region, "scan t_" + policy)))
+                  .contains("renewed")
+                  .doesNotContain("ended")));
     }
   }
 
@@ -296,15 +284,14 @@ class MergeAndExpiryTest {
                   .get(i % ALL.size())
                   .table("hits")
                   .patchAsync(new KeyForm.Text("k" + i % 10), Patch.EMPTY.add("n", 1))
-                  .whenComplete(
-                      (answer, failure) -> {
-                        boolean isUnknown =
-                            failure instanceof RefusedException e
-                                && e.refusal().kind() == RefusalKind.UNKNOWN;
-                        (failure == null ? acknowledged : unknown)
-                            .addAndGet(failure == null || isUnknown ? 1 : 0);
-                        window.release();
-                      });
+                  .whenComplete((answer, failure) -> {
+                    boolean isUnknown =
+                        failure instanceof RefusedException e
+                            && e.refusal().kind() == RefusalKind.UNKNOWN;
+                    (failure == null ? acknowledged : unknown)
+                        .addAndGet(failure == null || isUnknown ? 1 : 0);
+                    window.release();
+                  });
           if (i == 8_000) {
             String killed = ALL.get(turn / 2 % ALL.size());
             cluster.stopNode(killed);
@@ -314,19 +301,16 @@ class MergeAndExpiryTest {
         cutOff(away, "resume");
       }
       window.acquire(600);
-      eventually(
-          () -> {
-            Set<Long> sums = new HashSet<>();
-            for (IsochroneClient client : clients) {
-              sums.add(sum(client.table("hits")));
-            }
-            assertThat(sums)
-                .singleElement()
-                .satisfies(
-                    sum ->
-                        assertThat(sum)
-                            .isBetween(acknowledged.get(), acknowledged.get() + unknown.get()));
-          });
+      eventually(() -> {
+        Set<Long> sums = new HashSet<>();
+        for (IsochroneClient client : clients) {
+          sums.add(sum(client.table("hits")));
+        }
+        assertThat(sums)
+            .singleElement()
+            .satisfies(sum ->
+                assertThat(sum).isBetween(acknowledged.get(), acknowledged.get() + unknown.get()));
+      });
     } finally {
       clients.forEach(IsochroneClient::close);
     }

@@ -73,16 +73,13 @@ class MovedRowsTest {
     putThatAmericaMisses(users, "3");
     moveAllRows(US);
 
-    eventually(
-        () ->
-            assertThat(run("table list"))
-                .contains("last written in ap-south 1, eu-west 2, us-east 0"));
-    eventually(
-        () ->
-            assertThat(Command.at(cluster.endpoint(EU), "verify", "--regions").out())
-                .containsOnlyOnce("diverged")
-                .doesNotContain("starved", "unknown")
-                .contains("missing"));
+    eventually(() ->
+        assertThat(run("table list")).contains("last written in ap-south 1, eu-west 2, us-east 0"));
+    eventually(() ->
+        assertThat(Command.at(cluster.endpoint(EU), "verify", "--regions").out())
+            .containsOnlyOnce("diverged")
+            .doesNotContain("starved", "unknown")
+            .contains("missing"));
     Command unused = Command.at(cluster.endpoint(EU), "verify", "--regions", "--repair");
 
     assertThat(users.get("3", Consistency.STRONG).document()).contains(row("missed"));

@@ -81,11 +81,10 @@ class NodeUpkeepTest {
     restart(A);
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                Command.at(endpoint, "put", "rows", "0", "{}", "--timeout", "2")
-                    .err()
-                    .contains("DISK_FULL"));
+        .until(() ->
+            Command.at(endpoint, "put", "rows", "0", "{}", "--timeout", "2")
+                .err()
+                .contains("DISK_FULL"));
     assertThat(replica(A, 0).metadata().parts().rowCounts()).isNotEmpty();
 
     run("table drop rows --yes --purge");
@@ -167,9 +166,8 @@ class NodeUpkeepTest {
       await()
           .atMost(PATIENCE)
           .ignoreExceptions()
-          .until(
-              () ->
-                  replica(node, id).metadata().digest().equals(replica(A, id).metadata().digest()));
+          .until(() ->
+              replica(node, id).metadata().digest().equals(replica(A, id).metadata().digest()));
     }
   }
 
@@ -204,11 +202,10 @@ class NodeUpkeepTest {
   private static RegionEntry withUpperHalf(RegionEntry region, int log, List<NodeId> nodes) {
     List<PartitionEntry> partitions =
         region.layout().partitions().stream()
-            .map(
-                each ->
-                    each.id() < 2
-                        ? new PartitionEntry(each.id(), each.slots(), FIRST, 0)
-                        : new PartitionEntry(each.id(), each.slots(), nodes, log))
+            .map(each ->
+                each.id() < 2
+                    ? new PartitionEntry(each.id(), each.slots(), FIRST, 0)
+                    : new PartitionEntry(each.id(), each.slots(), nodes, log))
             .toList();
     return new RegionEntry(
         EU, region.origin(), new Layout(region.layout().version(), partitions), region.nodes());
@@ -301,18 +298,17 @@ class NodeUpkeepTest {
     @Override
     public ZoneNodeConfig settings(ZoneNodeConfig config) {
       GroupConfig group = config.group();
-      return config.with(
-          draft -> {
-            draft.group =
-                new GroupConfig(
-                    group.electionTimeoutMin(),
-                    group.electionTimeoutMax(),
-                    group.confirmTimeout(),
-                    group.entryBytesMax(),
-                    /* keptEntriesMax= */ 1);
-            draft.store = new StoreConfig(32L << 20, 96L << 20, Duration.ofSeconds(1), 1L << 20, 1);
-            draft.disk = disk;
-          });
+      return config.with(draft -> {
+        draft.group =
+            new GroupConfig(
+                group.electionTimeoutMin(),
+                group.electionTimeoutMax(),
+                group.confirmTimeout(),
+                group.entryBytesMax(),
+                /* keptEntriesMax= */ 1);
+        draft.store = new StoreConfig(32L << 20, 96L << 20, Duration.ofSeconds(1), 1L << 20, 1);
+        draft.disk = disk;
+      });
     }
   }
 }

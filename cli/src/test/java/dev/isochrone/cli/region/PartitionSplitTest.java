@@ -118,11 +118,10 @@ class PartitionSplitTest {
     }
     eventually(() -> assertThat(layout(EU).partitions()).hasSize(before.size() + 1));
     assertThat(done(run("partition list eu-west"))).contains("SPLIT FROM");
-    eventually(
-        () ->
-            assertThat(scan(america, "counters"))
-                .hasSize(2 * ROWS)
-                .isEqualTo(scan(europe, "counters")));
+    eventually(() ->
+        assertThat(scan(america, "counters"))
+            .hasSize(2 * ROWS)
+            .isEqualTo(scan(europe, "counters")));
     eventually(() -> done(run("verify --regions")));
   }
 
@@ -153,13 +152,12 @@ class PartitionSplitTest {
     Awaitility.await()
         .pollInterval(Duration.ofMillis(5))
         .forever()
-        .until(
-            () -> {
-              HlcTimestamp frontier = replica.frontier(origin).frontier();
-              assertThat(frontier).isGreaterThanOrEqualTo(last[0]);
-              last[0] = frontier;
-              return isDone.get();
-            });
+        .until(() -> {
+          HlcTimestamp frontier = replica.frontier(origin).frontier();
+          assertThat(frontier).isGreaterThanOrEqualTo(last[0]);
+          last[0] = frontier;
+          return isDone.get();
+        });
     return null;
   }
 
@@ -224,10 +222,9 @@ class PartitionSplitTest {
     assertThat(scan(europe, "orders")).isEmpty();
     HlcTimestamp merged = cluster.node(US).replica(0).orElseThrow().metadata().time().closed();
     eventually(() -> done(run("replication resume --from us-east --to eu-west")));
-    eventually(
-        () ->
-            assertThat(cluster.node(EU).replica(0).orElseThrow().frontier(origin).frontier())
-                .isGreaterThan(merged));
+    eventually(() ->
+        assertThat(cluster.node(EU).replica(0).orElseThrow().frontier(origin).frontier())
+            .isGreaterThan(merged));
     eventually(() -> assertThat(scan(europe, "orders")).isEqualTo(scan(america, "orders")));
     eventually(() -> assertThat(conflicts(europe, "drafts")).isEqualTo(ROWS));
     cluster.stopNode(US);

@@ -131,12 +131,9 @@ class RegionFailoverTest {
       cluster.startNodes(failed);
       assertThat(done(Command.at(cluster.endpoint(failed), "get", "users", key(2))))
           .contains("heir");
-      eventually(
-          () ->
-              assertRefused(
-                  run("region failback %s --timeout 1", failed),
-                  ExitCode.LATER,
-                  "its late writes"));
+      eventually(() ->
+          assertRefused(
+              run("region failback %s --timeout 1", failed), ExitCode.LATER, "its late writes"));
       done(run("replication resume --from %s --to %s", failed, heir));
       assertThat(done(run("region failback %s --timeout 60", failed))).contains("default.users");
       ReadAnswer back = users.get(key(1), Consistency.STRONG);
@@ -150,11 +147,10 @@ class RegionFailoverTest {
   /** The heir has written the second of three rows with late writes. */
   private void settleLateWrites(Table users) throws Exception {
     for (String region : REGIONS) {
-      eventually(
-          () ->
-              assertThat(done(run("conflicts list users --region %s", region)).lines())
-                  .filteredOn(line -> line.contains("recorded"))
-                  .hasSize(3));
+      eventually(() ->
+          assertThat(done(run("conflicts list users --region %s", region)).lines())
+              .filteredOn(line -> line.contains("recorded"))
+              .hasSize(3));
     }
     assertRefused(run("conflicts replay users"), ExitCode.INPUT, "--all");
     Command all = run("conflicts replay users --all");
@@ -172,11 +168,10 @@ class RegionFailoverTest {
     assertRefused(run("conflicts replay users %s", id), ExitCode.READ_AGAIN, "has changed");
     assertThat(done(run("conflicts drop users %s", id))).contains("failover", "dropped");
     assertThat(users.get(key(2), Consistency.STRONG).document()).contains(row("heir"));
-    eventually(
-        () ->
-            assertThat(done(run("conflicts list users --region %s", third)))
-                .contains("dropped", "replayed")
-                .doesNotContain("recorded"));
+    eventually(() ->
+        assertThat(done(run("conflicts list users --region %s", third)))
+            .contains("dropped", "replayed")
+            .doesNotContain("recorded"));
   }
 
   private void fenceAndFailOverAutomatically() throws Exception {
@@ -188,16 +183,14 @@ class RegionFailoverTest {
 
       cluster.stopController(heir);
       cluster.stopController(third);
-      eventually(
-          () ->
-              assertRefused(
-                  run("get users %s --timeout 1", key(1)), ExitCode.LATER, "no region lease"));
-      eventually(
-          () ->
-              assertRefused(
-                  run("scan users %s -c strong --timeout 1", key(1)),
-                  ExitCode.LATER,
-                  "no region lease"));
+      eventually(() ->
+          assertRefused(
+              run("get users %s --timeout 1", key(1)), ExitCode.LATER, "no region lease"));
+      eventually(() ->
+          assertRefused(
+              run("scan users %s -c strong --timeout 1", key(1)),
+              ExitCode.LATER,
+              "no region lease"));
       assertThat(run("status").out()).contains("no region lease", "operating/failover.md");
       done(run("get users %s -c eventual --region %s", key(1), failed));
       cluster.startControllers(heir, third);

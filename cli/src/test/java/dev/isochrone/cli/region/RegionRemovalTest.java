@@ -108,16 +108,16 @@ class RegionRemovalTest {
         Files.writeString(
             dir.resolve("tables.yaml"),
             """
-        cities:
-          key: [{name: country, type: string}, {name: id, type: int64}]
-          locality: regional-by-row
-          partitioning: hash
-          home:
-            by-value:
-              column: country
-              continents: {africa: eu-west, antarctica: ap-south, asia: ap-south, europe: eu-west,
-                north-america: us-east, oceania: ap-south, south-america: us-east}
-        """);
+            cities:
+              key: [{name: country, type: string}, {name: id, type: int64}]
+              locality: regional-by-row
+              partitioning: hash
+              home:
+                by-value:
+                  column: country
+                  continents: {africa: eu-west, antarctica: ap-south, asia: ap-south, europe: eu-west,
+                    north-america: us-east, oceania: ap-south, south-america: us-east}
+            """);
     eventually(
         () -> done(Command.at(cluster.endpoint(EU), "table", "create", "-f", tables.toString())));
     done(run("table create users --key region,id:int64"));
@@ -142,29 +142,24 @@ class RegionRemovalTest {
   /** Each of these regions serves all rows with one copy itself, and never says "no row". */
   private void assertCopiesIn(String... regions) {
     for (String region : regions) {
-      ONE_COPY.forEach(
-          (table, keys) ->
-              keys.forEach(
-                  key ->
-                      eventually(
-                          () -> {
-                            Command get =
-                                Command.at(
-                                    cluster.endpoint(region),
-                                    "get",
-                                    table,
-                                    key,
-                                    "-c",
-                                    "eventual",
-                                    "--region",
-                                    region);
-                            if (get.code() != ExitCode.LATER.number()
-                                && !get.out().contains("once")) {
-                              throw new IllegalStateException(
-                                  region + " lacks a row of " + table + ": " + get);
-                            }
-                            assertThat(done(get)).contains(region + "-a");
-                          })));
+      ONE_COPY.forEach((table, keys) ->
+          keys.forEach(key ->
+              eventually(() -> {
+                Command get =
+                    Command.at(
+                        cluster.endpoint(region),
+                        "get",
+                        table,
+                        key,
+                        "-c",
+                        "eventual",
+                        "--region",
+                        region);
+                if (get.code() != ExitCode.LATER.number() && !get.out().contains("once")) {
+                  throw new IllegalStateException(region + " lacks a row of " + table + ": " + get);
+                }
+                assertThat(done(get)).contains(region + "-a");
+              })));
     }
   }
 
@@ -178,33 +173,27 @@ class RegionRemovalTest {
     done(run("replication pause --from ap-south --to us-east"));
     client.table("users").put("ap-south/9", row("last"));
     eventually(() -> assertThat(done(run("get users ap-south/9 -c eventual"))).contains("last"));
-    eventually(
-        () ->
-            assertRefused(
-                run("region remove ap-south --dry-run --timeout 1"),
-                ExitCode.LATER,
-                "paused link"));
+    eventually(() ->
+        assertRefused(
+            run("region remove ap-south --dry-run --timeout 1"), ExitCode.LATER, "paused link"));
     done(run("replication pause --from eu-west --to us-east"));
     cluster.stop(AP);
 
-    eventually(
-        () ->
-            assertThat(done(run("region forget ap-south --lost --to us-east --dry-run")))
-                .containsPattern("default.users +us-east +3 ")
-                .containsPattern("default.events +eu-west, us-east ")
-                .contains("their number can't be known")
-                .containsPattern("all rows lost +default.alone: ")
-                .doesNotContainPattern("default.(users|near) .*any time"));
+    eventually(() ->
+        assertThat(done(run("region forget ap-south --lost --to us-east --dry-run")))
+            .containsPattern("default.users +us-east +3 ")
+            .containsPattern("default.events +eu-west, us-east ")
+            .contains("their number can't be known")
+            .containsPattern("all rows lost +default.alone: ")
+            .doesNotContainPattern("default.(users|near) .*any time"));
     assertRefused(run("region forget ap-south --lost"), ExitCode.INPUT, "confirm with --yes");
     assertThat(client.removals().pending().regions()).isEmpty();
     assertRefused(
         run("region forget ap-south --lost --to us-east --yes --wait 0"),
         ExitCode.LATER,
         "goes on");
-    eventually(
-        () ->
-            assertThat(run("status").out())
-                .contains("ap-south is lost", "us-east has not received"));
+    eventually(() ->
+        assertThat(run("status").out()).contains("ap-south is lost", "us-east has not received"));
     assertThat(run("region list").out()).contains("ap-south is lost");
     done(run("replication resume --from eu-west --to us-east"));
     done(run("region forget ap-south --lost --yes --wait 60"));
@@ -224,18 +213,17 @@ class RegionRemovalTest {
     assertRefused(run("region remove eu-west --yes"), ExitCode.INPUT, "last region with data");
     eventually(
         () -> assertThat(done(run("status"))).contains("no problems found").doesNotContain(AP, US));
-    eventually(
-        () ->
-            assertThat(
-                    cluster
-                        .node(EU)
-                        .metrics()
-                        .metrics()
-                        .text()
-                        .lines()
-                        .filter(line -> !line.contains("_total{"))
-                        .filter(line -> !line.startsWith("isochrone_region_removed{")))
-                .noneMatch(line -> line.contains(AP) || line.contains(US)));
+    eventually(() ->
+        assertThat(
+                cluster
+                    .node(EU)
+                    .metrics()
+                    .metrics()
+                    .text()
+                    .lines()
+                    .filter(line -> !line.contains("_total{"))
+                    .filter(line -> !line.startsWith("isochrone_region_removed{")))
+            .noneMatch(line -> line.contains(AP) || line.contains(US)));
   }
 
   /** Their nodes learn the new homes, also from a lost controller that comes back. */
@@ -244,10 +232,9 @@ class RegionRemovalTest {
     assertThat(done(Command.at(cluster.endpoint(US), "get", "users", "ap-south/9")))
         .contains("last");
     cluster.startControllers(AP);
-    eventually(
-        () ->
-            assertThat(cluster.controller(AP).view().orThrow().directory().regions())
-                .containsOnlyKeys(new Region(EU)));
+    eventually(() ->
+        assertThat(cluster.controller(AP).view().orThrow().directory().regions())
+            .containsOnlyKeys(new Region(EU)));
     assertThat(cluster.node(US).metrics().metrics().text()).isNotEmpty();
     cluster.stopNode(US);
     assertThatThrownBy(() -> cluster.startNodes(US)).hasMessageContaining("us-east was removed");
@@ -263,18 +250,16 @@ class RegionRemovalTest {
     done(Command.run("region", "add", oldFile));
     cluster.startControllers(SA);
     cluster.startNodes(SA);
-    eventually(
-        () ->
-            assertThat(
-                    cluster.node(SA).status().replicas().stream()
-                        .flatMap(replica -> replica.rows().stream())
-                        .mapToLong(ReplicaStatus.RowCount::live)
-                        .sum())
-                .isEqualTo(28));
-    eventually(
-        () ->
-            assertThat(done(run("get users ap-south/9 -c eventual --region sa-east")))
-                .contains("last", "sa-east-a"));
+    eventually(() ->
+        assertThat(
+                cluster.node(SA).status().replicas().stream()
+                    .flatMap(replica -> replica.rows().stream())
+                    .mapToLong(ReplicaStatus.RowCount::live)
+                    .sum())
+            .isEqualTo(28));
+    eventually(() ->
+        assertThat(done(run("get users ap-south/9 -c eventual --region sa-east")))
+            .contains("last", "sa-east-a"));
 
     cluster.stopController(EU);
     String newFile = cluster.describe(List.of(EU, US), List.of(SA));
@@ -287,18 +272,17 @@ class RegionRemovalTest {
   private void removeLastFounder() {
     eventually(() -> done(run("region remove eu-west --yes --wait 60")));
     cluster.stop(EU);
-    eventually(
-        () ->
-            done(
-                Command.at(
-                    cluster.endpoint(SA),
-                    "table",
-                    "create",
-                    "last",
-                    "--key",
-                    "id:int64",
-                    "--pinned",
-                    SA)));
+    eventually(() ->
+        done(
+            Command.at(
+                cluster.endpoint(SA),
+                "table",
+                "create",
+                "last",
+                "--key",
+                "id:int64",
+                "--pinned",
+                SA)));
   }
 
   private static void write(IsochroneClient client, String value) throws RefusedException {

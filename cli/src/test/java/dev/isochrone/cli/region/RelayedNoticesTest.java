@@ -36,12 +36,10 @@ class RelayedNoticesTest {
       for (String region : REGIONS) {
         second.add(cluster.startSecondNode(region));
       }
-      eventually(
-          () ->
-              done(
-                  Command.at(
-                      second.get(0),
-                      "table create rows --key id:int64 --pinned r1".split(" ", -1))));
+      eventually(() ->
+          done(
+              Command.at(
+                  second.get(0), "table create rows --key id:int64 --pinned r1".split(" ", -1))));
       eventually(() -> done(Command.at(second.get(0), "node", "drain", "r1-a")));
       eventually(() -> done(Command.at(second.get(1), "node", "drain", "r2-a")));
       PartitionReplica copy = cluster.node("r2-b").replica(0).orElseThrow();
@@ -50,14 +48,13 @@ class RelayedNoticesTest {
       try (IsochroneClient client =
           IsochroneClient.connect(ClientConfig.forEndpoints(second.get(1)))) {
         Table rows = client.table("rows");
-        eventually(
-            () -> {
-              long before = System.currentTimeMillis();
-              Duration stated =
-                  rows.get(KeyForm.of(1), Consistency.EVENTUAL).header().staleness().orElseThrow();
-              long frontierAge = before - copy.frontier(home).frontier().millis();
-              assertThat(stated.toMillis()).isLessThan(frontierAge - 100);
-            });
+        eventually(() -> {
+          long before = System.currentTimeMillis();
+          Duration stated =
+              rows.get(KeyForm.of(1), Consistency.EVENTUAL).header().staleness().orElseThrow();
+          long frontierAge = before - copy.frontier(home).frontier().millis();
+          assertThat(stated.toMillis()).isLessThan(frontierAge - 100);
+        });
       }
       assertThat(cluster.failures).isEmpty();
     }

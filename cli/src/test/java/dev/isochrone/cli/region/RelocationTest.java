@@ -103,12 +103,12 @@ class RelocationTest {
         Files.writeString(
             dir.resolve("cities.yaml"),
             """
-        cities:
-          key: [{name: country, type: string}, {name: id, type: string}]
-          partition-key-columns: 1
-          residency: by-home:eu,us
-          home: {by-value: {column: country, regions: {FR: eu-west, GB: eu-west, US: us-east}}}
-        """);
+            cities:
+              key: [{name: country, type: string}, {name: id, type: string}]
+              partition-key-columns: 1
+              residency: by-home:eu,us
+              home: {by-value: {column: country, regions: {FR: eu-west, GB: eu-west, US: us-east}}}
+            """);
     done(run("table create -f " + file));
     for (String key : List.of("FR/1", "GB/1", "GB/2", "US/1")) {
       done(run("put cities " + key + " {\"n\":0}"));

@@ -179,18 +179,15 @@ class ResidencyByHomeTest {
         .contains("don't overlap");
 
     Table users = client.table("users");
-    client.transact(
-        tx -> {
-          tx.put(users, new KeyForm.Text("eu-west/" + EU_MARK + "0"), marked(EU_MARK));
-          tx.put(users, new KeyForm.Text("eu-north/" + EU_MARK + "1"), marked(EU_MARK));
-        });
-    assertThatThrownBy(
-            () ->
-                client.transact(
-                    tx -> {
-                      tx.getForUpdate(users, new KeyForm.Text("us-east/" + US_MARK + "2"));
-                      tx.put(users, new KeyForm.Text("eu-west/" + EU_MARK + "0"), marked(EU_MARK));
-                    }))
+    client.transact(tx -> {
+      tx.put(users, new KeyForm.Text("eu-west/" + EU_MARK + "0"), marked(EU_MARK));
+      tx.put(users, new KeyForm.Text("eu-north/" + EU_MARK + "1"), marked(EU_MARK));
+    });
+    assertThatThrownBy(() ->
+            client.transact(tx -> {
+              tx.getForUpdate(users, new KeyForm.Text("us-east/" + US_MARK + "2"));
+              tx.put(users, new KeyForm.Text("eu-west/" + EU_MARK + "0"), marked(EU_MARK));
+            }))
         .hasMessageContaining("no region is in the residency domains");
 
     ManagedChannel channel =
@@ -230,17 +227,16 @@ class ResidencyByHomeTest {
             new Mutation.RoutedBy(1, 1, directory.overrides().versions().current()),
             new RowVersion.WrittenBy(1, 1),
             Optional.empty());
-    eventually(
-        () ->
-            cluster
-                .node(US_WEST)
-                .replica(partition)
-                .orElseThrow()
-                .write(
-                    new RowCommand.Write(Optional.empty(), List.of(stray)),
-                    TimeLimit.in(Duration.ofMinutes(1), Ticker.system()))
-                .join()
-                .orThrow());
+    eventually(() ->
+        cluster
+            .node(US_WEST)
+            .replica(partition)
+            .orElseThrow()
+            .write(
+                new RowCommand.Write(Optional.empty(), List.of(stray)),
+                TimeLimit.in(Duration.ofMinutes(1), Ticker.system()))
+            .join()
+            .orThrow());
 
     cluster.stopNode(US_WEST); // Only its log has the row.
     cluster.startNodes(US_WEST);
@@ -282,10 +278,8 @@ class ResidencyByHomeTest {
     eventually(() -> done(Command.run("region", "add", file)));
     cluster.startControllers(LATER);
     cluster.startNodes(LATER);
-    eventually(
-        () ->
-            assertThat(done(Command.at(cluster.endpoint(LATER), "scan", "free")))
-                .contains(FREE_MARK));
+    eventually(() ->
+        assertThat(done(Command.at(cluster.endpoint(LATER), "scan", "free"))).contains(FREE_MARK));
     assertThat(run("put users ap-south/1 {}").err()).contains("NO_HOME");
     eventually(this::assertMarksAreInside);
 
@@ -303,10 +297,9 @@ class ResidencyByHomeTest {
     assertMarksAreInside();
 
     cluster.stop(EU_WEST);
-    eventually(
-        () ->
-            assertThat(done(run("region forget eu-west --lost --yes --timeout 60")))
-                .contains("all rows lost", "users"));
+    eventually(() ->
+        assertThat(done(run("region forget eu-west --lost --yes --timeout 60")))
+            .contains("all rows lost", "users"));
     eventually(() -> assertThat(done(run("scan users"))).contains(US_MARK).doesNotContain(EU_MARK));
     eventually(() -> assertThat(run("put users eu-north/1 {}").err()).contains("NO_HOME"));
   }

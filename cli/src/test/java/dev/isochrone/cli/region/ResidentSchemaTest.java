@@ -100,7 +100,8 @@ class ResidentSchemaTest {
           buyer bigint NOT NULL REFERENCES users, note text, total int) WITH (home_of = 'tenant');
         CREATE TABLE lines (id bigserial PRIMARY KEY, of bigint NOT NULL REFERENCES orders,
           product int REFERENCES products, note text);
-        INSERT INTO products VALUES (1, 'tea'), (2, 'pot'), (3, 'cup')""");
+        INSERT INTO products VALUES (1, 'tea'), (2, 'pot'), (3, 'cup')\
+        """);
     signUp(WEST, "early-eu");
     signUp(US, "early-us");
     backUp(WEST, "all");
@@ -125,7 +126,8 @@ class ResidentSchemaTest {
         US,
         """
         CREATE TABLE addresses (id uuid PRIMARY KEY DEFAULT gen_random_uuid(),
-          owner bigint NOT NULL REFERENCES users, street text) WITH (home_of = 'owner')""");
+          owner bigint NOT NULL REFERENCES users, street text) WITH (home_of = 'owner')\
+        """);
   }
 
   @Test
@@ -174,7 +176,8 @@ class ResidentSchemaTest {
         ALTER TABLE orders ALTER day TYPE timestamptz;
         ALTER TABLE lines ALTER note SET NOT NULL, ADD FOREIGN KEY (note) REFERENCES orders (note);
         REINDEX TABLE users;
-        COMMIT""");
+        COMMIT\
+        """);
     run(US, "CREATE UNIQUE INDEX CONCURRENTLY ON addresses (street)");
 
     expect(
@@ -231,7 +234,8 @@ class ResidentSchemaTest {
         """
         CREATE TABLE visits (region text, id serial, who text UNIQUE, n int, PRIMARY KEY (region, id))
           WITH (home_column = 'region');
-        INSERT INTO visits (region, who, n) VALUES ('eu-north', 'early', 1)""");
+        INSERT INTO visits (region, who, n) VALUES ('eu-north', 'early', 1)\
+        """);
     run(WEST, "ALTER TABLE visits SET (residency = 'eu')");
     run(WEST, "INSERT INTO visits (region, who, n) VALUES ('eu-west', '" + EU_MARK + "', 2)");
     run(WEST, "ALTER TABLE visits SET (residency = 'by-home:eu,us')");
@@ -353,11 +357,9 @@ class ResidentSchemaTest {
 
   private static List<String> marksIn(List<byte[]> contents) {
     return Stream.of(EU_MARK, US_MARK)
-        .filter(
-            mark ->
-                contents.stream()
-                    .anyMatch(
-                        bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(mark)))
+        .filter(mark ->
+            contents.stream()
+                .anyMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(mark)))
         .toList();
   }
 
@@ -376,16 +378,18 @@ class ResidentSchemaTest {
         INSERT INTO tenants (name) VALUES ('NAME');
         INSERT INTO users (tenant, email) VALUES (currval('tenants_id_seq'), 'NAME');
         INSERT INTO orders VALUES (DEFAULT, currval('tenants_id_seq'), currval('users_id_seq'), 'NAME', 100);
-        INSERT INTO lines VALUES (DEFAULT, currval('orders_id_seq'), 1, 'NAME')"""
+        INSERT INTO lines VALUES (DEFAULT, currval('orders_id_seq'), 1, 'NAME')\
+        """
             .replace("NAME", name));
   }
 
   /** Counts a tenant's rows in each table, by an index where there is one. */
   private static String countsOf(String name) {
     return """
-        SELECT (SELECT count(*) FROM tenants WHERE name = 'NAME'), (SELECT count(*) FROM users WHERE email = 'NAME'),
-          (SELECT count(*) FROM orders WHERE note = 'NAME'), (SELECT count(*) FROM lines WHERE note = 'NAME'),
-          (SELECT count(*) FROM addresses WHERE street = 'NAME')"""
+    SELECT (SELECT count(*) FROM tenants WHERE name = 'NAME'), (SELECT count(*) FROM users WHERE email = 'NAME'),
+      (SELECT count(*) FROM orders WHERE note = 'NAME'), (SELECT count(*) FROM lines WHERE note = 'NAME'),
+      (SELECT count(*) FROM addresses WHERE street = 'NAME')\
+    """
         .replace("NAME", name);
   }
 

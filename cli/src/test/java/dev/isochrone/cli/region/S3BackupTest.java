@@ -111,12 +111,11 @@ class S3BackupTest {
   }
 
   private static void hold(S3Client s3, ObjectVersion file, ObjectLockLegalHoldStatus status) {
-    s3.putObjectLegalHold(
-        put ->
-            put.bucket("backups")
-                .key(file.key())
-                .versionId(file.versionId())
-                .legalHold(hold -> hold.status(status)));
+    s3.putObjectLegalHold(put ->
+        put.bucket("backups")
+            .key(file.key())
+            .versionId(file.versionId())
+            .legalHold(hold -> hold.status(status)));
   }
 
   private static void assertSucceeds(Killable command) throws IOException, InterruptedException {
@@ -138,11 +137,9 @@ class S3BackupTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .ignoreExceptions()
-        .until(
-            () ->
-                s3.createBucket(
-                        create -> create.bucket("backups").objectLockEnabledForBucket(hasLock))
-                    != null);
+        .until(() ->
+            s3.createBucket(create -> create.bucket("backups").objectLockEnabledForBucket(hasLock))
+                != null);
   }
 
   private Killable startStore(int port) throws IOException {

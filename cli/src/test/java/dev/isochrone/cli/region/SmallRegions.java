@@ -324,17 +324,16 @@ final class SmallRegions implements AutoCloseable {
   private void inParallel(String[] regions, Step step) {
     CompletableFuture.allOf(
             Stream.of(regions)
-                .map(
-                    region ->
-                        CompletableFuture.runAsync(
-                            () -> {
-                              try {
-                                step.run(region);
-                              } catch (Exception e) {
-                                throw new CompletionException(e);
-                              }
-                            },
-                            threads))
+                .map(region ->
+                    CompletableFuture.runAsync(
+                        () -> {
+                          try {
+                            step.run(region);
+                          } catch (Exception e) {
+                            throw new CompletionException(e);
+                          }
+                        },
+                        threads))
                 .toArray(CompletableFuture[]::new))
         .orTimeout(2, TimeUnit.MINUTES)
         .join();

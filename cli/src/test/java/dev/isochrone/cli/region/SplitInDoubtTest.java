@@ -99,10 +99,8 @@ class SplitInDoubtTest {
             List.of(),
             List.of());
     TimeLimit deadline = TimeLimit.in(Duration.ofMinutes(1), Ticker.system());
-    eventually(
-        () ->
-            assertThat(leader.prepare(prepare, deadline).join())
-                .isInstanceOf(ApplyResult.At.class));
+    eventually(() ->
+        assertThat(leader.prepare(prepare, deadline).join()).isInstanceOf(ApplyResult.At.class));
   }
 
   /** Writes rows of all partitions in one transaction. */
@@ -111,12 +109,11 @@ class SplitInDoubtTest {
         IsochroneClient.connect(
             ClientConfig.forEndpoints(cluster.endpoint(EU)).withTimeout(Duration.ofMinutes(1)))) {
       Table rows = client.table("rows");
-      client.transact(
-          tx -> {
-            for (long id = 0; id < 32; id++) {
-              tx.put(rows, KeyForm.of(id), Document.EMPTY);
-            }
-          });
+      client.transact(tx -> {
+        for (long id = 0; id < 32; id++) {
+          tx.put(rows, KeyForm.of(id), Document.EMPTY);
+        }
+      });
     }
   }
 

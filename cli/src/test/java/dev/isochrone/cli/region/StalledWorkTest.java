@@ -80,11 +80,10 @@ class StalledWorkTest {
   }
 
   private void awaitStatus(int secondsPerLook, String... texts) {
-    eventually(
-        () -> {
-          cluster.skipAtNodes(Duration.ofSeconds(secondsPerLook));
-          assertThat(run("status").out()).contains(texts).doesNotContain("secret");
-        });
+    eventually(() -> {
+      cluster.skipAtNodes(Duration.ofSeconds(secondsPerLook));
+      assertThat(run("status").out()).contains(texts).doesNotContain("secret");
+    });
   }
 
   private Command run(String line) {

@@ -25,7 +25,8 @@ class SubjectCreateTest {
           """
           table create carts --key id --policy lww
           replication pause --from us-east --to eu-west
-          put carts ann {"item":"tea"} --region us-east""");
+          put carts ann {"item":"tea"} --region us-east\
+          """);
       long written = cluster.now().millis();
       // The command may miss the rows of the last 5 s.
       eventually(() -> assertThat(cluster.now().millis()).isGreaterThan(written + 5_000));

@@ -150,19 +150,15 @@ class SubjectErasureTest {
     for (String region : List.of(EU, US)) {
       String order = canary(customer, "order");
       String[] siblings = {canary(customer, EU), canary(customer, US)};
-      eventually(
-          () ->
-              assertThat(done(run(region, "get orders " + customer + "/1 -c eventual")))
-                  .contains(order));
-      eventually(
-          () ->
-              assertThat(done(run(region, "scan orders " + customer + " -c eventual")))
-                  .contains(order));
+      eventually(() ->
+          assertThat(done(run(region, "get orders " + customer + "/1 -c eventual")))
+              .contains(order));
+      eventually(() ->
+          assertThat(done(run(region, "scan orders " + customer + " -c eventual")))
+              .contains(order));
       eventually(() -> assertThat(run(region, "get carts " + customer).out()).contains(siblings));
-      eventually(
-          () ->
-              assertThat(done(run(region, "scan carts " + customer + " -o json")))
-                  .contains(siblings));
+      eventually(() ->
+          assertThat(done(run(region, "scan carts " + customer + " -o json"))).contains(siblings));
     }
   }
 
@@ -172,10 +168,9 @@ class SubjectErasureTest {
       Table orders = client.table("orders");
       Document row = orders.get("gone/1").document().orElseThrow();
 
-      assertThatThrownBy(
-              () ->
-                  orders.put(
-                      new KeyForm.Text("gone/1"), Document.EMPTY, Condition.on(Optional.empty())))
+      assertThatThrownBy(() ->
+              orders.put(
+                  new KeyForm.Text("gone/1"), Document.EMPTY, Condition.on(Optional.empty())))
           .isInstanceOfSatisfying(
               RefusedException.class,
               e -> assertThat(e.current().orElseThrow().document()).contains(row));
@@ -199,32 +194,28 @@ class SubjectErasureTest {
 
   private void erase() throws IOException {
     cluster.stopNode(US);
-    eventually(
-        () ->
-            assertRefused(
-                EU,
-                "subject erase gone --yes --timeout 3",
-                3,
-                "NOT complete",
-                "still exists for [eu-west-a]",
-                "not confirmed  us-east-a"));
+    eventually(() ->
+        assertRefused(
+            EU,
+            "subject erase gone --yes --timeout 3",
+            3,
+            "NOT complete",
+            "still exists for [eu-west-a]",
+            "not confirmed  us-east-a"));
 
     Files.delete(dir.resolve("gone"));
-    eventually(
-        () ->
-            assertRefused(
-                EU, "subject erase gone --yes --timeout 1", 3, "unknown", "forgotten by 1 of 2"));
+    eventually(() ->
+        assertRefused(
+            EU, "subject erase gone --yes --timeout 1", 3, "unknown", "forgotten by 1 of 2"));
 
     cluster.startNodes(US);
-    eventually(
-        () ->
-            assertThat(done(run(EU, "subject erase gone --yes")))
-                .contains("forgotten by 2 of 2", "gone: no node finds"));
-    eventually(
-        () ->
-            assertThat(done(run(US, "subject list")))
-                .containsPattern("gone +forgotten")
-                .containsPattern("kept +active"));
+    eventually(() ->
+        assertThat(done(run(EU, "subject erase gone --yes")))
+            .contains("forgotten by 2 of 2", "gone: no node finds"));
+    eventually(() ->
+        assertThat(done(run(US, "subject list")))
+            .containsPattern("gone +forgotten")
+            .containsPattern("kept +active"));
   }
 
   private void assertErased() throws Exception {
@@ -254,20 +245,16 @@ class SubjectErasureTest {
   private void assertOldDisksAreUseless() {
     assertReadable("kept");
     assertReadable("open");
-    eventually(
-        () ->
-            assertRefused(
-                EU, "subject list", 3, "gone on eu-west-a", "gone on us-east-a", "no such file"));
+    eventually(() ->
+        assertRefused(
+            EU, "subject list", 3, "gone on eu-west-a", "gone on us-east-a", "no such file"));
     for (String region : List.of(EU, US)) {
-      eventually(
-          () ->
-              assertRefused(
-                  region, "get orders gone/1 -c eventual --timeout 1", 3, "does not have the key"));
+      eventually(() ->
+          assertRefused(
+              region, "get orders gone/1 -c eventual --timeout 1", 3, "does not have the key"));
     }
-    eventually(
-        () ->
-            assertRefused(
-                EU, "scan orders gone -c eventual --timeout 1", 3, "does not have the key"));
+    eventually(() ->
+        assertRefused(EU, "scan orders gone -c eventual --timeout 1", 3, "does not have the key"));
 
     eventually(() -> done(run(EU, "subject erase gone --yes")));
     assertRefused(US, "get orders gone/1 -c eventual", 1);

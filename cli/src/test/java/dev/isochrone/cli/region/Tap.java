@@ -22,16 +22,15 @@ final class Tap implements AutoCloseable {
   Tap(int port, int targetPort) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     server = new ServerSocket(port, 50, loopback);
-    threads.execute(
-        () -> {
-          while (!server.isClosed()) {
-            try {
-              connect(server.accept(), loopback, targetPort);
-            } catch (IOException e) {
-              // The tap is closed, or the target is down.
-            }
-          }
-        });
+    threads.execute(() -> {
+      while (!server.isClosed()) {
+        try {
+          connect(server.accept(), loopback, targetPort);
+        } catch (IOException e) {
+          // The tap is closed, or the target is down.
+        }
+      }
+    });
   }
 
   private void connect(Socket caller, InetAddress host, int port) throws IOException {

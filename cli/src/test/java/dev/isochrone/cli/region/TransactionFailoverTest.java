@@ -68,22 +68,20 @@ class TransactionFailoverTest {
     eventually(() -> assertThat(cluster.directory(FAILED).tables()).hasSize(1));
     client = connect(FAILED);
     accounts = client.table("accounts", Account.class);
-    client.transact(
-        tx -> {
-          for (int id = 0; id < ACCOUNTS; id++) {
-            tx.put(accounts.with(WriteConcern.ALL), new Account(FAILED, id, 0));
-          }
-        });
+    client.transact(tx -> {
+      for (int id = 0; id < ACCOUNTS; id++) {
+        tx.put(accounts.with(WriteConcern.ALL), new Account(FAILED, id, 0));
+      }
+    });
     heir = preview().at("/tables/0/heir").asText();
     third = heir.equals(all[0]) ? all[1] : all[0];
     // This table has no other heir, so the standby is never replaced.
     done(run("residency create pair --regions %s,%s", FAILED, heir));
-    eventually(
-        () ->
-            done(
-                run(
-                    "table create resident --key id --pinned %s --residency pair --transactional",
-                    FAILED)));
+    eventually(() ->
+        done(
+            run(
+                "table create resident --key id --pinned %s --residency pair --transactional",
+                FAILED)));
   }
 
   @AfterEach
@@ -97,11 +95,10 @@ class TransactionFailoverTest {
   @Test
   void failover_linkPausedDuringTransfers_losesWholeWhatThePreviewCounted() throws Exception {
     pauseDuringTransfers();
-    client.transact(
-        tx -> {
-          tx.put(accounts, new Account(FAILED, ACCOUNTS, 100));
-          tx.put(accounts, new Account(third, ACCOUNTS, -100));
-        });
+    client.transact(tx -> {
+      tx.put(accounts, new Account(FAILED, ACCOUNTS, 100));
+      tx.put(accounts, new Account(third, ACCOUNTS, -100));
+    });
 
     eventually(() -> assertThat(preview().path("lost_transactions_exact").asBoolean()).isTrue());
     JsonNode preview = preview();
@@ -168,10 +165,9 @@ class TransactionFailoverTest {
       assertThat(waiting.code()).isEqualTo(ExitCode.LATER.number());
     }
     assertThat(at(third, "status").out()).contains("reverted its torn transactions");
-    eventually(
-        () ->
-            assertThat(at(third, "region failover us-east --wait 0").out())
-                .containsPattern("cut waits for +" + heir));
+    eventually(() ->
+        assertThat(at(third, "region failover us-east --wait 0").out())
+            .containsPattern("cut waits for +" + heir));
 
     cluster.startNodes(heir);
 
@@ -183,26 +179,24 @@ class TransactionFailoverTest {
   /** Leaves the heir with transfers that it must revert, and without the last ones. */
   private void pauseDuringTransfers() throws Exception {
     try (IsochroneClient reader = connect(heir)) {
-      eventually(
-          () -> {
-            setPaused(false);
-            transferAround();
-            accounts.put(
-                new Account(
-                    FAILED, ACCOUNTS + 1, 0)); // The other partition knows nothing of its time.
-            setPaused(true);
-            Optional<HlcTimestamp> cut =
-                reader
-                    .failovers()
-                    .preview(new Region(FAILED), Optional.empty())
-                    .tables()
-                    .get(0)
-                    .completeUpTo();
-            ReadAnswer copy =
-                reader.table("accounts").get(FAILED + "/" + (ACCOUNTS + 1), Consistency.EVENTUAL);
-            assertThat(copy.header().version().orElseThrow().stamp().at())
-                .isGreaterThan(cut.orElseThrow());
-          });
+      eventually(() -> {
+        setPaused(false);
+        transferAround();
+        accounts.put(
+            new Account(FAILED, ACCOUNTS + 1, 0)); // The other partition knows nothing of its time.
+        setPaused(true);
+        Optional<HlcTimestamp> cut =
+            reader
+                .failovers()
+                .preview(new Region(FAILED), Optional.empty())
+                .tables()
+                .get(0)
+                .completeUpTo();
+        ReadAnswer copy =
+            reader.table("accounts").get(FAILED + "/" + (ACCOUNTS + 1), Consistency.EVENTUAL);
+        assertThat(copy.header().version().orElseThrow().stamp().at())
+            .isGreaterThan(cut.orElseThrow());
+      });
     }
     transferAround();
   }
@@ -221,12 +215,11 @@ class TransactionFailoverTest {
 
   private void transfer(long to) throws Exception {
     List<Key> keys = List.of(Key.of(FAILED, 0L), Key.of(FAILED, to));
-    client.transact(
-        tx -> {
-          List<Optional<Account>> both = tx.getAllForUpdate(accounts, keys);
-          tx.put(accounts, both.get(0).orElseThrow().plus(-to));
-          tx.put(accounts, both.get(1).orElseThrow().plus(to));
-        });
+    client.transact(tx -> {
+      List<Optional<Account>> both = tx.getAllForUpdate(accounts, keys);
+      tx.put(accounts, both.get(0).orElseThrow().plus(-to));
+      tx.put(accounts, both.get(1).orElseThrow().plus(to));
+    });
   }
 
   private long total() throws Exception {

@@ -19,12 +19,11 @@ class ServerLogTest {
   @Test
   void text_hasPairsAndCause_escapedAndIndented() {
     assertThat(encode(LogConfig.Format.TEXT).lines())
-        .satisfies(
-            lines -> {
-              assertThat(lines.get(0)).endsWith(" WARN  test Zürich \\u001B\\u009B\\u202E");
-              assertThat(lines.get(1)).startsWith("  12:00:00.000 ERROR forged request=7f3a-1");
-              assertThat(lines.get(2)).isEqualTo("  java.lang.IllegalStateException: \\u000D");
-            });
+        .satisfies(lines -> {
+          assertThat(lines.get(0)).endsWith(" WARN  test Zürich \\u001B\\u009B\\u202E");
+          assertThat(lines.get(1)).startsWith("  12:00:00.000 ERROR forged request=7f3a-1");
+          assertThat(lines.get(2)).isEqualTo("  java.lang.IllegalStateException: \\u000D");
+        });
   }
 
   @Test

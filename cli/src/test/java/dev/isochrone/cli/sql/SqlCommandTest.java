@@ -128,8 +128,8 @@ class SqlCommandTest {
       assertThat(Command.at(at, "locality", "advise", "--database", "a b", "-o", "json").out())
           .containsIgnoringWhitespaces(
               """
-          "database": "a b", "advice": {"columns": ["statement", "reason"], "rows": []}, "remote_statements": {
-          """);
+              "database": "a b", "advice": {"columns": ["statement", "reason"], "rows": []}, "remote_statements": {
+              """);
       sql(server, "INSERT INTO t VALUES (1);" + "SELECT FROM u;".repeat(49));
       assertThat(Command.at(at, "locality", "advise", "--tenants", "u").out())
           .containsSubsequence(

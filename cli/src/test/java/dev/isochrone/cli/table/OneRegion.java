@@ -144,12 +144,10 @@ final class OneRegion implements AutoCloseable {
     }
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () ->
-                List.of(0, 1).stream()
-                    .allMatch(
-                        partition ->
-                            nodes.stream().anyMatch(node -> node.canServeWrites(partition))));
+        .until(() ->
+            List.of(0, 1).stream()
+                .allMatch(
+                    partition -> nodes.stream().anyMatch(node -> node.canServeWrites(partition))));
   }
 
   private RegisteredNode join(int node) throws IOException {

@@ -84,13 +84,12 @@ class TableCommandsTest {
     for (ZoneNode node : region.nodes()) {
       for (int partition : new int[] {0, 1}) {
         node.replica(partition)
-            .ifPresent(
-                replica ->
-                    replica
-                        .metadata()
-                        .parts()
-                        .rowCounts()
-                        .forEach((key, rows) -> counts.merge(key.tableId(), rows, Long::sum)));
+            .ifPresent(replica ->
+                replica
+                    .metadata()
+                    .parts()
+                    .rowCounts()
+                    .forEach((key, rows) -> counts.merge(key.tableId(), rows, Long::sum)));
       }
     }
     return counts;

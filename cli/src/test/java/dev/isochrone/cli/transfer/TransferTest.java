@@ -68,10 +68,9 @@ class TransferTest {
                 places(4, "open2"),
                 places(5, "texts", name),
                 places(6, "sheet", name))
-            .start(
-                (node, fault) -> {
-                  throw new AssertionError(node.name(), fault);
-                });
+            .start((node, fault) -> {
+              throw new AssertionError(node.name(), fault);
+            });
     endpoint = cluster.clientConfig().endpoints().get(0).toString();
   }
 
@@ -228,16 +227,15 @@ class TransferTest {
     Path out = dir.resolve("us.jsonl");
     Awaitility.await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              CommandResult result =
-                  run("export", "open2", out.toString(), "--home", "us-east", "--force");
-              assertThat(result.exitCode()).as(result.err()).isZero();
-              assertThat(Files.readAllLines(out))
-                  .filteredOn(line -> line.contains("\"id\":7"))
-                  .hasSize(2)
-                  .allMatch(line -> line.startsWith("{\"country\":\"US\",\"id\":7"));
-            });
+        .untilAsserted(() -> {
+          CommandResult result =
+              run("export", "open2", out.toString(), "--home", "us-east", "--force");
+          assertThat(result.exitCode()).as(result.err()).isZero();
+          assertThat(Files.readAllLines(out))
+              .filteredOn(line -> line.contains("\"id\":7"))
+              .hasSize(2)
+              .allMatch(line -> line.startsWith("{\"country\":\"US\",\"id\":7"));
+        });
 
     CommandResult again =
         run("export", "open2", out.toString(), "--home", "us-east", "--limit", "1");
@@ -332,12 +330,11 @@ class TransferTest {
   private void exportAll(String table, Path file, long rows) {
     Awaitility.await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              CommandResult result = run("export", table, file.toString(), "--force", "-o", "json");
-              assertThat(result.exitCode()).as(result.err()).isZero();
-              assertThat(result.out()).contains("\"rows\":" + rows + ",");
-            });
+        .untilAsserted(() -> {
+          CommandResult result = run("export", table, file.toString(), "--force", "-o", "json");
+          assertThat(result.exitCode()).as(result.err()).isZero();
+          assertThat(result.out()).contains("\"rows\":" + rows + ",");
+        });
   }
 
   private CommandResult run(String... args) {

@@ -73,13 +73,12 @@ public final class BackupProblems {
             mark -> !mark.isDone() && mark.tableId() != 0 && mark.isCurrentIn(directory.tables()))
         .map(RestoreMark::table)
         .distinct()
-        .map(
-            table ->
-                problem(
-                    table,
-                    table + " lacks rows, because its restore has not ended",
-                    Optional.empty(),
-                    "if 'isochrone restore' has stopped, run it again"))
+        .map(table ->
+            problem(
+                table,
+                table + " lacks rows, because its restore has not ended",
+                Optional.empty(),
+                "if 'isochrone restore' has stopped, run it again"))
         .forEach(problems::add);
     return problems;
   }
@@ -91,10 +90,9 @@ public final class BackupProblems {
       for (Optional<DomainName> domain : BackupTables.domainsOf(table)) {
         if (BackupTables.isOfUsers(table)
             && backups.stream()
-                .noneMatch(
-                    backup ->
-                        backup.domain().equals(domain)
-                            && backup.tables().contains((long) table.id()))) {
+                .noneMatch(backup ->
+                    backup.domain().equals(domain)
+                        && backup.tables().contains((long) table.id()))) {
           String run =
               "isochrone backup run --to PLACE --key URI"
                   + domain.map(name -> " --domain " + name).orElse("");
@@ -106,16 +104,15 @@ public final class BackupProblems {
       }
     }
     return byStep.entrySet().stream()
-        .map(
-            step ->
-                problem(
-                    step.getValue().stream()
-                        .map(table -> table.name().toString())
-                        .collect(Collectors.joining(" ")),
-                    "no backup covers "
-                        + names(step.getValue().stream().map(TableSpec::label).distinct().toList()),
-                    Optional.empty(),
-                    step.getKey()))
+        .map(step ->
+            problem(
+                step.getValue().stream()
+                    .map(table -> table.name().toString())
+                    .collect(Collectors.joining(" ")),
+                "no backup covers "
+                    + names(step.getValue().stream().map(TableSpec::label).distinct().toList()),
+                Optional.empty(),
+                step.getKey()))
         .toList();
   }
 

@@ -141,29 +141,27 @@ public final class Diagnosis {
   /** A region that doesn't respond was last seen when it acknowledged changes of another region. */
   private Optional<Instant> lastAcknowledgement(Region region) {
     return responses.leaders().stream()
-        .flatMap(
-            replicaReport ->
-                replicaReport.replica().outbox().links().stream()
-                    .filter(link -> link.peer().equals(region))
-                    .flatMap(link -> link.behind().lag().stream())
-                    .map(replicaReport::timeBefore))
+        .flatMap(replicaReport ->
+            replicaReport.replica().outbox().links().stream()
+                .filter(link -> link.peer().equals(region))
+                .flatMap(link -> link.behind().lag().stream())
+                .map(replicaReport::timeBefore))
         .max(Comparator.naturalOrder());
   }
 
   private void reportSilentNodes(RegionEntry region) {
     responses
         .notResponding(region)
-        .forEach(
-            (node, reason) -> {
-              if (!isReplaced(region, node)) {
-                add(
-                    Kind.NODE_SILENT,
-                    node.name(),
-                    "node " + node + " of " + region.region() + " does not answer (" + reason + ")",
-                    lastContact(region, node),
-                    bringBack(region, node));
-              }
-            });
+        .forEach((node, reason) -> {
+          if (!isReplaced(region, node)) {
+            add(
+                Kind.NODE_SILENT,
+                node.name(),
+                "node " + node + " of " + region.region() + " does not answer (" + reason + ")",
+                lastContact(region, node),
+                bringBack(region, node));
+          }
+        });
   }
 
   /** Whether its server's new disk has taken over. The controllers then remove the node. */
@@ -230,20 +228,19 @@ public final class Diagnosis {
       }
     }
     answering.forEach(lastContacts::remove);
-    lastContacts.forEach(
-        (at, since) ->
-            add(
-                Kind.CONTROLLER_SILENT,
-                at,
-                "the controller of "
-                    + region.region()
-                    + " at "
-                    + at
-                    + " does not serve any node of its region; reads and writes continue, but tables"
-                    + " can't be changed without a majority of controllers",
-                Optional.of(since),
-                "isochrone controller --config FILE, on its machine (a local cluster: isochrone"
-                    + " local up --dir DIR). If it runs, its log says what it waits for"));
+    lastContacts.forEach((at, since) ->
+        add(
+            Kind.CONTROLLER_SILENT,
+            at,
+            "the controller of "
+                + region.region()
+                + " at "
+                + at
+                + " does not serve any node of its region; reads and writes continue, but tables"
+                + " can't be changed without a majority of controllers",
+            Optional.of(since),
+            "isochrone controller --config FILE, on its machine (a local cluster: isochrone"
+                + " local up --dir DIR). If it runs, its log says what it waits for"));
   }
 
   /**
@@ -276,14 +273,13 @@ public final class Diagnosis {
     responses.responding().stream()
         .flatMap(node -> node.around().changesRefused().stream())
         .findFirst()
-        .ifPresent(
-            refusal ->
-                add(
-                    Kind.DIRECTORY_REVERTED,
-                    "controllers",
-                    refusal.message(),
-                    Optional.empty(),
-                    "follow 'An older directory' in docs/operating/failures.md"));
+        .ifPresent(refusal ->
+            add(
+                Kind.DIRECTORY_REVERTED,
+                "controllers",
+                refusal.message(),
+                Optional.empty(),
+                "follow 'An older directory' in docs/operating/failures.md"));
   }
 
   private void checkPartition(RegionEntry region, PartitionEntry partition) {
@@ -341,9 +337,8 @@ public final class Diagnosis {
   private Optional<Instant> leaderlessSince(RegionEntry region, PartitionEntry partition) {
     return responses.replicas(region.region(), partition.id()).stream()
         .filter(replicaReport -> !replicaReport.replica().leadership().leaderless().isZero())
-        .map(
-            replicaReport ->
-                replicaReport.timeBefore(replicaReport.replica().leadership().leaderless()))
+        .map(replicaReport ->
+            replicaReport.timeBefore(replicaReport.replica().leadership().leaderless()))
         .min(Comparator.naturalOrder());
   }
 
@@ -352,11 +347,10 @@ public final class Diagnosis {
       RegionEntry region, PartitionEntry partition, Optional<ReplicaReport> leader) {
     NavigableSet<NodeId> missing = new TreeSet<>(partition.replicas());
     missing.retainAll(responses.notResponding(region).keySet());
-    leader.ifPresent(
-        replicaReport ->
-            replicaReport.replica().leadership().silent().stream()
-                .map(ReplicaStatus.Silent::node)
-                .forEach(missing::add));
+    leader.ifPresent(replicaReport ->
+        replicaReport.replica().leadership().silent().stream()
+            .map(ReplicaStatus.Silent::node)
+            .forEach(missing::add));
     return missing;
   }
 
@@ -413,20 +407,19 @@ public final class Diagnosis {
         reportFetch(region, sharing, node);
       }
     }
-    stuck.forEach(
-        (node, since) ->
-            add(
-                Kind.STANDING_STILL,
-                node + " " + region.region() + "/" + partition.id(),
-                "the replica of partition "
-                    + region.region()
-                    + "/"
-                    + partition.id()
-                    + " on "
-                    + node
-                    + " has stopped applying log entries",
-                Optional.of(since),
-                "restart " + node + ", if this lasts for several minutes"));
+    stuck.forEach((node, since) ->
+        add(
+            Kind.STANDING_STILL,
+            node + " " + region.region() + "/" + partition.id(),
+            "the replica of partition "
+                + region.region()
+                + "/"
+                + partition.id()
+                + " on "
+                + node
+                + " has stopped applying log entries",
+            Optional.of(since),
+            "restart " + node + ", if this lasts for several minutes"));
   }
 
   /** Returns the nodes that fetch the states of these partitions. */
@@ -457,17 +450,16 @@ public final class Diagnosis {
     for (NodeStatus node : responses.responding(region.region())) {
       node.around()
           .diskRefuses()
-          .ifPresent(
-              lasted ->
-                  add(
-                      Kind.DISK_FULL,
-                      node.node().name(),
-                      "the disk of "
-                          + node.node()
-                          + " is almost full; partitions reject writes (DISK_FULL) while it leads them, or while most of their replicas are full",
-                      Optional.of(StatusResponses.timeBefore(node, lasted)),
-                      transferFrom(region, node).map(command -> command + "; then ").orElse("")
-                          + "free space on the disk of its data directory: enlarge it, delete rows or drop tables with --purge"));
+          .ifPresent(lasted ->
+              add(
+                  Kind.DISK_FULL,
+                  node.node().name(),
+                  "the disk of "
+                      + node.node()
+                      + " is almost full; partitions reject writes (DISK_FULL) while it leads them, or while most of their replicas are full",
+                  Optional.of(StatusResponses.timeBefore(node, lasted)),
+                  transferFrom(region, node).map(command -> command + "; then ").orElse("")
+                      + "free space on the disk of its data directory: enlarge it, delete rows or drop tables with --purge"));
     }
   }
 
@@ -478,10 +470,9 @@ public final class Diagnosis {
         .flatMap(replica -> responses.replicas(region.region(), replica.partition()).stream())
         .filter(other -> other.node().around().diskRefuses().isEmpty())
         .findFirst()
-        .map(
-            other ->
-                "isochrone leader transfer --region %s --partition %s --to %s"
-                    .formatted(region.region(), other.replica().partition(), other.node().node()));
+        .map(other ->
+            "isochrone leader transfer --region %s --partition %s --to %s"
+                .formatted(region.region(), other.replica().partition(), other.node().node()));
   }
 
   private void checkClocks(RegionEntry region) {
@@ -514,15 +505,14 @@ public final class Diagnosis {
         .map(ReplicaStatus.Arrived::region)
         .filter(region -> directory.departure(region).isEmpty())
         .distinct()
-        .forEach(
-            region ->
-                add(
-                    Kind.MOVES_WAIT,
-                    region.name(),
-                    "rows that move away from %s wait, because not every other region has confirmed since its start that its disks are its newest"
-                        .formatted(region),
-                    Optional.empty(),
-                    "start the servers of all regions and resume their links, or move the rows back. For a region that is lost for good: isochrone region forget REGION --lost"));
+        .forEach(region ->
+            add(
+                Kind.MOVES_WAIT,
+                region.name(),
+                "rows that move away from %s wait, because not every other region has confirmed since its start that its disks are its newest"
+                    .formatted(region),
+                Optional.empty(),
+                "start the servers of all regions and resume their links, or move the rows back. For a region that is lost for good: isochrone region forget REGION --lost"));
   }
 
   private void checkLinks() {

@@ -33,10 +33,8 @@ final class ExpiringCertificates {
         // A node that can't reach the controller may still know its previous certificate.
         controller
             .certificateExpires()
-            .ifPresent(
-                at ->
-                    controllers.merge(
-                        controller.at().toString(), at, (a, b) -> a.isAfter(b) ? a : b));
+            .ifPresent(at ->
+                controllers.merge(controller.at().toString(), at, (a, b) -> a.isAfter(b) ? a : b));
       }
     }
     for (var controller : controllers.entrySet()) {

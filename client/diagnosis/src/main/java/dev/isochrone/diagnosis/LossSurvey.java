@@ -119,12 +119,11 @@ final class LossSurvey {
         .filter(other -> heirs.contains(other) ? !hasLeaders(other) : responses.isSilent(other))
         .findFirst()
         .map(other -> unknown("an automatic failover needs " + other + ", which does not answer"))
-        .orElseGet(
-            () ->
-                new Recovery(
-                    Optional.of(false),
-                    "failover is automatic after "
-                        + RegionLoss.seconds(versions.leases().settings().automaticAfter())));
+        .orElseGet(() ->
+            new Recovery(
+                Optional.of(false),
+                "failover is automatic after "
+                    + RegionLoss.seconds(versions.leases().settings().automaticAfter())));
   }
 
   private Optional<Region> otherFailover() {
@@ -164,11 +163,10 @@ final class LossSurvey {
     return heir.replica().arrived().stream()
         .filter(from -> from.origin().origin().equals(lost.origin()))
         .filter(from -> !isCut || !from.resolved().equals(HlcTimestamp.MIN))
-        .map(
-            from -> {
-              long unresolved = isCut ? heir.node().clock().millis() - from.resolved().millis() : 0;
-              return Duration.ofMillis(Math.max(unresolved, from.lag().toMillis()));
-            })
+        .map(from -> {
+          long unresolved = isCut ? heir.node().clock().millis() - from.resolved().millis() : 0;
+          return Duration.ofMillis(Math.max(unresolved, from.lag().toMillis()));
+        })
         .max(Comparator.naturalOrder());
   }
 

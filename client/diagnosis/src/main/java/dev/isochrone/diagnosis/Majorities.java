@@ -67,9 +67,8 @@ final class Majorities {
       Function<Optional<Region>, String> restore) {
     List<Problem> problems = new ArrayList<>();
     best(reports, Optional.empty())
-        .flatMap(
-            votes ->
-                votes.isMajorityLost() ? Optional.of(lost(votes, restore)) : few(votes, regions))
+        .flatMap(votes ->
+            votes.isMajorityLost() ? Optional.of(lost(votes, restore)) : few(votes, regions))
         .ifPresent(problems::add);
     regions.stream()
         .flatMap(region -> best(reports, Optional.of(region)).stream())

@@ -12,15 +12,14 @@ public final class OpenRelocation {
   /** Returns one problem or none. */
   public static List<Problem> of(Directory directory) {
     return directory.relocation().stream()
-        .map(
-            open ->
-                new Problem(
-                    Problem.Kind.RELOCATION,
-                    "cluster",
-                    "a relocation is in its stage %s, so rows may be in the regions of both placements"
-                        .formatted(open.stage().name().toLowerCase(Locale.ROOT)),
-                    Optional.empty(),
-                    "isochrone relocation status"))
+        .map(open ->
+            new Problem(
+                Problem.Kind.RELOCATION,
+                "cluster",
+                "a relocation is in its stage %s, so rows may be in the regions of both placements"
+                    .formatted(open.stage().name().toLowerCase(Locale.ROOT)),
+                Optional.empty(),
+                "isochrone relocation status"))
         .toList();
   }
 }

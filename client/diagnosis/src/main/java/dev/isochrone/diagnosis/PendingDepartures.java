@@ -26,18 +26,17 @@ public final class PendingDepartures {
     }
     String waitsFor = obstacle.get();
     return pending.stream()
-        .map(
-            departure ->
-                new Problem(
-                    Problem.Kind.REGION_DEPARTING,
-                    departure.region().name(),
-                    "region %s %s, and its rows can't be written; the removal waits for %s"
-                        .formatted(
-                            departure.region(),
-                            departure.isSealed() ? "is lost" : "is leaving",
-                            waitsFor),
-                    Optional.empty(),
-                    "start or resume what it waits for; if that is a region lost for good: isochrone region forget REGION --lost"))
+        .map(departure ->
+            new Problem(
+                Problem.Kind.REGION_DEPARTING,
+                departure.region().name(),
+                "region %s %s, and its rows can't be written; the removal waits for %s"
+                    .formatted(
+                        departure.region(),
+                        departure.isSealed() ? "is lost" : "is leaving",
+                        waitsFor),
+                Optional.empty(),
+                "start or resume what it waits for; if that is a region lost for good: isochrone region forget REGION --lost"))
         .toList();
   }
 

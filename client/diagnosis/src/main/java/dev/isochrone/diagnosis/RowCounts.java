@@ -53,11 +53,10 @@ public record RowCounts(
       byRegion.put(region.region(), writtenBy(region.region(), replicas));
       for (Region former : gone) {
         writtenBy(former, replicas)
-            .forEach(
-                (table, rows) ->
-                    ofRemoved
-                        .computeIfAbsent(table, any -> new TreeMap<>())
-                        .merge(former, rows, Math::max));
+            .forEach((table, rows) ->
+                ofRemoved
+                    .computeIfAbsent(table, any -> new TreeMap<>())
+                    .merge(former, rows, Math::max));
       }
     }
     return new RowCounts(directory, byRegion, ofRemoved);
@@ -126,11 +125,10 @@ public record RowCounts(
     TableName table = spec.name();
     return (formerHomes(spec).isEmpty() ? "" : "last written in ")
         + homes(spec).stream()
-            .map(
-                home -> {
-                  OptionalLong count = count(table, home);
-                  return home + " " + (count.isEmpty() ? "?" : text(count.getAsLong()));
-                })
+            .map(home -> {
+              OptionalLong count = count(table, home);
+              return home + " " + (count.isEmpty() ? "?" : text(count.getAsLong()));
+            })
             .collect(Collectors.joining(", "))
         + inherited(table).entrySet().stream()
             .map(rows -> ", inherited from " + rows.getKey() + " " + text(rows.getValue()))

@@ -49,13 +49,11 @@ public final class SurvivingTables {
     Directory during = during(directory, removed.get());
     Standbys after = new Standbys(after(during, order));
     return all(directory)
-        .filter(
-            table ->
-                directory.homes(table).stream()
-                    .flatMap(
-                        home ->
-                            Succession.newHomes(during, table, home, any -> order.heir()).stream())
-                    .anyMatch(home -> after.checkHeir(table, home).isPresent()))
+        .filter(table ->
+            directory.homes(table).stream()
+                .flatMap(
+                    home -> Succession.newHomes(during, table, home, any -> order.heir()).stream())
+                .anyMatch(home -> after.checkHeir(table, home).isPresent()))
         .toList();
   }
 

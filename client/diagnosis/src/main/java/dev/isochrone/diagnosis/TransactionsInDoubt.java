@@ -17,12 +17,11 @@ public final class TransactionsInDoubt {
     List<Problem> problems = new ArrayList<>();
     client
         .transactions(node -> responses.find(node).isPresent())
-        .forEach(
-            (node, answer) ->
-                answer
-                    .toOptional()
-                    .flatMap(all -> of(responses.find(node).orElseThrow(), all))
-                    .ifPresent(problems::add));
+        .forEach((node, answer) ->
+            answer
+                .toOptional()
+                .flatMap(all -> of(responses.find(node).orElseThrow(), all))
+                .ifPresent(problems::add));
     return problems;
   }
 
@@ -32,15 +31,14 @@ public final class TransactionsInDoubt {
     String others = inDoubt.size() == 1 ? " is" : " and " + (inDoubt.size() - 1) + " more are";
     return inDoubt.stream()
         .max(Comparator.comparing(TransactionStatus::age))
-        .map(
-            oldest ->
-                new Problem(
-                    Problem.Kind.TRANSACTION_IN_DOUBT,
-                    node.node().name(),
-                    "transaction %s%s in doubt at %s, so rows stay locked: %s"
-                        .formatted(oldest.id(), others, node.node(), oldest.reason()),
-                    Optional.of(StatusResponses.timeBefore(node, oldest.age())),
-                    "bring back the region that has the outcome, or fail it over; the transaction"
-                        + " then ends by itself. 'isochrone transactions' lists all"));
+        .map(oldest ->
+            new Problem(
+                Problem.Kind.TRANSACTION_IN_DOUBT,
+                node.node().name(),
+                "transaction %s%s in doubt at %s, so rows stay locked: %s"
+                    .formatted(oldest.id(), others, node.node(), oldest.reason()),
+                Optional.of(StatusResponses.timeBefore(node, oldest.age())),
+                "bring back the region that has the outcome, or fail it over; the transaction"
+                    + " then ends by itself. 'isochrone transactions' lists all"));
   }
 }

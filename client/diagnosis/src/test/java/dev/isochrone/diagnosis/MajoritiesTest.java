@@ -88,12 +88,11 @@ class MajoritiesTest {
     return new DirectoryVotes(
         Optional.empty(),
         Stream.of(voters)
-            .map(
-                name ->
-                    new Voter(
-                        new NodeId(name.replace("!", "")),
-                        new Region(name.substring(0, 2)),
-                        !name.endsWith("!")))
+            .map(name ->
+                new Voter(
+                    new NodeId(name.replace("!", "")),
+                    new Region(name.substring(0, 2)),
+                    !name.endsWith("!")))
             .toList(),
         /* isMajorityLost= */ false);
   }

@@ -21,11 +21,10 @@ public final class PutWindow {
       free.acquire();
       var unused =
           put.apply(i)
-              .whenComplete(
-                  (answer, failure) -> {
-                    failed.compareAndSet(null, failure);
-                    free.release();
-                  });
+              .whenComplete((answer, failure) -> {
+                failed.compareAndSet(null, failure);
+                free.release();
+              });
     }
     free.acquire(inFlightMax);
     rethrow(failed.get());

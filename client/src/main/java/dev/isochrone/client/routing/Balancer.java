@@ -160,11 +160,10 @@ public final class Balancer {
   private static NodeEntry byHash(List<NodeEntry> near, int value) {
     return Collections.max(
         near,
-        Comparator.comparingInt(
-            node ->
-                Hashing.murmur3_32_fixed()
-                    .hashLong((long) value << 32 ^ node.id().name().hashCode())
-                    .asInt()));
+        Comparator.comparingInt(node ->
+            Hashing.murmur3_32_fixed()
+                .hashLong((long) value << 32 ^ node.id().name().hashCode())
+                .asInt()));
   }
 
   /** The nodes that pass; all of them if none does. */

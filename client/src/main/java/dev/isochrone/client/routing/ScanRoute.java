@@ -63,21 +63,19 @@ public record ScanRoute(
       return Outcome.refused(Route.noSuchTable(directory, name));
     }
     return RangePlacement.place(directory, table.get(), range, routes.servingRegion(table.get()))
-        .map(
-            rangeLocation -> {
-              ReadLevel level =
-                  readLevel.orElseGet(
-                      () ->
-                          ReadLevel.ofScan(table.get(), rangeLocation.partitionKey().isPresent()));
-              ScanRoute route =
-                  rangeLocation.partitionKey().isEmpty()
-                      ? forTable(routes, table.get(), level, domain, next, rotation)
-                      : forPartitionKey(
-                          routes, table.get(), rangeLocation.partitionKey().get(), level, rotation);
-              return level.isPast() && table.get().isMultiMaster()
-                  ? route.within(routes.servingNodes(table.get(), 0))
-                  : route;
-            });
+        .map(rangeLocation -> {
+          ReadLevel level =
+              readLevel.orElseGet(
+                  () -> ReadLevel.ofScan(table.get(), rangeLocation.partitionKey().isPresent()));
+          ScanRoute route =
+              rangeLocation.partitionKey().isEmpty()
+                  ? forTable(routes, table.get(), level, domain, next, rotation)
+                  : forPartitionKey(
+                      routes, table.get(), rangeLocation.partitionKey().get(), level, rotation);
+          return level.isPast() && table.get().isMultiMaster()
+              ? route.within(routes.servingNodes(table.get(), 0))
+              : route;
+        });
   }
 
   /**

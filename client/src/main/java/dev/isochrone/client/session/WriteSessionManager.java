@@ -203,17 +203,16 @@ public final class WriteSessionManager {
     var unused =
         opener
             .get()
-            .whenComplete(
-                (session, failure) -> {
-                  if (failure == null) {
-                    opened(new Session(session));
-                  } else {
-                    failed(
-                        failure instanceof RefusedException refused
-                            ? refused.refusal()
-                            : clientClosed());
-                  }
-                });
+            .whenComplete((session, failure) -> {
+              if (failure == null) {
+                opened(new Session(session));
+              } else {
+                failed(
+                    failure instanceof RefusedException refused
+                        ? refused.refusal()
+                        : clientClosed());
+              }
+            });
   }
 
   private void opened(Session session) {

@@ -102,18 +102,17 @@ class SequenceTrackerTest {
       List<Long> sequences = new ArrayList<>();
       sequencesByThread.add(sequences);
       threads.add(
-          new Thread(
-              () -> {
-                for (int i = 0; i < 20_000; i++) {
-                  SessionSequence sequence = tracker.assign();
-                  while (sequence == null) { // One slow thread can keep the window full.
-                    Thread.onSpinWait();
-                    sequence = tracker.assign();
-                  }
-                  sequences.add(sequence.sequence());
-                  tracker.done(sequence.sequence());
-                }
-              }));
+          new Thread(() -> {
+            for (int i = 0; i < 20_000; i++) {
+              SessionSequence sequence = tracker.assign();
+              while (sequence == null) { // One slow thread can keep the window full.
+                Thread.onSpinWait();
+                sequence = tracker.assign();
+              }
+              sequences.add(sequence.sequence());
+              tracker.done(sequence.sequence());
+            }
+          }));
     }
     threads.forEach(Thread::start);
     for (Thread thread : threads) {

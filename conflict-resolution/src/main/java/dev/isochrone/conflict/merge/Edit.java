@@ -63,16 +63,15 @@ public final class Edit {
   public static Edit repeating(Elements lost) {
     List<Change> changes = new ArrayList<>();
     lost.byField()
-        .forEach(
-            (field, elements) ->
-                changes.add(
-                    new Change(
-                        field,
-                        field.type().isEmpty(),
-                        List.of(),
-                        field.type().isEmpty()
-                            ? List.of(elements.get(elements.size() - 1).value())
-                            : elements.stream().map(Element::value).toList())));
+        .forEach((field, elements) ->
+            changes.add(
+                new Change(
+                    field,
+                    field.type().isEmpty(),
+                    List.of(),
+                    field.type().isEmpty()
+                        ? List.of(elements.get(elements.size() - 1).value())
+                        : elements.stream().map(Element::value).toList())));
     changes.sort(Comparator.comparing(Change::field, Field.ORDER));
     return new Edit(/* replacesRow= */ false, /* hasFallbacks= */ false, changes);
   }
@@ -85,17 +84,15 @@ public final class Edit {
   public Outcome<Elements> applyTo(Elements row, Stamp stamp, Predicate<Stamp> wasRead) {
     Map<Field, List<Element>> fields = row.byField();
     if (replacesRow) {
-      fields.forEach(
-          (field, elements) ->
-              elements.removeIf(
-                  element -> !field.is(MergeType.COUNTER) && wasRead.test(element.stamp())));
+      fields.forEach((field, elements) ->
+          elements.removeIf(
+              element -> !field.is(MergeType.COUNTER) && wasRead.test(element.stamp())));
     }
     for (Change change : changes) {
       List<Element> elements = fields.computeIfAbsent(change.field(), field -> new ArrayList<>());
       Set<Value> removed = new HashSet<>(change.removed());
-      elements.removeIf(
-          element ->
-              change.clears() ? wasRead.test(element.stamp()) : removed.contains(element.value()));
+      elements.removeIf(element ->
+          change.clears() ? wasRead.test(element.stamp()) : removed.contains(element.value()));
       if (change.field().isFallback() && !elements.isEmpty()) {
         continue; // The row has a later value than the writer has read.
       }
@@ -123,15 +120,14 @@ public final class Edit {
    */
   private static void renewFallbacks(Map<Field, List<Element>> fields, Stamp stamp) {
     Map<Field, List<Element>> renewed = new HashMap<>();
-    fields.forEach(
-        (field, elements) -> {
-          Field fallback = field.fallback();
-          if (!elements.isEmpty()
-              && (field.isPlain() || (field.isFallback() && !renewed.containsKey(fallback)))) {
-            Value newest = elements.get(elements.size() - 1).value();
-            renewed.put(fallback, List.of(new Element(fallback, stamp, newest)));
-          }
-        });
+    fields.forEach((field, elements) -> {
+      Field fallback = field.fallback();
+      if (!elements.isEmpty()
+          && (field.isPlain() || (field.isFallback() && !renewed.containsKey(fallback)))) {
+        Value newest = elements.get(elements.size() - 1).value();
+        renewed.put(fallback, List.of(new Element(fallback, stamp, newest)));
+      }
+    });
     fields.putAll(renewed);
   }
 

@@ -134,12 +134,11 @@ public final class Elements {
   public Document toDocument() {
     SortedMap<String, Value> fields = new TreeMap<>();
     byField()
-        .forEach(
-            (field, elements) ->
-                fields.merge(
-                    field.name(),
-                    field.show(elements.stream().map(Element::value).toList()),
-                    (other, own) -> field.isFallback() ? other : own));
+        .forEach((field, elements) ->
+            fields.merge(
+                field.name(),
+                field.show(elements.stream().map(Element::value).toList()),
+                (other, own) -> field.isFallback() ? other : own));
     return new Document(fields);
   }
 
@@ -161,16 +160,15 @@ public final class Elements {
       hidden.keySet().removeAll(before.get().hidden().keySet());
     }
     SortedMap<Stamp, Loss> losses = new TreeMap<>();
-    hidden.forEach(
-        (element, winner) ->
-            losses.merge(
-                element.stamp(),
-                new Loss(element.stamp(), winner, new Elements(List.of(element))),
-                (a, b) ->
-                    new Loss(
-                        a.loser(),
-                        Collections.min(List.of(a.winner(), b.winner())),
-                        a.values().union(b.values()))));
+    hidden.forEach((element, winner) ->
+        losses.merge(
+            element.stamp(),
+            new Loss(element.stamp(), winner, new Elements(List.of(element))),
+            (a, b) ->
+                new Loss(
+                    a.loser(),
+                    Collections.min(List.of(a.winner(), b.winner())),
+                    a.values().union(b.values()))));
     return List.copyOf(losses.values());
   }
 
@@ -205,9 +203,8 @@ public final class Elements {
   /** The elements of each field, the oldest first. */
   Map<Field, List<Element>> byField() {
     Map<Field, List<Element>> fields = new HashMap<>();
-    all.forEach(
-        element ->
-            fields.computeIfAbsent(element.field(), field -> new ArrayList<>()).add(element));
+    all.forEach(element ->
+        fields.computeIfAbsent(element.field(), field -> new ArrayList<>()).add(element));
     return fields;
   }
 

@@ -248,9 +248,8 @@ final class PatchedRow {
   /** The writes of a value that no write has undone, the oldest first. */
   private static Stream<Write> standing(Set<Write> all, String field) {
     return all.stream()
-        .filter(
-            write ->
-                write.field.equals(field) && write.verb != Verb.REMOVE && write.verb != Verb.DELETE)
+        .filter(write ->
+            write.field.equals(field) && write.verb != Verb.REMOVE && write.verb != Verb.DELETE)
         .filter(write -> all.stream().noneMatch(other -> other.undoes(write)))
         .sorted(Comparator.comparing(write -> write.stamp));
   }
@@ -265,9 +264,8 @@ final class PatchedRow {
   private static LongStream withEarlier(Write write) {
     Optional<Write> previous =
         standing(write.seen, write.field)
-            .filter(
-                other ->
-                    write.verb == Verb.ADD && other.stamp.origin().equals(write.stamp.origin()))
+            .filter(other ->
+                write.verb == Verb.ADD && other.stamp.origin().equals(write.stamp.origin()))
             .reduce((older, newer) -> newer);
     return LongStream.concat(
         LongStream.of(write.value), previous.stream().flatMapToLong(PatchedRow::withEarlier));

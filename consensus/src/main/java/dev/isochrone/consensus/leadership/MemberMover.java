@@ -152,12 +152,11 @@ public final class MemberMover {
       MemberId newMember, Group<?> group, List<Member> next) {
     return checkReady
         .apply(newMember)
-        .thenCompose(
-            problem ->
-                problem.isPresent()
-                    ? CompletableFuture.completedFuture(
-                        Optional.of(newMember + " is not ready: " + problem.get()))
-                    : group.changeMembers(next));
+        .thenCompose(problem ->
+            problem.isPresent()
+                ? CompletableFuture.completedFuture(
+                    Optional.of(newMember + " is not ready: " + problem.get()))
+                : group.changeMembers(next));
   }
 
   private static List<Member> with(List<Member> members, MemberId added, List<Member> target) {
@@ -186,10 +185,9 @@ public final class MemberMover {
         !members.isEmpty()
             && group.status().role() instanceof MemberStatus.Leader leader
             && leader.unresponsive().entrySet().stream()
-                .anyMatch(
-                    silent ->
-                        !members.contains(silent.getKey())
-                            && silent.getValue().compareTo(JOIN_SILENCE_MAX) > 0);
+                .anyMatch(silent ->
+                    !members.contains(silent.getKey())
+                        && silent.getValue().compareTo(JOIN_SILENCE_MAX) > 0);
     if (isOutdated || isDead) {
       log.accept("gives up a change of its members; another member becomes the leader");
       group.resign();

@@ -68,7 +68,7 @@ sealed interface MemberStep {
         group.all().stream()
             .allMatch(m -> group.answering().contains(m) || group.silent().contains(m));
     if (!isConnected) {
-      // After some errors Ratis 3.3.0 sends nothing to a new member. The next leader does.
+      // After some errors Ratis 3.3.1 sends nothing to a new member. The next leader does.
       return successor
           .<MemberStep>map(Transfer::new)
           .orElseGet(() -> new Wait("no member answers"));

@@ -220,21 +220,18 @@ public final class SharedLog {
       waiting.removeAll(tooLate);
       nextLeaving = entry;
     }
-    tooLate.forEach(
-        each ->
-            each.outcome()
-                .complete(new ProposeOutcome.Refused(Reason.NOT_LEADER, Optional.empty())));
+    tooLate.forEach(each ->
+        each.outcome().complete(new ProposeOutcome.Refused(Reason.NOT_LEADER, Optional.empty())));
     pump();
     return entry
         .left()
-        .thenApply(
-            outcome -> {
-              if (!(outcome instanceof ProposeOutcome.Applied)) {
-                // Without effect as long as another member leads: the next leader knows it.
-                leaving.forEach(member -> member.setLeaving(false));
-              }
-              return outcome;
-            });
+        .thenApply(outcome -> {
+          if (!(outcome instanceof ProposeOutcome.Applied)) {
+            // Without effect as long as another member leads: the next leader knows it.
+            leaving.forEach(member -> member.setLeaving(false));
+          }
+          return outcome;
+        });
   }
 
   /** Joins the group with all state machines. */
@@ -380,13 +377,12 @@ public final class SharedLog {
         group()
             .orElseThrow()
             .propose(entry)
-            .thenAccept(
-                outcome -> {
-                  synchronized (this) {
-                    inFlight--;
-                  }
-                  batching.run(() -> entry.complete(outcome));
-                  pump();
-                });
+            .thenAccept(outcome -> {
+              synchronized (this) {
+                inFlight--;
+              }
+              batching.run(() -> entry.complete(outcome));
+              pump();
+            });
   }
 }

@@ -57,19 +57,17 @@ final class SharedStateMachine implements ReplicatedStateMachine<SharedEntry> {
   public void apply(LogPosition position, ByteBuffer entry, @Nullable SharedEntry proposal) {
     int bytes = entry.remaining();
     List<SharedEntryCodec.Section> sections = decode(entry);
-    batching.run(
-        () -> {
-          Optional<SharedEntryCodec.Leaving> leaving =
-              SharedEntryCodec.decodeLeaving(sections.get(0));
-          if (leaving.isEmpty()) {
-            for (int i = 0; i < sections.size(); i++) {
-              apply(position, sections.get(i), proposal, i);
-            }
-          } else {
-            leave(position, leaving.get());
-          }
-          all().forEach(member -> member.endEntry(position, bytes, leaderTerm));
-        });
+    batching.run(() -> {
+      Optional<SharedEntryCodec.Leaving> leaving = SharedEntryCodec.decodeLeaving(sections.get(0));
+      if (leaving.isEmpty()) {
+        for (int i = 0; i < sections.size(); i++) {
+          apply(position, sections.get(i), proposal, i);
+        }
+      } else {
+        leave(position, leaving.get());
+      }
+      all().forEach(member -> member.endEntry(position, bytes, leaderTerm));
+    });
   }
 
   /** In a log without a founder, plain entries are those of the log that it was divided from. */

@@ -50,11 +50,10 @@ class SharedLogTest {
       stateMachines.add(next);
       groups.add(log.add(i, next, from -> next.export()));
     }
-    log.start(
-        (state, transfer) -> {
-          shared = state;
-          return group();
-        });
+    log.start((state, transfer) -> {
+      shared = state;
+      return group();
+    });
   }
 
   /** A group that only records proposals. */

@@ -68,12 +68,11 @@ final class FollowerProgress {
   /** The match index of each other member that was heard at or after the given time. */
   SortedMap<MemberId, Long> responsiveSince(long millis, MemberId self) {
     SortedMap<MemberId, Long> matches = new TreeMap<>();
-    views.forEach(
-        (member, view) -> {
-          if (!member.equals(self) && view.heardMillis >= millis) {
-            matches.put(member, view.match);
-          }
-        });
+    views.forEach((member, view) -> {
+      if (!member.equals(self) && view.heardMillis >= millis) {
+        matches.put(member, view.match);
+      }
+    });
     return matches;
   }
 
@@ -83,12 +82,11 @@ final class FollowerProgress {
    */
   SortedMap<MemberId, Duration> unresponsiveSince(long millis, MemberId self, long now) {
     SortedMap<MemberId, Duration> away = new TreeMap<>();
-    views.forEach(
-        (member, view) -> {
-          if (!member.equals(self) && view.heardMillis < millis) {
-            away.put(member, Duration.ofMillis(now - view.heardMillis));
-          }
-        });
+    views.forEach((member, view) -> {
+      if (!member.equals(self) && view.heardMillis < millis) {
+        away.put(member, Duration.ofMillis(now - view.heardMillis));
+      }
+    });
     return away;
   }
 

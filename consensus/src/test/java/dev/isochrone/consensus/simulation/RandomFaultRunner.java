@@ -95,13 +95,12 @@ final class RandomFaultRunner {
       CompletableFuture<ProposeOutcome> outcome =
           harness.group(member).propose(new TestProposal(text));
       openFutures.add(
-          outcome.thenAccept(
-              result -> {
-                outcomes.put(text, result);
-                if (result instanceof Applied) {
-                  acknowledged.add(text);
-                }
-              }));
+          outcome.thenAccept(result -> {
+            outcomes.put(text, result);
+            if (result instanceof Applied) {
+              acknowledged.add(text);
+            }
+          }));
     }
   }
 
@@ -111,13 +110,12 @@ final class RandomFaultRunner {
     RecordingStateMachine stateMachine = harness.stateMachine(member);
     CompletableFuture<Confirmation> answer = group.confirmLeadership();
     openFutures.add(
-        answer.thenAccept(
-            confirmation -> {
-              if (confirmation == Confirmation.CONFIRMED) {
-                confirmed++;
-                assertThat(stateMachine.texts()).as("read at %s", member).containsAll(before);
-              }
-            }));
+        answer.thenAccept(confirmation -> {
+          if (confirmation == Confirmation.CONFIRMED) {
+            confirmed++;
+            assertThat(stateMachine.texts()).as("read at %s", member).containsAll(before);
+          }
+        }));
   }
 
   private void crash(MemberId member) {
@@ -205,12 +203,11 @@ final class RandomFaultRunner {
   void checkEverything() {
     openFutures.forEach(CompletableFuture::join); // rethrows failed assertions
     Set<String> refused = new HashSet<>();
-    outcomes.forEach(
-        (text, outcome) -> {
-          if (outcome instanceof Refused) {
-            refused.add(text);
-          }
-        });
+    outcomes.forEach((text, outcome) -> {
+      if (outcome instanceof Refused) {
+        refused.add(text);
+      }
+    });
     for (MemberId member : harness.members()) {
       pastStateMachines.add(harness.stateMachine(member));
       assertThat(harness.stateMachine(member).texts())

@@ -99,12 +99,11 @@ final class SharedLogHarness
     pastStateMachines.addAll(stateMachines);
     failures.remove(member);
     try {
-      log.start(
-          (state, transfer) -> {
-            nextState = state;
-            group.restart(member);
-            return group.member(member);
-          });
+      log.start((state, transfer) -> {
+        nextState = state;
+        group.restart(member);
+        return group.member(member);
+      });
     } catch (IOException e) {
       throw new AssertionError(e);
     }

@@ -80,11 +80,10 @@ public final class RegionInbox {
     var unused =
         CompletableFuture.completedFuture(delivery)
             .thenCompose(Supplier::get)
-            .exceptionally(
-                failure -> {
-                  LOG.error("a delivery of incoming changes failed unexpectedly", failure);
-                  return ifFailed;
-                })
+            .exceptionally(failure -> {
+              LOG.error("a delivery of incoming changes failed unexpectedly", failure);
+              return ifFailed;
+            })
             .thenAccept(answer -> loop.execute(() -> onAnswer.accept(answer)));
   }
 
@@ -115,11 +114,10 @@ public final class RegionInbox {
 
     private CompletableFuture<Outcome<Applied>> submit(Optional<ChangeBatch> batch) {
       CompletableFuture<Outcome<Applied>> answer = new CompletableFuture<>();
-      loop.execute(
-          () -> {
-            receiver.submit(batch, answer::complete);
-            origin.onChange(this);
-          });
+      loop.execute(() -> {
+        receiver.submit(batch, answer::complete);
+        origin.onChange(this);
+      });
       return answer;
     }
 

@@ -165,15 +165,14 @@ final class DeliveryWire {
     return result.hasRefused()
         ? Outcome.refused(RefusalWire.fromProto(result.getRefused()))
         : fromProto(result.getLeast())
-            .map(
-                least ->
-                    new Inbox.Applied(
-                        least.cursor(),
-                        least.frontier(),
-                        result.getGreatestSequence(),
-                        new HlcTimestamp(result.getGreatestFrontier()),
-                        least.hasRestarted(),
-                        least.resolved()));
+            .map(least ->
+                new Inbox.Applied(
+                    least.cursor(),
+                    least.frontier(),
+                    result.getGreatestSequence(),
+                    new HlcTimestamp(result.getGreatestFrontier()),
+                    least.hasRestarted(),
+                    least.resolved()));
   }
 
   private static DeliverRequest.Builder addressedTo(LinkTarget region, long layoutVersion) {

@@ -105,14 +105,13 @@ final class IncomingStream implements StreamObserver<FromSender> {
 
   /** Ends the stream because this server is stopping. The sender then tries another server. */
   void stop() {
-    syncContext.execute(
-        () -> {
-          stepAll(
-              new ReceiverEvent.InvalidMessage(
-                  Refusal.of(RefusalCode.NOT_READY, "the server is stopping")));
-          flush();
-          end(Status.OK);
-        });
+    syncContext.execute(() -> {
+      stepAll(
+          new ReceiverEvent.InvalidMessage(
+              Refusal.of(RefusalCode.NOT_READY, "the server is stopping")));
+      flush();
+      end(Status.OK);
+    });
   }
 
   @Override
@@ -122,11 +121,10 @@ final class IncomingStream implements StreamObserver<FromSender> {
       Consumer<Link> handler = decode(each);
       syncContext.executeLater(() -> findLink(each).ifPresent(handler));
     }
-    syncContext.executeLater(
-        () -> {
-          isPaused = true;
-          resumeIfPossible();
-        });
+    syncContext.executeLater(() -> {
+      isPaused = true;
+      resumeIfPossible();
+    });
     context.batching().run().execute(syncContext::drain);
   }
 
@@ -211,15 +209,13 @@ final class IncomingStream implements StreamObserver<FromSender> {
 
   private <T> void whenDone(CompletableFuture<T> result, Consumer<T> next) {
     var unused =
-        result.whenComplete(
-            (value, failure) ->
-                syncContext.execute(
-                    () -> {
-                      if (failure != null) {
-                        throw new IllegalStateException("the inbox failed unexpectedly", failure);
-                      }
-                      next.accept(value);
-                    }));
+        result.whenComplete((value, failure) ->
+            syncContext.execute(() -> {
+              if (failure != null) {
+                throw new IllegalStateException("the inbox failed unexpectedly", failure);
+              }
+              next.accept(value);
+            }));
   }
 
   private void fail(Throwable cause) {

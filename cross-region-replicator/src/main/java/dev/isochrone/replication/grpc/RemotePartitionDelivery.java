@@ -85,14 +85,11 @@ public final class RemotePartitionDelivery implements PartitionDelivery {
       List<Integer> partitions, List<Advance> advances) {
     AdvanceRequest request = DeliveryWire.toRequest(partitions, advances, region, layoutVersion);
     return callLeader(partitions.get(0), ReplicationGrpc.getAdvanceMethod(), request)
-        .thenApply(
-            outcome ->
-                IntStream.range(0, advances.size())
-                    .mapToObj(
-                        i ->
-                            outcome.flatMap(
-                                answer -> DeliveryWire.readResult(answer.getResults(i))))
-                    .toList());
+        .thenApply(outcome ->
+            IntStream.range(0, advances.size())
+                .mapToObj(
+                    i -> outcome.flatMap(answer -> DeliveryWire.readResult(answer.getResults(i))))
+                .toList());
   }
 
   private <Q, A> CompletableFuture<Outcome<A>> callLeader(

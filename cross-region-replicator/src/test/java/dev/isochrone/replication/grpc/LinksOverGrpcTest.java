@@ -213,11 +213,10 @@ class LinksOverGrpcTest implements LinkLoop {
       await().until(() -> refusals.size() > 2);
       LinkStatus waiting = links.statuses().get(0);
       assertThat(waiting.error())
-          .hasValueSatisfying(
-              hindrance -> {
-                assertThat(hindrance.parked()).isFalse();
-                assertThat(hindrance.why()).contains("DISK_FULL");
-              });
+          .hasValueSatisfying(hindrance -> {
+            assertThat(hindrance.parked()).isFalse();
+            assertThat(hindrance.why()).contains("DISK_FULL");
+          });
       write(10);
       links.onOutboxAdvanced();
       assertThat(inbox.cursor()).isZero();
@@ -413,15 +412,14 @@ class LinksOverGrpcTest implements LinkLoop {
 
   private void awaitConverged(LinkSet links) {
     await()
-        .untilAsserted(
-            () -> {
-              OutboxWatermark all = outbox.announced();
-              assertThat(inbox.cursor()).isEqualTo(all.sequence());
-              assertThat(inbox.frontier()).isEqualTo(all.closed());
-              LinkStatus status = links.statuses().get(0);
-              assertThat(status.acknowledged()).isEqualTo(all.sequence());
-              assertThat(status.frontier()).isEqualTo(all.closed());
-            });
+        .untilAsserted(() -> {
+          OutboxWatermark all = outbox.announced();
+          assertThat(inbox.cursor()).isEqualTo(all.sequence());
+          assertThat(inbox.frontier()).isEqualTo(all.closed());
+          LinkStatus status = links.statuses().get(0);
+          assertThat(status.acknowledged()).isEqualTo(all.sequence());
+          assertThat(status.frontier()).isEqualTo(all.closed());
+        });
   }
 
   private static void awaitPhase(LinkSet links, LinkSender.Phase phase) {

@@ -57,10 +57,9 @@ class ReplicationWireTest {
                 hello.toBuilder().setPeerOrigin(0).build(),
                 hello.toBuilder().setFeatureLevelMax(0).build(),
                 hello.toBuilder().setLayoutVersion(-1).build()))
-        .allSatisfy(
-            unfit ->
-                assertThat(code(ReplicationWire.fromProto(unfit)))
-                    .contains(RefusalCode.INVALID_REQUEST));
+        .allSatisfy(unfit ->
+            assertThat(code(ReplicationWire.fromProto(unfit)))
+                .contains(RefusalCode.INVALID_REQUEST));
   }
 
   @Test
@@ -100,10 +99,9 @@ class ReplicationWireTest {
                 FromReceiver.newBuilder()
                     .setWelcome(Welcome.newBuilder().setCredits(1).setFeatureLevel(9))
                     .build()))
-        .allSatisfy(
-            message ->
-                assertThat(ReplicationWire.fromProto(message, 77))
-                    .isInstanceOf(SenderEvent.Broken.class));
+        .allSatisfy(message ->
+            assertThat(ReplicationWire.fromProto(message, 77))
+                .isInstanceOf(SenderEvent.Broken.class));
   }
 
   private static SenderEvent heard(ReceiverAction answer) {

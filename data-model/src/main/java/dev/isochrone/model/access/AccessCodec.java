@@ -155,12 +155,11 @@ public final class AccessCodec {
         .bytes(key.salt())
         .bytes(key.publicKey());
     key.scram()
-        .ifPresent(
-            scram ->
-                out.u32(scram.iterations())
-                    .bytes(scram.salt())
-                    .bytes(scram.storedKey())
-                    .bytes(scram.serverKey()));
+        .ifPresent(scram ->
+            out.u32(scram.iterations())
+                .bytes(scram.salt())
+                .bytes(scram.storedKey())
+                .bytes(scram.serverKey()));
   }
 
   private static PasswordKey key(ByteReader in) throws FormatException {

@@ -77,10 +77,9 @@ public record AccessPolicy(
       return Stream.of(new Right(builtIn.get(), grant.conditions(), grant.conditions()));
     }
     return grantsOf(Identity.of(Principal.local(grant.role()))).stream()
-        .flatMap(
-            held ->
-                BuiltInRole.named(held.role()).stream()
-                    .map(role -> new Right(role, held.conditions(), grant.conditions())));
+        .flatMap(held ->
+            BuiltInRole.named(held.role()).stream()
+                .map(role -> new Right(role, held.conditions(), grant.conditions())));
   }
 
   /** Omits the users' keys. */

@@ -109,13 +109,12 @@ final class GrantText {
     for (String name : names) {
       actions.add(
           Action.named(name)
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          "there is no action "
-                              + name
-                              + "; the actions are "
-                              + List.of(Action.values()))));
+              .orElseThrow(() ->
+                  new IllegalArgumentException(
+                      "there is no action "
+                          + name
+                          + "; the actions are "
+                          + List.of(Action.values()))));
     }
     return actions;
   }

@@ -56,10 +56,9 @@ public final class Rights {
     return target.status() == Target.Status.VOUCHED
         || rights.stream()
             .filter(right -> right.coversTable(target))
-            .anyMatch(
-                right ->
-                    Arrays.stream(Action.values())
-                        .anyMatch(action -> action != Action.AUDIT && right.includes(action)));
+            .anyMatch(right ->
+                Arrays.stream(Action.values())
+                    .anyMatch(action -> action != Action.AUDIT && right.includes(action)));
   }
 
   /** The conditions, such as {@code home in eu}, because of which this action is not permitted. */

@@ -130,15 +130,14 @@ public record TableHistory(List<Change> changes) {
   public static SortedSet<Integer> changedIds(
       Map<Integer, TableSpec> before, Map<Integer, TableSpec> after) {
     SortedSet<Integer> ids = new TreeSet<>(after.keySet());
-    before.forEach(
-        (id, old) -> {
-          TableSpec next = after.get(id);
-          if (next != null && hasSameDefinition(old, next)) {
-            ids.remove(id);
-          } else {
-            ids.add(id);
-          }
-        });
+    before.forEach((id, old) -> {
+      TableSpec next = after.get(id);
+      if (next != null && hasSameDefinition(old, next)) {
+        ids.remove(id);
+      } else {
+        ids.add(id);
+      }
+    });
     return ids;
   }
 

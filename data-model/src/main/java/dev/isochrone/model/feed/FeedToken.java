@@ -141,26 +141,19 @@ public record FeedToken(
 
   public Bytes encode() {
     SortedMap<Origin, FeedPosition> stored = new TreeMap<>(positions);
-    positions.forEach(
-        (origin, position) -> {
-          if (safeOrigins.contains(origin)) {
-            stored.put(new Origin(origin.number() + SAFE), position);
-          }
-        });
-    return FORMAT.encode(
-        out -> {
-          out.u32(tableId).u32(scope).hlc(since).hlc(lastChange);
-          copy.ifPresent(
-              it ->
-                  out.u32(OF_COPY)
-                      .origin(it.origin())
-                      .hlc(it.complete())
-                      .hlc(it.next())
-                      .hlc(it.nextAt()));
-          out.u32(homeVersion).varint(stored.size());
-          stored.forEach((origin, position) -> position.encode(out.origin(origin)));
-          replaced.ifPresent(row -> row.encode(out));
-        });
+    positions.forEach((origin, position) -> {
+      if (safeOrigins.contains(origin)) {
+        stored.put(new Origin(origin.number() + SAFE), position);
+      }
+    });
+    return FORMAT.encode(out -> {
+      out.u32(tableId).u32(scope).hlc(since).hlc(lastChange);
+      copy.ifPresent(it ->
+          out.u32(OF_COPY).origin(it.origin()).hlc(it.complete()).hlc(it.next()).hlc(it.nextAt()));
+      out.u32(homeVersion).varint(stored.size());
+      stored.forEach((origin, position) -> position.encode(out.origin(origin)));
+      replaced.ifPresent(row -> row.encode(out));
+    });
   }
 
   public static FeedToken decode(Bytes bytes) throws FormatException {

@@ -50,13 +50,12 @@ public record Countries(SortedMap<String, Continent> continents) {
    */
   public SortedMap<String, Region> homes(Map<Continent, Region> regions) {
     SortedMap<String, Region> homes = new TreeMap<>();
-    continents.forEach(
-        (country, continent) -> {
-          Region region = regions.get(continent);
-          if (region != null) {
-            homes.put(country, region);
-          }
-        });
+    continents.forEach((country, continent) -> {
+      Region region = regions.get(continent);
+      if (region != null) {
+        homes.put(country, region);
+      }
+    });
     return Collections.unmodifiableSortedMap(homes);
   }
 

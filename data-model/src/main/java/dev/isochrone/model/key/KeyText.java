@@ -164,16 +164,15 @@ public final class KeyText {
     StringBuilder text = new StringBuilder();
     component
         .codePoints()
-        .forEach(
-            c -> {
-              if (isEncoded.test(c)) {
-                for (byte b : Utf8.encode(Character.toString(c))) {
-                  text.append('%').append(HexFormat.of().withUpperCase().toHexDigits(b));
-                }
-              } else {
-                text.appendCodePoint(c);
-              }
-            });
+        .forEach(c -> {
+          if (isEncoded.test(c)) {
+            for (byte b : Utf8.encode(Character.toString(c))) {
+              text.append('%').append(HexFormat.of().withUpperCase().toHexDigits(b));
+            }
+          } else {
+            text.appendCodePoint(c);
+          }
+        });
     return text.toString();
   }
 

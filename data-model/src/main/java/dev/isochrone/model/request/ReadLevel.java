@@ -44,13 +44,12 @@ public record ReadLevel(
               ? "consistency bounded-staleness needs a maximum staleness"
               : "a maximum staleness requires consistency bounded-staleness");
     }
-    stalenessMax.ifPresent(
-        age -> {
-          if (age.isNegative() || age.isZero() || age.compareTo(MAX_STALENESS) > 0) {
-            throw new IllegalArgumentException(
-                "the maximum staleness " + age + " is not positive, or exceeds " + MAX_STALENESS);
-          }
-        });
+    stalenessMax.ifPresent(age -> {
+      if (age.isNegative() || age.isZero() || age.compareTo(MAX_STALENESS) > 0) {
+        throw new IllegalArgumentException(
+            "the maximum staleness " + age + " is not positive, or exceeds " + MAX_STALENESS);
+      }
+    });
   }
 
   /** A level without a moment. */

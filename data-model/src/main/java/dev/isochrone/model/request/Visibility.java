@@ -62,10 +62,8 @@ public record Visibility(TableSpec table) {
   public Optional<ReadTime> hiddenFrom(ReadLevel level) {
     return table
         .patchedSince()
-        .filter(
-            any ->
-                level.consistency() == Consistency.STRONG
-                    || level.consistency() == Consistency.LEASED)
+        .filter(any ->
+            level.consistency() == Consistency.STRONG || level.consistency() == Consistency.LEASED)
         .map(any -> storedAt(HlcTimestamp.MAX));
   }
 

@@ -213,12 +213,11 @@ public final class ColumnView {
     SortedMap<String, Value> row = new TreeMap<>(implied);
     document
         .fields()
-        .forEach(
-            (field, value) -> {
-              if (namesByField.containsKey(field) || !isKnown(field)) {
-                row.put(shownName(field), value);
-              }
-            });
+        .forEach((field, value) -> {
+          if (namesByField.containsKey(field) || !isKnown(field)) {
+            row.put(shownName(field), value);
+          }
+        });
     return new Document(row);
   }
 

@@ -210,13 +210,12 @@ public sealed interface HomeRule {
       if (weights.isEmpty()) {
         throw new IllegalArgumentException("a home rule by hash needs regions with weights");
       }
-      weights.forEach(
-          (region, weight) -> {
-            if (weight < 1 || weight > WEIGHT_MAX) {
-              throw new IllegalArgumentException(
-                  "region " + region + " has weight " + weight + ", not 1 to " + WEIGHT_MAX);
-            }
-          });
+      weights.forEach((region, weight) -> {
+        if (weight < 1 || weight > WEIGHT_MAX) {
+          throw new IllegalArgumentException(
+              "region " + region + " has weight " + weight + ", not 1 to " + WEIGHT_MAX);
+        }
+      });
     }
 
     @Override

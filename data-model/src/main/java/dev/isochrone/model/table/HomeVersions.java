@@ -183,11 +183,10 @@ public record HomeVersions(
     return former.isEmpty()
         ? List.of()
         : cuts.stream()
-            .filter(
-                cut ->
-                    cut.isOpen()
-                        ? cut.hasTaken(former)
-                        : cut.since() <= Collections.max(former.values()))
+            .filter(cut ->
+                cut.isOpen()
+                    ? cut.hasTaken(former)
+                    : cut.since() <= Collections.max(former.values()))
             .toList();
   }
 

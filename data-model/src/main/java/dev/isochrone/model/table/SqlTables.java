@@ -120,9 +120,8 @@ public record SqlTables(Collection<TableSpec> all) {
     return table.attributes().links().isInternal()
         || linkedTo(table.name()).stream()
             .filter(other -> other.attributes().links().isOwnedBy(table.name()))
-            .anyMatch(
-                owned ->
-                    DefinitionHead.of(owned).filter(DefinitionHead::isStateOfView).isPresent());
+            .anyMatch(owned ->
+                DefinitionHead.of(owned).filter(DefinitionHead::isStateOfView).isPresent());
   }
 
   /** Whether its rows must agree with another table, by an index, a foreign key or a view. */

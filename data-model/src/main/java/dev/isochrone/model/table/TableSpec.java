@@ -680,9 +680,8 @@ public record TableSpec(
             ? key.contains(new KeyColumn(name, KeyType.TIMESTAMP))
             : columns.isEmpty()
                 || columns.stream()
-                    .anyMatch(
-                        column ->
-                            column.name().equals(name) && column.type() == ValueType.TIMESTAMP);
+                    .anyMatch(column ->
+                        column.name().equals(name) && column.type() == ValueType.TIMESTAMP);
     require(
         isTimestamp,
         table,

@@ -15,12 +15,12 @@ class GrantTest {
       delimiter = '|',
       textBlock =
           """
-      reader to alice                                        | reader to alice
-      writer on orders where home in eu to shop              | writer on default.orders where home in eu to shop
-      writer ON shop.*  WHERE caller in b , a FROM group:x y | writer on shop.* where caller in a,b to group:x y
-      admin on * where home in to and action in audit to on  | admin where action in audit and home in to to on
-      reader to cert:a to b                                  | reader to cert:a to b
-      """)
+          reader to alice                                        | reader to alice
+          writer on orders where home in eu to shop              | writer on default.orders where home in eu to shop
+          writer ON shop.*  WHERE caller in b , a FROM group:x y | writer on shop.* where caller in a,b to group:x y
+          admin on * where home in to and action in audit to on  | admin where action in audit and home in to to on
+          reader to cert:a to b                                  | reader to cert:a to b
+          """)
   void parse_validText_givesTheCanonicalOne(String text, String canonical) {
     assertThat(Grant.parse(text)).hasToString(canonical).isEqualTo(Grant.parse(canonical));
   }
@@ -30,18 +30,18 @@ class GrantTest {
       delimiter = '|',
       textBlock =
           """
-      ''                                             | expected a role
-      reader alice                                   | expected 'to' and a holder, but found 'alice'
-      reader on Orders to alice                      | not a table name
-      reader on *.orders to alice                    | not a table name
-      reader where colour in red to alice            | expected one of [action, home, residency, caller]
-      reader where home = eu to alice                | expected 'in'
-      reader where home in , to alice                | expected a name
-      reader where home in a and home in b to alice  | at most one condition on home
-      reader where action in fly to alice            | there is no action fly
-      reader to Alice                                | other callers are cert:NAME
-      reader to cert:                                | printable characters
-      """)
+          ''                                             | expected a role
+          reader alice                                   | expected 'to' and a holder, but found 'alice'
+          reader on Orders to alice                      | not a table name
+          reader on *.orders to alice                    | not a table name
+          reader where colour in red to alice            | expected one of [action, home, residency, caller]
+          reader where home = eu to alice                | expected 'in'
+          reader where home in , to alice                | expected a name
+          reader where home in a and home in b to alice  | at most one condition on home
+          reader where action in fly to alice            | there is no action fly
+          reader to Alice                                | other callers are cert:NAME
+          reader to cert:                                | printable characters
+          """)
   void parse_invalidText_namesTheProblem(String text, String problem) {
     assertThatThrownBy(() -> Grant.parse(text))
         .isInstanceOf(IllegalArgumentException.class)

@@ -84,11 +84,10 @@ class RightsTest {
             .as("all homes of %s under %s", request, grants)
             .isEqualTo(
                 REGIONS.stream()
-                    .allMatch(
-                        home ->
-                            ofCaller.contains(
-                                new Request(
-                                    request.action(), request.table(), home, request.caller()))));
+                    .allMatch(home ->
+                        ofCaller.contains(
+                            new Request(
+                                request.action(), request.table(), home, request.caller()))));
       }
     }
   }
@@ -127,15 +126,14 @@ class RightsTest {
                 : subject.equals("residency") ? List.of(DOMAIN, "other") : REGIONS;
         List<String> names = random.ints(2, 0, choices.size()).mapToObj(choices::get).toList();
         where.add(subject + " in " + String.join(",", names));
-        permitted.removeIf(
-            r ->
-                !names.contains(
-                    switch (subject) {
-                      case "action" -> r.action();
-                      case "home" -> r.home();
-                      case "caller" -> r.caller();
-                      default -> r.table().equals("a.x") ? DOMAIN : "";
-                    }));
+        permitted.removeIf(r ->
+            !names.contains(
+                switch (subject) {
+                  case "action" -> r.action();
+                  case "home" -> r.home();
+                  case "caller" -> r.caller();
+                  default -> r.table().equals("a.x") ? DOMAIN : "";
+                }));
       }
     }
     return new Drawn(role + " on " + tables + where, permitted);
@@ -146,10 +144,8 @@ class RightsTest {
     for (Action action : Action.values()) {
       for (String caller : List.of("eu", "us", "unknown")) {
         all.add(new Request(action.toString(), CLUSTER, "", caller));
-        TABLES.forEach(
-            table ->
-                REGIONS.forEach(
-                    home -> all.add(new Request(action.toString(), table, home, caller))));
+        TABLES.forEach(table ->
+            REGIONS.forEach(home -> all.add(new Request(action.toString(), table, home, caller))));
       }
     }
     return all;

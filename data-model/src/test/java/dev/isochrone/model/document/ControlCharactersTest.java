@@ -10,12 +10,11 @@ class ControlCharactersTest {
   void isControl_everyCharacterThatOpensOrClosesADirection_isTrue() {
     assertThat(
             IntStream.rangeClosed(0, Character.MAX_CODE_POINT)
-                .filter(
-                    c ->
-                        Character.getDirectionality(c)
-                                >= Character.DIRECTIONALITY_LEFT_TO_RIGHT_EMBEDDING
-                            || Character.getDirectionality(c)
-                                == Character.DIRECTIONALITY_PARAGRAPH_SEPARATOR))
+                .filter(c ->
+                    Character.getDirectionality(c)
+                            >= Character.DIRECTIONALITY_LEFT_TO_RIGHT_EMBEDDING
+                        || Character.getDirectionality(c)
+                            == Character.DIRECTIONALITY_PARAGRAPH_SEPARATOR))
         .isNotEmpty()
         .allMatch(ControlCharacters::isControl);
   }

@@ -22,10 +22,9 @@ class FieldFinderTest {
     for (int round = 0; round < 500; round++) {
       Map<String, Value> fields = new HashMap<>();
       names()
-          .forEach(
-              name ->
-                  fields.put(
-                      name, new Value.Text("v".repeat(random.nextInt(2) * random.nextInt(300)))));
+          .forEach(name ->
+              fields.put(
+                  name, new Value.Text("v".repeat(random.nextInt(2) * random.nextInt(300)))));
       byte[] array =
           new ByteWriter().u8(-1).raw(DocumentCodec.encode(Document.of(fields))).toArray();
       List<String> wanted = names();

@@ -156,15 +156,14 @@ class RecordCodecTest {
     Bytes payload = Bytes.copyOf(new byte[] {1, 0});
 
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new RowVersion(
-                    values.version(),
-                    /* tombstone= */ true,
-                    new RowVersion.WrittenBy(1, 1),
-                    RowVersion.CauseOf.WRITE,
-                    CausalContext.EMPTY,
-                    payload));
+        .isThrownBy(() ->
+            new RowVersion(
+                values.version(),
+                /* tombstone= */ true,
+                new RowVersion.WrittenBy(1, 1),
+                RowVersion.CauseOf.WRITE,
+                CausalContext.EMPTY,
+                payload));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new RowVersion.CauseOf(Cause.WRITE, payload));
     assertThatIllegalArgumentException().isThrownBy(() -> new RowVersion.WrittenBy(-1, 1));

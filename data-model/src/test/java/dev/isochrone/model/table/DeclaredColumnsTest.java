@@ -126,13 +126,12 @@ class DeclaredColumnsTest {
 
       boolean fits =
           fields.entrySet().stream()
-              .allMatch(
-                  field -> {
-                    ValueType type = declared.get(field.getKey());
-                    return type != null
-                        && (field.getValue() == Value.Null.NULL
-                            || field.getValue().tag() == type.tag());
-                  });
+              .allMatch(field -> {
+                ValueType type = declared.get(field.getKey());
+                return type != null
+                    && (field.getValue() == Value.Null.NULL
+                        || field.getValue().tag() == type.tag());
+              });
       assertThat(validate(table, fields).isEmpty()).isEqualTo(fits);
     }
   }

@@ -75,11 +75,10 @@ class HomeRuleTest {
       List<KeyColumn> last = Stream.concat(without.stream(), Stream.of(column)).toList();
       List<KeyColumn> other =
           all.stream()
-              .map(
-                  keyColumn ->
-                      keyColumn.equals(column)
-                          ? new KeyColumn(keyColumn.name(), KeyType.BOOL)
-                          : keyColumn)
+              .map(keyColumn ->
+                  keyColumn.equals(column)
+                      ? new KeyColumn(keyColumn.name(), KeyType.BOOL)
+                      : keyColumn)
               .toList();
       assertRefused(rule, without, without.size(), column);
       assertRefused(rule, last, last.size() - 1, column);
@@ -116,13 +115,12 @@ class HomeRuleTest {
     assertRejected(() -> new HomeRule.ByRange("id", List.of(span(5L, 6L, EU), span(1L, 2L, US))));
     assertRejected(() -> new HomeRule.ByRange("id", List.of(span(1L, null, EU), span(5L, 6L, US))));
     assertRejected(() -> new HomeRule.ByRange("id", List.of(span(1L, 3L, EU), span(null, 6L, US))));
-    assertRejected(
-        () ->
-            new HomeRule.ByRange(
-                "id",
-                List.of(
-                    span(1L, 3L, EU),
-                    new Span(Optional.of(new KeyPart.Timestamp(9)), Optional.empty(), US))));
+    assertRejected(() ->
+        new HomeRule.ByRange(
+            "id",
+            List.of(
+                span(1L, 3L, EU),
+                new Span(Optional.of(new KeyPart.Timestamp(9)), Optional.empty(), US))));
   }
 
   @Test

@@ -46,16 +46,15 @@ class TableSpecTest {
   @Test
   void column_sameNameAsKeyColumn_isRejected() {
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new TableSpec(
-                    1,
-                    TableName.parse("cities"),
-                    List.of(ID),
-                    1,
-                    List.of(new Column("id", ValueType.BOOL)),
-                    Tables.PINNED,
-                    TableSpec.Versions.FIRST));
+        .isThrownBy(() ->
+            new TableSpec(
+                1,
+                TableName.parse("cities"),
+                List.of(ID),
+                1,
+                List.of(new Column("id", ValueType.BOOL)),
+                Tables.PINNED,
+                TableSpec.Versions.FIRST));
   }
 
   @Test

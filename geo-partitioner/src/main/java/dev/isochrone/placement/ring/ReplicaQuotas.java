@@ -41,16 +41,15 @@ final class ReplicaQuotas {
         roundShares(zoneShares, partitions * replicas, partitions);
 
     SortedMap<NodeId, Integer> quotas = new TreeMap<>();
-    zoneQuotas.forEach(
-        (zone, quota) -> {
-          SortedMap<NodeId, Double> shares = new TreeMap<>();
-          for (NodeEntry node : nodes) {
-            if (node.zone().equals(zone)) {
-              shares.put(node.id(), quota * (double) node.weight() / weights.getOrDefault(zone, 0));
-            }
-          }
-          quotas.putAll(roundShares(shares, quota, quota));
-        });
+    zoneQuotas.forEach((zone, quota) -> {
+      SortedMap<NodeId, Double> shares = new TreeMap<>();
+      for (NodeEntry node : nodes) {
+        if (node.zone().equals(zone)) {
+          shares.put(node.id(), quota * (double) node.weight() / weights.getOrDefault(zone, 0));
+        }
+      }
+      quotas.putAll(roundShares(shares, quota, quota));
+    });
     return quotas;
   }
 

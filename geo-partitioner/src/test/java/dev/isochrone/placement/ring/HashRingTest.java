@@ -25,12 +25,11 @@ class HashRingTest {
     RandomGenerator random = random(seed);
     SortedMap<NodeId, Integer> weights = weights(random);
     TreeMap<Long, NodeId> points = new TreeMap<>();
-    weights.forEach(
-        (node, weight) -> {
-          for (int i = 0; i < weight * HashRing.POINTS_PER_WEIGHT; i++) {
-            points.put(HashRing.pointOf(node.name(), i), node);
-          }
-        });
+    weights.forEach((node, weight) -> {
+      for (int i = 0; i < weight * HashRing.POINTS_PER_WEIGHT; i++) {
+        points.put(HashRing.pointOf(node.name(), i), node);
+      }
+    });
     HashRing ring = HashRing.of(weights);
 
     for (int i = 0; i < 50; i++) {
@@ -76,11 +75,10 @@ class HashRingTest {
       owned.merge(ring.owner(random.nextLong()), 1, Integer::sum);
     }
 
-    weights.forEach(
-        (node, weight) ->
-            assertThat(owned.getOrDefault(node, 0) / (points * weight / total))
-                .as("%s of %s", node, weights)
-                .isBetween(0.6, 1.4));
+    weights.forEach((node, weight) ->
+        assertThat(owned.getOrDefault(node, 0) / (points * weight / total))
+            .as("%s of %s", node, weights)
+            .isBetween(0.6, 1.4));
   }
 
   @Test

@@ -130,11 +130,10 @@ class LayoutPlannerTest {
       Layout layout, Collection<NodeEntry> nodes, int replicas, double within) {
     SortedMap<NodeId, Integer> loads = TestNodes.loads(layout);
     TestNodes.shares(nodes, layout.partitions().size(), replicas)
-        .forEach(
-            (node, share) ->
-                assertThat(loads.getOrDefault(node, 0) - share)
-                    .as("%s holds %s of a share of %s", node, loads.get(node), share)
-                    .isBetween(-within, within));
+        .forEach((node, share) ->
+            assertThat(loads.getOrDefault(node, 0) - share)
+                .as("%s holds %s of a share of %s", node, loads.get(node), share)
+                .isBetween(-within, within));
   }
 
   private static RandomGenerator random(long seed) {

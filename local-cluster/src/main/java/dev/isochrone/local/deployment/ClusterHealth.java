@@ -73,9 +73,8 @@ final class ClusterHealth {
   /** Returns the partitions whose writes a node accepts. */
   private static Stream<Map.Entry<Region, Integer>> writablePartitions(NodeStatus node) {
     return node.replicas().stream()
-        .filter(
-            replica ->
-                replica.leadership().leads() && replica.leadership().writesRefused().isEmpty())
+        .filter(replica ->
+            replica.leadership().leads() && replica.leadership().writesRefused().isEmpty())
         .map(replica -> Map.entry(node.region(), replica.partition()));
   }
 
@@ -99,12 +98,11 @@ final class ClusterHealth {
     for (LocalDeploymentFile.RegionPart region : file.regions().values()) {
       region
           .nodes()
-          .forEach(
-              (name, node) -> {
-                if (!region.hasLeft() && !isReady(node.http(), sockets, timeout)) {
-                  unready.add(name);
-                }
-              });
+          .forEach((name, node) -> {
+            if (!region.hasLeft() && !isReady(node.http(), sockets, timeout)) {
+              unready.add(name);
+            }
+          });
     }
     return unready.isEmpty() ? "" : "nodes " + unready;
   }

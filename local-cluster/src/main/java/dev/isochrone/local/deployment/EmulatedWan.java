@@ -59,20 +59,19 @@ public final class EmulatedWan implements AutoCloseable {
     SortedMap<String, LocalDeploymentFile.RegionPart> regions = new TreeMap<>();
     directory
         .regions()
-        .forEach(
-            (region, entry) -> {
-              SortedMap<String, LocalDeploymentFile.NodePart> nodes = new TreeMap<>();
-              entry.nodes().forEach((id, node) -> nodes.put(id.name(), describe(node)));
-              regions.put(
-                  region.name(),
-                  new LocalDeploymentFile.RegionPart(
-                      /* witness= */ null,
-                      /* partitions= */ null,
-                      Collections.emptySortedMap(),
-                      nodes,
-                      /* lost= */ null,
-                      /* joined= */ null));
-            });
+        .forEach((region, entry) -> {
+          SortedMap<String, LocalDeploymentFile.NodePart> nodes = new TreeMap<>();
+          entry.nodes().forEach((id, node) -> nodes.put(id.name(), describe(node)));
+          regions.put(
+              region.name(),
+              new LocalDeploymentFile.RegionPart(
+                  /* witness= */ null,
+                  /* partitions= */ null,
+                  Collections.emptySortedMap(),
+                  nodes,
+                  /* lost= */ null,
+                  /* joined= */ null));
+        });
     return new LocalDeploymentFile(
         directory.cluster().name(),
         regions,
@@ -97,17 +96,15 @@ public final class EmulatedWan implements AutoCloseable {
     SortedMap<Region, RegionEntry> regions = new TreeMap<>();
     directory
         .regions()
-        .forEach(
-            (region, entry) -> {
-              SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>(entry.nodes());
-              if (!nodes.containsKey(node)) {
-                nodes.replaceAll((id, other) -> behindProxy(node, other));
-              }
-              regions.put(
-                  region,
-                  new RegionEntry(
-                      region, entry.origin(), entry.layout(), nodes, entry.coordinates()));
-            });
+        .forEach((region, entry) -> {
+          SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>(entry.nodes());
+          if (!nodes.containsKey(node)) {
+            nodes.replaceAll((id, other) -> behindProxy(node, other));
+          }
+          regions.put(
+              region,
+              new RegionEntry(region, entry.origin(), entry.layout(), nodes, entry.coordinates()));
+        });
     return new Directory(
         directory.version(),
         directory.cluster(),

@@ -22,13 +22,12 @@ public record HostsFile(SortedMap<String, String> addresses) {
 
   public HostsFile {
     addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
-    addresses.forEach(
-        (name, address) -> {
-          if (isInvalid(name) || isInvalid(address)) {
-            throw new IllegalArgumentException(
-                "'" + address + " " + name + "' is not a valid line of a hosts file");
-          }
-        });
+    addresses.forEach((name, address) -> {
+      if (isInvalid(name) || isInvalid(address)) {
+        throw new IllegalArgumentException(
+            "'" + address + " " + name + "' is not a valid line of a hosts file");
+      }
+    });
   }
 
   /** Returns a file that only contains {@code localhost}. */

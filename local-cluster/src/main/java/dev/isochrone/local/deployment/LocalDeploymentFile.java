@@ -113,14 +113,13 @@ public record LocalDeploymentFile(
 
     private FoundingFile.RegionPart founding(LocalDeploymentFile file) {
       SortedMap<String, FoundingFile.ControllerPart> controllerParts = new TreeMap<>();
-      controllers.forEach(
-          (id, at) ->
-              controllerParts.put(
-                  id,
-                  new FoundingFile.ControllerPart(
-                      file.addressOf(id, at.internal()),
-                      file.addressOf(id, at.raft()),
-                      /* votes= */ null)));
+      controllers.forEach((id, at) ->
+          controllerParts.put(
+              id,
+              new FoundingFile.ControllerPart(
+                  file.addressOf(id, at.internal()),
+                  file.addressOf(id, at.raft()),
+                  /* votes= */ null)));
       // Nodes that joined later must not change the description of the new cluster.
       List<NodePart> first = foundingNodes();
       boolean data = !first.isEmpty();
@@ -341,9 +340,8 @@ public record LocalDeploymentFile(
     return wan().stream()
         .filter(wan -> wan.isOf(fromRegion, toRegion))
         .findFirst()
-        .map(
-            wan ->
-                new Distance(wan.roundTrip(), wan.jitter() == null ? Duration.ZERO : wan.jitter()))
+        .map(wan ->
+            new Distance(wan.roundTrip(), wan.jitter() == null ? Duration.ZERO : wan.jitter()))
         .orElse(Distance.NONE);
   }
 
@@ -364,19 +362,16 @@ public record LocalDeploymentFile(
       Region region = new Region(name);
       RegionPart part = part(region);
       part.controllers()
-          .forEach(
-              (id, at) -> {
-                Server server = new Server(id, Kind.CONTROLLER, region, at.internal());
-                members.add(
-                    new Member(server, at.internal(), at.raft(), part.order(), part.hasLeft()));
-              });
+          .forEach((id, at) -> {
+            Server server = new Server(id, Kind.CONTROLLER, region, at.internal());
+            members.add(new Member(server, at.internal(), at.raft(), part.order(), part.hasLeft()));
+          });
       part.everyNode()
-          .forEach(
-              (id, at) -> {
-                Server server = new Server(id, Kind.NODE, region, at.client());
-                boolean isLost = !part.nodes().containsKey(id);
-                members.add(new Member(server, at.internal(), at.raft(), part.order(at), isLost));
-              });
+          .forEach((id, at) -> {
+            Server server = new Server(id, Kind.NODE, region, at.client());
+            boolean isLost = !part.nodes().containsKey(id);
+            members.add(new Member(server, at.internal(), at.raft(), part.order(at), isLost));
+          });
     }
     return members;
   }
@@ -426,12 +421,11 @@ public record LocalDeploymentFile(
   /** Returns the cluster description for the controllers. */
   public FoundingFile toFoundingFile() {
     SortedMap<String, FoundingFile.RegionPart> parts = new TreeMap<>();
-    regions.forEach(
-        (name, part) -> {
-          if (part.joined() == null || !part.hasLeft()) { // Else it would be added again.
-            parts.put(name, part.founding(this));
-          }
-        });
+    regions.forEach((name, part) -> {
+      if (part.joined() == null || !part.hasLeft()) { // Else it would be added again.
+        parts.put(name, part.founding(this));
+      }
+    });
     return new FoundingFile(cluster, parts, /* failover= */ null);
   }
 
@@ -480,9 +474,8 @@ public record LocalDeploymentFile(
   public List<Address> httpAddresses() {
     return servers().stream()
         .filter(Server::isNode)
-        .map(
-            server ->
-                required(part(server.region()).nodes().get(server.name()), server.name()).http())
+        .map(server ->
+            required(part(server.region()).nodes().get(server.name()), server.name()).http())
         .toList();
   }
 

@@ -147,11 +147,10 @@ public final class ProxyNetwork {
     if (process.running().isEmpty()) {
       ToxiproxyProgram program =
           ToxiproxyProgram.find(System.getenv())
-              .orElseThrow(
-                  () ->
-                      new IOException(
-                          "this cluster has proxies between its servers, but Toxiproxy is not installed: "
-                              + ToxiproxyProgram.HOW_TO_GET_IT));
+              .orElseThrow(() ->
+                  new IOException(
+                      "this cluster has proxies between its servers, but Toxiproxy is not installed: "
+                          + ToxiproxyProgram.HOW_TO_GET_IT));
       Files.createDirectories(process.dir());
       process.launch(program.command(host, PORT), Map.of());
     }

@@ -65,13 +65,11 @@ public record ProxyPlan(
           String host = "127." + network + "." + (i + 1) + "." + (j + 1);
           hosts = hosts.with(deploymentFile.nameOf(to.name()), host);
           ports(from, members.get(j))
-              .forEach(
-                  (port, at) -> {
-                    String name = from.name() + ">" + to.name() + ":" + port;
-                    Address listen = new Address(host, at.port());
-                    lines.put(
-                        name, new ProxiedConnection(name, from.name(), to.name(), listen, at));
-                  });
+              .forEach((port, at) -> {
+                String name = from.name() + ">" + to.name() + ":" + port;
+                Address listen = new Address(host, at.port());
+                lines.put(name, new ProxiedConnection(name, from.name(), to.name(), listen, at));
+              });
         }
       }
       views.put(from.name(), hosts);

@@ -91,11 +91,10 @@ record ServerProcess(String name, Path dir) {
       Optional<String> start = fields.length > 2 ? Optional.of(fields[2]) : Optional.empty();
       return ProcessHandle.of(pid)
           .filter(ServerProcess::isRunning)
-          .filter(
-              handle ->
-                  start.isPresent()
-                      ? ProcessStat.read(pid).map(ProcessStat::start).equals(start)
-                      : startTime(handle).equals(time) || hasConfigHere(pid));
+          .filter(handle ->
+              start.isPresent()
+                  ? ProcessStat.read(pid).map(ProcessStat::start).equals(start)
+                  : startTime(handle).equals(time) || hasConfigHere(pid));
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
       throw new IOException(dir.resolve(PID) + " is damaged; remove it if " + name + " is down");
     }

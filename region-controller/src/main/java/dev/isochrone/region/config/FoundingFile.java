@@ -111,17 +111,16 @@ public record FoundingFile(
     private List<ControllerEntry> controllerEntries(Region region) {
       String voter = voter();
       List<ControllerEntry> entries = new ArrayList<>();
-      controllers.forEach(
-          (name, controller) -> {
-            NodeId id = new NodeId(name);
-            entries.add(
-                new ControllerEntry(
-                    id,
-                    region,
-                    endpoint(id, controller.internal()),
-                    endpoint(id, controller.raft()),
-                    name.equals(voter) && !isJoinedLater()));
-          });
+      controllers.forEach((name, controller) -> {
+        NodeId id = new NodeId(name);
+        entries.add(
+            new ControllerEntry(
+                id,
+                region,
+                endpoint(id, controller.internal()),
+                endpoint(id, controller.raft()),
+                name.equals(voter) && !isJoinedLater()));
+      });
       return entries;
     }
   }
@@ -197,12 +196,11 @@ public record FoundingFile(
 
   private List<RegionSpec> specs(boolean joinedLater) {
     List<RegionSpec> specs = new ArrayList<>();
-    regions.forEach(
-        (name, part) -> {
-          if (part.isJoinedLater() == joinedLater) {
-            specs.add(at(name, () -> part.spec(new Region(name))));
-          }
-        });
+    regions.forEach((name, part) -> {
+      if (part.isJoinedLater() == joinedLater) {
+        specs.add(at(name, () -> part.spec(new Region(name))));
+      }
+    });
     return specs;
   }
 

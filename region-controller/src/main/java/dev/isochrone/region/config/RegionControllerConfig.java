@@ -174,10 +174,9 @@ public record RegionControllerConfig(
     return controllers.stream()
         .filter(controllerEntry -> controllerEntry.id().equals(id))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "controller " + id + " is not one of the configured controllers"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "controller " + id + " is not one of the configured controllers"));
   }
 
   private static void requireDistinct(Collection<?> all, String message) {

@@ -127,23 +127,21 @@ public final class ControlPlane {
     return then(
             revertGuard.propose(new GlobalDirectoryCommand.RaiseFormatLevel(FormatLevel.NEWEST)),
             raised -> revertGuard.propose(init))
-        .thenApply(
-            outcome ->
-                // With two concurrent requests, the second one finds the cluster of the first.
-                outcome instanceof Outcome.Refused<GlobalDirectoryState> refused
-                    ? findCluster(request).orElseGet(refused::as)
-                    : Outcome.done(id));
+        .thenApply(outcome ->
+            // With two concurrent requests, the second one finds the cluster of the first.
+            outcome instanceof Outcome.Refused<GlobalDirectoryState> refused
+                ? findCluster(request).orElseGet(refused::as)
+                : Outcome.done(id));
   }
 
   private Optional<Outcome<ClusterId>> findCluster(ClusterInit request) {
     return globalDirectory
         .state()
         .cluster()
-        .map(
-            cluster ->
-                request.id().isEmpty() || request.id().get().equals(cluster.id())
-                    ? Outcome.done(cluster.id())
-                    : Outcome.refused(otherCluster(cluster.id(), request.id().get())));
+        .map(cluster ->
+            request.id().isEmpty() || request.id().get().equals(cluster.id())
+                ? Outcome.done(cluster.id())
+                : Outcome.refused(otherCluster(cluster.id(), request.id().get())));
   }
 
   /** Adds a region and returns the origin of its first incarnation. */
@@ -245,11 +243,10 @@ public final class ControlPlane {
     int before = global().homes().versions().current();
     return sizeLimit
         .guard(global(), command, () -> revertGuard.propose(withTime(command)))
-        .thenApply(
-            outcome -> {
-              outcome.toOptional().ifPresent(state -> logHomeChanges(before, state));
-              return outcome;
-            });
+        .thenApply(outcome -> {
+          outcome.toOptional().ifPresent(state -> logHomeChanges(before, state));
+          return outcome;
+        });
   }
 
   private GlobalDirectoryCommand withTime(GlobalDirectoryCommand command) {

@@ -60,15 +60,14 @@ public record ControllerRegistry(
     }
     return disk.members()
         .registerAsync(other.controller(), other.instance().hex())
-        .thenApply(
-            isKnown ->
-                isKnown
-                    ? Outcome.done(cluster)
-                    : Outcome.refused(
-                        Refusal.of(
-                            RefusalCode.WRONG_CLUSTER,
-                            "controller %s has registered %s with another disk, not with %s"
-                                .formatted(self, other.controller(), other.instance()))));
+        .thenApply(isKnown ->
+            isKnown
+                ? Outcome.done(cluster)
+                : Outcome.refused(
+                    Refusal.of(
+                        RefusalCode.WRONG_CLUSTER,
+                        "controller %s has registered %s with another disk, not with %s"
+                            .formatted(self, other.controller(), other.instance()))));
   }
 
   /** The refusal if the directory knows this controller with another disk; otherwise empty. */

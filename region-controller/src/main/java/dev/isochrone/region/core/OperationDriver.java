@@ -66,11 +66,10 @@ public abstract class OperationDriver<C extends GlobalDirectoryCommand> {
     if (decision instanceof Outcome.Done<C> next) {
       obstacles.remove(name);
       return propose(next.value())
-          .thenApply(
-              outcome -> {
-                outcome.toOptional().ifPresent(state -> onCommitted(next.value()));
-                return outcome;
-              });
+          .thenApply(outcome -> {
+            outcome.toOptional().ifPresent(state -> onCommitted(next.value()));
+            return outcome;
+          });
     }
     String obstacle = ((Outcome.Refused<C>) decision).refusal().message();
     if (!obstacle.equals(obstacles.put(name, obstacle))) {

@@ -37,10 +37,9 @@ final class SizeLimit {
         LastResult.dependingOn(
             GlobalDirectoryState::annex, state -> codec.encode(state.annex()).length());
     this.tableBytes =
-        Summary.sum(
-            table ->
-                codec.encode(empty.copy(next -> next.tables.put(table.name(), table))).length()
-                    - emptyBytes);
+        Summary.sum(table ->
+            codec.encode(empty.copy(next -> next.tables.put(table.name(), table))).length()
+                - emptyBytes);
   }
 
   /** Proposes the command, unless it would let the state grow beyond the limit. */

@@ -57,20 +57,19 @@ record DepartureChanges(GlobalDirectoryState state) {
     }
     DepartureChanges begun =
         new DepartureChanges(
-                state.change(
-                    next -> {
-                      next.departures =
-                          state.departures().with(departure, begin.heir().or(() -> earlierHeir));
-                      next.homes = homesWithout(departure);
-                      CommitChanges.interruptAll(next);
-                      LostDomains.removeFrom(next);
-                      if (state.openRelocation().isPresent()) {
-                        // Learners must not forget what they get now. They hear of this version
-                        // first.
-                        next.homes = next.homes.withNextVersion();
-                        next.relocation = next.relocation.map(RelocationRecord::interrupted);
-                      }
-                    }))
+                state.change(next -> {
+                  next.departures =
+                      state.departures().with(departure, begin.heir().or(() -> earlierHeir));
+                  next.homes = homesWithout(departure);
+                  CommitChanges.interruptAll(next);
+                  LostDomains.removeFrom(next);
+                  if (state.openRelocation().isPresent()) {
+                    // Learners must not forget what they get now. They hear of this version
+                    // first.
+                    next.homes = next.homes.withNextVersion();
+                    next.relocation = next.relocation.map(RelocationRecord::interrupted);
+                  }
+                }))
             .withoutStrandedDrops(region);
     boolean hasRows = known.published().isPresent();
     Optional<Refusal> refusal =
@@ -94,9 +93,8 @@ record DepartureChanges(GlobalDirectoryState state) {
   private MovedHomes homesWithout(Departure departure) {
     List<Region> remaining =
         state.directory().regions().keySet().stream()
-            .filter(
-                region ->
-                    !region.equals(departure.region()) && !state.departures().contains(region))
+            .filter(region ->
+                !region.equals(departure.region()) && !state.departures().contains(region))
             .toList();
     return departure.isSealed()
             && FormatFeature.LOSS_ENDS_FAILOVERS.isOn(state.formatLevel())
@@ -125,13 +123,12 @@ record DepartureChanges(GlobalDirectoryState state) {
   private Optional<Refusal> checkNoCut() {
     return state.homes().versions().openCuts().stream()
         .findFirst()
-        .flatMap(
-            cut ->
-                refuse(
-                    RefusalCode.REGION_BUSY,
-                    "the heirs of "
-                        + cut.region()
-                        + " still revert its last transactions; see 'isochrone status'"));
+        .flatMap(cut ->
+            refuse(
+                RefusalCode.REGION_BUSY,
+                "the heirs of "
+                    + cut.region()
+                    + " still revert its last transactions; see 'isochrone status'"));
   }
 
   private GlobalDirectoryState withLearners() {
@@ -184,14 +181,12 @@ record DepartureChanges(GlobalDirectoryState state) {
   /** A dropped table that is kept must not hold the departure up. */
   private DepartureChanges withoutStrandedDrops(Region region) {
     return new DepartureChanges(
-        state.copy(
-            next -> {
-              if (next.tables.removeIf(
-                  table ->
-                      table.dropped().isPresent() && !hasHeir(state.directory(), table, region))) {
-                next.forgetDroppedTables();
-              }
-            }));
+        state.copy(next -> {
+          if (next.tables.removeIf(
+              table -> table.dropped().isPresent() && !hasHeir(state.directory(), table, region))) {
+            next.forgetDroppedTables();
+          }
+        }));
   }
 
   private boolean hasHeir(Directory directory, TableSpec table, Region region) {

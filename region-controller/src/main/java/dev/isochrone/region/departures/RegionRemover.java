@@ -146,25 +146,23 @@ public final class RegionRemover {
     boolean isRepeated = begun.version() == state.version();
     return calls
         .survey(directory)
-        .<Outcome<Plan>>thenCompose(
-            nodes -> {
-              RemovalSurvey survey = new RemovalSurvey(directory, departing.get(), nodes);
-              Optional<Refusal> refusal =
-                  order.isLost()
-                      ? survey
-                          .checkLost()
-                          .or(() -> FailoverHeirs.checkFailedOverFirst(state, order.region()))
-                      : survey.checkHealthy();
-              if (refusal.isPresent() && !isRepeated) {
-                return refused(refusal.get());
-              }
-              return done(
-                  new Plan(
-                      command(order, origin.get(), survey.sharedUpTo()),
-                      preview(
-                          begun,
-                          survey.changes(table -> succession.newHomes(table, order.region())))));
-            })
+        .<Outcome<Plan>>thenCompose(nodes -> {
+          RemovalSurvey survey = new RemovalSurvey(directory, departing.get(), nodes);
+          Optional<Refusal> refusal =
+              order.isLost()
+                  ? survey
+                      .checkLost()
+                      .or(() -> FailoverHeirs.checkFailedOverFirst(state, order.region()))
+                  : survey.checkHealthy();
+          if (refusal.isPresent() && !isRepeated) {
+            return refused(refusal.get());
+          }
+          return done(
+              new Plan(
+                  command(order, origin.get(), survey.sharedUpTo()),
+                  preview(
+                      begun, survey.changes(table -> succession.newHomes(table, order.region())))));
+        })
         .thenCompose(plan -> checkSameRegions(directory, plan));
   }
 

@@ -42,12 +42,11 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   Optional<Refusal> checkLost() {
     return nodesOf(departing)
         .findFirst()
-        .map(
-            node ->
-                Refusal.of(
-                    RefusalCode.REGION_BUSY,
-                    "node %s of %s answers. Use 'isochrone region remove', which loses no writes, or stop all its nodes first"
-                        .formatted(node.node(), node.region())));
+        .map(node ->
+            Refusal.of(
+                RefusalCode.REGION_BUSY,
+                "node %s of %s answers. Use 'isochrone region remove', which loses no writes, or stop all its nodes first"
+                    .formatted(node.node(), node.region())));
   }
 
   /** Refuses a planned removal that would keep the region's rows without a home for long. */
@@ -137,11 +136,10 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
   private List<RegionEntry> writersAtRisk(TableSpec table) {
     return directory.regions().values().stream()
         .filter(region -> region.equals(departing) || (isLost(departing) && isSilenced(region)))
-        .filter(
-            region ->
-                directory.homes(table).contains(region.region())
-                    || (isLost(departing)
-                        && !directory.overrides().homesAfter(table, region.region()).isEmpty()))
+        .filter(region ->
+            directory.homes(table).contains(region.region())
+                || (isLost(departing)
+                    && !directory.overrides().homesAfter(table, region.region()).isEmpty()))
         .toList();
   }
 
@@ -202,14 +200,12 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
     return regions.stream()
         .map(region -> newestReplicas(region, replica -> replica.leadership().leads()))
         .filter(replicas -> !replicas.isEmpty())
-        .map(
-            replicas ->
-                replicas.stream()
-                    .flatMap(replica -> replica.rows().stream())
-                    .filter(
-                        rows -> rows.table().equals(table.name()) && isWriter.test(rows.origin()))
-                    .mapToLong(ReplicaStatus.RowCount::live)
-                    .sum())
+        .map(replicas ->
+            replicas.stream()
+                .flatMap(replica -> replica.rows().stream())
+                .filter(rows -> rows.table().equals(table.name()) && isWriter.test(rows.origin()))
+                .mapToLong(ReplicaStatus.RowCount::live)
+                .sum())
         .max(Comparator.naturalOrder());
   }
 
@@ -236,12 +232,11 @@ record RemovalSurvey(Directory directory, RegionEntry departing, List<NodeStatus
       RegionEntry region, Predicate<ReplicaStatus> isEligible) {
     List<ReplicaStatus> newest =
         region.layout().partitions().stream()
-            .flatMap(
-                partition ->
-                    replicas(region, partition)
-                        .filter(isEligible)
-                        .max(Comparator.comparingLong(replica -> replica.progress().appliedIndex()))
-                        .stream())
+            .flatMap(partition ->
+                replicas(region, partition)
+                    .filter(isEligible)
+                    .max(Comparator.comparingLong(replica -> replica.progress().appliedIndex()))
+                    .stream())
             .toList();
     return newest.size() == region.layout().partitions().size() ? newest : List.of();
   }

@@ -80,11 +80,10 @@ public record RestoreLosses(List<Region> silent, Set<String> named, Set<TableNam
   private static GlobalDirectoryState drop(GlobalDirectoryState state, TableSpec table)
       throws RefusedException {
     return CommitChanges.without(state, table)
-        .copy(
-            next ->
-                next.tables.computeIfPresent(
-                    table.name(),
-                    (name, found) -> found.with(found.attributes().withDefinition(Bytes.EMPTY))))
+        .copy(next ->
+            next.tables.computeIfPresent(
+                table.name(),
+                (name, found) -> found.with(found.attributes().withDefinition(Bytes.EMPTY))))
         .apply(new DropTable(table.name(), table.id()))
         .outcome()
         .orThrow();

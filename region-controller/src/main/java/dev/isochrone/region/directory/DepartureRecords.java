@@ -60,11 +60,10 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
 
   /** Gives the heir a region's rows of a table, and those that the region had inherited. */
   public DepartureRecords withHeir(int table, Region region, Region heir) {
-    return map(
-        each ->
-            each.departure().region().equals(region) || region.equals(each.heirs().get(table))
-                ? each.withHeirs(heirs -> heirs.put(table, heir))
-                : each);
+    return map(each ->
+        each.departure().region().equals(region) || region.equals(each.heirs().get(table))
+            ? each.withHeirs(heirs -> heirs.put(table, heir))
+            : each);
   }
 
   /** Gives a new table the heirs that another one has. */
@@ -87,10 +86,9 @@ public record DepartureRecords(SortedMap<Region, DepartureRecord> byRegion) {
   /** For each removed region, the home of a table's rows whose region column names it. */
   public SortedMap<Region, Region> heirs(TableSpec table) {
     SortedMap<Region, Region> heirs = new TreeMap<>();
-    byRegion.forEach(
-        (region, each) ->
-            Optional.ofNullable(each.heirs().get(table.id()))
-                .ifPresent(heir -> heirs.put(region, heir)));
+    byRegion.forEach((region, each) ->
+        Optional.ofNullable(each.heirs().get(table.id()))
+            .ifPresent(heir -> heirs.put(region, heir)));
     return heirs;
   }
 

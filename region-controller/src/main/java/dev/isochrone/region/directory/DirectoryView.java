@@ -82,14 +82,13 @@ public record DirectoryView(
     SortedMap<Region, RegionEntry> regions = global.entries();
     regionDirectory
         .entry()
-        .ifPresent(
-            entry ->
-                regions.put(
-                    entry.region(),
-                    Optional.ofNullable(global.regions().get(entry.region()))
-                        .flatMap(regionRecord -> regionRecord.spec().location())
-                        .map(entry::at)
-                        .orElse(entry)));
+        .ifPresent(entry ->
+            regions.put(
+                entry.region(),
+                Optional.ofNullable(global.regions().get(entry.region()))
+                    .flatMap(regionRecord -> regionRecord.spec().location())
+                    .map(entry::at)
+                    .orElse(entry)));
     long version = regionDirectory.layout().isEmpty() ? global.version() : global.version() + ahead;
     try {
       return Outcome.done(

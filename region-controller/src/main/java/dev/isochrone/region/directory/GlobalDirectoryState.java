@@ -203,11 +203,10 @@ public record GlobalDirectoryState(
    * The same version with other tables and their history. Servers send these apart from the rest.
    */
   public GlobalDirectoryState with(TableSet other) {
-    return copy(
-        next -> {
-          next.tables.reset(other.byName());
-          next.history = other.history();
-        });
+    return copy(next -> {
+      next.tables.reset(other.byName());
+      next.history = other.history();
+    });
   }
 
   /**
@@ -217,20 +216,18 @@ public record GlobalDirectoryState(
   public GlobalDirectoryState annex() {
     return EMPTY
         .withAnnexOf(this)
-        .copy(
-            next -> {
-              next.formatLevel = formatLevel;
-              next.homes = next.homes.skipping(Integer.MAX_VALUE); // No epoch may be later.
-            });
+        .copy(next -> {
+          next.formatLevel = formatLevel;
+          next.homes = next.homes.skipping(Integer.MAX_VALUE); // No epoch may be later.
+        });
   }
 
   public GlobalDirectoryState withAnnexOf(GlobalDirectoryState other) {
-    return copy(
-        next -> {
-          next.homes = new MovedHomes(homes.versions(), other.homes.byTable(), homes.history());
-          next.access = other.access;
-          next.subjects = other.subjects;
-        });
+    return copy(next -> {
+      next.homes = new MovedHomes(homes.versions(), other.homes.byTable(), homes.history());
+      next.access = other.access;
+      next.subjects = other.subjects;
+    });
   }
 
   /** The same version without its tables and its annex. */
@@ -280,39 +277,35 @@ public record GlobalDirectoryState(
    * moves may be lost. Nodes must confirm the lease policy again, because they may obey a lost one.
    */
   public GlobalDirectoryState forNextGeneration() {
-    return copy(
-        next -> {
-          next.version += (long) SKIPPED_VERSIONS * SKIPPED_VERSIONS;
-          next.formatLevel = Math.max(formatLevel, FormatFeature.DIRECTORY_GENERATIONS.level());
-          next.numbers = numbers.skippingOrigins(REGIONS_MAX);
-          next.homes = homes.skipping(HomeVersions.SKIPPED_BY_RESTORE);
-          next.leases =
-              new LeasePolicy(
-                  leases.version() + SKIPPED_VERSIONS, leases.settings(), /* isInForce= */ false);
-          next.access =
-              new AccessPolicy(
-                  access.version() + SKIPPED_VERSIONS,
-                  access.isEnabled(),
-                  access.users(),
-                  access.roles(),
-                  access.grants());
-        });
+    return copy(next -> {
+      next.version += (long) SKIPPED_VERSIONS * SKIPPED_VERSIONS;
+      next.formatLevel = Math.max(formatLevel, FormatFeature.DIRECTORY_GENERATIONS.level());
+      next.numbers = numbers.skippingOrigins(REGIONS_MAX);
+      next.homes = homes.skipping(HomeVersions.SKIPPED_BY_RESTORE);
+      next.leases =
+          new LeasePolicy(
+              leases.version() + SKIPPED_VERSIONS, leases.settings(), /* isInForce= */ false);
+      next.access =
+          new AccessPolicy(
+              access.version() + SKIPPED_VERSIONS,
+              access.isEnabled(),
+              access.users(),
+              access.roles(),
+              access.grants());
+    });
   }
 
   /** A copy with numbers that no server has seen yet, although the last changes may be missing. */
   private GlobalDirectoryState skippingNumbers() {
-    return copy(
-        next -> {
-          next.version += SKIPPED_VERSIONS;
-          next.numbers =
-              numbers.skippingTables(
-                  FormatFeature.STAGED_COMMITS.isOn(formatLevel)
-                      ? SKIPPED_TABLES
-                      : SKIPPED_VERSIONS);
-          if (FormatFeature.HOME_MOVES.isOn(formatLevel)) {
-            next.homes = homes.skipping(SKIPPED_VERSIONS);
-          }
-        });
+    return copy(next -> {
+      next.version += SKIPPED_VERSIONS;
+      next.numbers =
+          numbers.skippingTables(
+              FormatFeature.STAGED_COMMITS.isOn(formatLevel) ? SKIPPED_TABLES : SKIPPED_VERSIONS);
+      if (FormatFeature.HOME_MOVES.isOn(formatLevel)) {
+        next.homes = homes.skipping(SKIPPED_VERSIONS);
+      }
+    });
   }
 
   /** A new cluster gets its level before it exists, so that it never had a lower one. */
@@ -495,12 +488,11 @@ public record GlobalDirectoryState(
   private CommandResult<GlobalDirectoryState> withRegion(
       RegionRecord region, long versionIncrease, IdCounters idCounters) {
     return validated(
-        copy(
-            next -> {
-              next.version += versionIncrease;
-              next.regions.put(region.spec().region(), region);
-              next.numbers = idCounters;
-            }));
+        copy(next -> {
+          next.version += versionIncrease;
+          next.regions.put(region.spec().region(), region);
+          next.numbers = idCounters;
+        }));
   }
 
   /**

@@ -47,11 +47,10 @@ public record HomeScopes(GlobalDirectoryState state) {
     state
         .departures()
         .heirs(table)
-        .forEach(
-            (removed, heir) -> {
-              ScopeId value = value(table, removed.name());
-              moved.putIfAbsent(value.token(), unmoved(table, value, heir, INHERITED_EPOCH));
-            });
+        .forEach((removed, heir) -> {
+          ScopeId value = value(table, removed.name());
+          moved.putIfAbsent(value.token(), unmoved(table, value, heir, INHERITED_EPOCH));
+        });
     return moved;
   }
 
@@ -60,11 +59,10 @@ public record HomeScopes(GlobalDirectoryState state) {
     SortedMap<Bytes, MovedScope> moved = moved(table);
     return Optional.ofNullable(moved.get(path.scope().token()))
         .or(() -> path.value().map(token -> moved.get(token)))
-        .or(
-            () ->
-                path.ruleHome()
-                    .filter(region -> ruleHomes(table).contains(region))
-                    .map(region -> ofRuleHome(table, region)));
+        .or(() ->
+            path.ruleHome()
+                .filter(region -> ruleHomes(table).contains(region))
+                .map(region -> ofRuleHome(table, region)));
   }
 
   /** Gives a key the home value of its path, so that scans of other values can leave it out. */
@@ -133,11 +131,10 @@ public record HomeScopes(GlobalDirectoryState state) {
     return scope
         .name()
         .filter(any -> haveSameRule(from, to))
-        .map(
-            name ->
-                scope.kind() == ScopeId.Kind.REGION
-                    ? ofRuleHome(to, new Region(name)).scope()
-                    : value(to, name))
+        .map(name ->
+            scope.kind() == ScopeId.Kind.REGION
+                ? ofRuleHome(to, new Region(name)).scope()
+                : value(to, name))
         .map(same -> new ScopePath(same, Optional.empty(), ruleHome(to, same)));
   }
 
@@ -172,12 +169,11 @@ public record HomeScopes(GlobalDirectoryState state) {
           .filter(region -> region.published().isPresent())
           .forEach(region -> homes.add(region.spec().region()));
       Set<DomainName> domains = table.placement().domains();
-      homes.removeIf(
-          home ->
-              !domains.isEmpty()
-                  && domains.stream()
-                      .map(name -> state.domains().get(name))
-                      .noneMatch(domain -> domain != null && domain.regions().contains(home)));
+      homes.removeIf(home ->
+          !domains.isEmpty()
+              && domains.stream()
+                  .map(name -> state.domains().get(name))
+                  .noneMatch(domain -> domain != null && domain.regions().contains(home)));
     }
     return homes;
   }

@@ -74,12 +74,11 @@ public final class Overlaps {
 
     private Optional<Refusal> check(Activity activity, String subject) {
       return reasonAgainst(activity)
-          .map(
-              reason ->
-                  Refusal.of(
-                      RefusalCode.REGION_BUSY,
-                      "%s %s, so %s has to wait: %s. %s"
-                          .formatted(subject, activity.state, label, reason, activity.next)));
+          .map(reason ->
+              Refusal.of(
+                  RefusalCode.REGION_BUSY,
+                  "%s %s, so %s has to wait: %s. %s"
+                      .formatted(subject, activity.state, label, reason, activity.next)));
     }
 
     /** Checks the operation against the joins and departures that are under way. */

@@ -108,11 +108,10 @@ public record RegionDirectoryState(
 
   /** The region with Raft endpoints, for its own nodes; empty before its partitions are placed. */
   public Optional<RegionEntry> entry() {
-    return layout.map(
-        placed -> {
-          RegionBinding bound = binding.orElseThrow();
-          return new RegionEntry(bound.region(), bound.origin(), placed, entries()).moving(moves);
-        });
+    return layout.map(placed -> {
+      RegionBinding bound = binding.orElseThrow();
+      return new RegionEntry(bound.region(), bound.origin(), placed, entries()).moving(moves);
+    });
   }
 
   /** The region as published to other regions; empty before its partitions are placed. */
@@ -226,20 +225,18 @@ public record RegionDirectoryState(
    */
   public Optional<Refusal> checkLogs(NodeId node, SortedMap<Integer, LogPosition> ends) {
     return logs.getOrDefault(node, Collections.emptySortedMap()).entrySet().stream()
-        .filter(
-            known ->
-                !ends.getOrDefault(known.getKey(), LogPosition.START).contains(known.getValue()))
+        .filter(known ->
+            !ends.getOrDefault(known.getKey(), LogPosition.START).contains(known.getValue()))
         .findFirst()
-        .map(
-            known ->
-                Refusal.of(
-                    RefusalCode.WRONG_CLUSTER,
-                    "the disk of node %s is an older copy: its log of partition %s ends at %s (term:index), but had reached %s, so it lacks acknowledged writes and votes"
-                        .formatted(
-                            node,
-                            known.getKey(),
-                            ends.getOrDefault(known.getKey(), LogPosition.START),
-                            known.getValue())));
+        .map(known ->
+            Refusal.of(
+                RefusalCode.WRONG_CLUSTER,
+                "the disk of node %s is an older copy: its log of partition %s ends at %s (term:index), but had reached %s, so it lacks acknowledged writes and votes"
+                    .formatted(
+                        node,
+                        known.getKey(),
+                        ends.getOrDefault(known.getKey(), LogPosition.START),
+                        known.getValue())));
   }
 
   /**
@@ -247,18 +244,16 @@ public record RegionDirectoryState(
    * id of a partition that other regions know.
    */
   public Optional<Refusal> checkPublished(GlobalDirectoryState global) {
-    return binding.flatMap(
-        bound ->
-            Optional.ofNullable(global.regions().get(bound.region()))
-                .filter(known -> known.origin().equals(bound.origin()))
-                .map(RegionRecord::publishedVersion)
-                .filter(published -> published > version)
-                .map(
-                    published ->
-                        Refusal.of(
-                            RefusalCode.DIRECTORY_REVERTED,
-                            "the directory of region %1$s ends at version %2$s, but had reached %3$s: its controllers have older copies of their disks. If its nodes have their newest disks, start the controllers with empty ones. Otherwise stop the region, and run 'isochrone region forget %1$s --lost'"
-                                .formatted(bound.region(), version, published))));
+    return binding.flatMap(bound ->
+        Optional.ofNullable(global.regions().get(bound.region()))
+            .filter(known -> known.origin().equals(bound.origin()))
+            .map(RegionRecord::publishedVersion)
+            .filter(published -> published > version)
+            .map(published ->
+                Refusal.of(
+                    RefusalCode.DIRECTORY_REVERTED,
+                    "the directory of region %1$s ends at version %2$s, but had reached %3$s: its controllers have older copies of their disks. If its nodes have their newest disks, start the controllers with empty ones. Otherwise stop the region, and run 'isochrone region forget %1$s --lost'"
+                        .formatted(bound.region(), version, published))));
   }
 
   public CommandResult<RegionDirectoryState> refused(RefusalCode code, String why) {

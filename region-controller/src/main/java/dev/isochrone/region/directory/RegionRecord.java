@@ -16,14 +16,13 @@ public record RegionRecord(
 
   /** The region for nodes and clients; empty before its partitions are placed. */
   public Optional<RegionEntry> entry() {
-    return published.map(
-        publishedRegion ->
-            new RegionEntry(
-                spec.region(),
-                origin,
-                publishedRegion.layout(),
-                publishedRegion.nodes(),
-                spec.location()));
+    return published.map(publishedRegion ->
+        new RegionEntry(
+            spec.region(),
+            origin,
+            publishedRegion.layout(),
+            publishedRegion.nodes(),
+            spec.location()));
   }
 
   /** The published version of the region directory; 0 if there is none. */

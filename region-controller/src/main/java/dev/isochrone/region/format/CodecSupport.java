@@ -115,10 +115,9 @@ final class CodecSupport {
     return Arrays.stream(constants)
         .filter(constant -> numberOf.applyAsInt(constant) == number)
         .findAny()
-        .orElseThrow(
-            () ->
-                new FormatException(
-                    FormatException.Problem.NEWER_FORMAT, name + " with the number " + number));
+        .orElseThrow(() ->
+            new FormatException(
+                FormatException.Problem.NEWER_FORMAT, name + " with the number " + number));
   }
 
   /** A 128-bit id, given as 32 hexadecimal digits. */

@@ -20,12 +20,11 @@ final class CopyPlanCodec {
 
   private static void write(ByteWriter out, Map<Region, CopyPlan.Entry> homes) {
     out.varint(homes.size());
-    homes.forEach(
-        (home, entry) -> {
-          TopologyCodecs.region(out, home);
-          CodecSupport.list(out, entry.holders(), TopologyCodecs::region);
-          CodecSupport.list(out, entry.learners(), TopologyCodecs::region);
-        });
+    homes.forEach((home, entry) -> {
+      TopologyCodecs.region(out, home);
+      CodecSupport.list(out, entry.holders(), TopologyCodecs::region);
+      CodecSupport.list(out, entry.learners(), TopologyCodecs::region);
+    });
   }
 
   static CopyPlan read(ByteReader in) throws FormatException {

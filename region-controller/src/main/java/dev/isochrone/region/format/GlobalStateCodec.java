@@ -319,15 +319,10 @@ public final class GlobalStateCodec implements Codec<GlobalDirectoryState> {
       GlobalDirectoryState state, ByteReader in, int format) throws FormatException {
     List<Origin> later = CodecSupport.list(in, ByteReader::origin);
     GlobalDirectoryState read =
-        state.copy(
-            next ->
-                next.regions.replaceAll(
-                    (name, its) ->
-                        new RegionRecord(
-                            its.spec(),
-                            its.origin(),
-                            its.published(),
-                            later.contains(its.origin()))));
+        state.copy(next ->
+            next.regions.replaceAll((name, its) ->
+                new RegionRecord(
+                    its.spec(), its.origin(), its.published(), later.contains(its.origin()))));
     if (format(read) != format || laterRegions(read).size() != later.size()) {
       throw FormatException.malformed(FORM + " names other regions than it has: " + later);
     }

@@ -167,13 +167,12 @@ final class HomeCodecs {
 
   static void standbys(ByteWriter out, SortedMap<Region, StandbyChoice> choices) {
     out.varint(choices.size());
-    choices.forEach(
-        (region, choice) -> {
-          TopologyCodecs.region(out, region);
-          CodecSupport.list(out, choice.avoided(), TopologyCodecs::region);
-          CodecSupport.list(out, choice.next(), TopologyCodecs::region);
-          out.u32(choice.since());
-        });
+    choices.forEach((region, choice) -> {
+      TopologyCodecs.region(out, region);
+      CodecSupport.list(out, choice.avoided(), TopologyCodecs::region);
+      CodecSupport.list(out, choice.next(), TopologyCodecs::region);
+      out.u32(choice.since());
+    });
   }
 
   static SortedMap<Region, StandbyChoice> standbys(ByteReader in) throws FormatException {

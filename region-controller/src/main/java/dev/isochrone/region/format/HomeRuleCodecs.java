@@ -88,11 +88,8 @@ final class HomeRuleCodecs {
   private static void byLocation(ByteWriter body, HomeRule.ByLocation rule) {
     body.string(rule.latitude()).string(rule.longitude()).varint(rule.regions().size());
     rule.regions()
-        .forEach(
-            (region, coordinates) ->
-                body.string(region.name())
-                    .u32(coordinates.latitude())
-                    .u32(coordinates.longitude()));
+        .forEach((region, coordinates) ->
+            body.string(region.name()).u32(coordinates.latitude()).u32(coordinates.longitude()));
   }
 
   private static void span(ByteWriter out, HomeRule.ByRange.Span span) {

@@ -152,12 +152,10 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
 
   static void logs(ByteWriter out, SortedMap<NodeId, SortedMap<Integer, LogPosition>> logs) {
     out.varint(logs.size());
-    logs.forEach(
-        (node, positions) -> {
-          out.string(node.name()).varint(positions.size());
-          positions.forEach(
-              (partition, last) -> out.u32(partition).u64(last.term()).u64(last.index()));
-        });
+    logs.forEach((node, positions) -> {
+      out.string(node.name()).varint(positions.size());
+      positions.forEach((partition, last) -> out.u32(partition).u64(last.term()).u64(last.index()));
+    });
   }
 
   static SortedMap<NodeId, SortedMap<Integer, LogPosition>> logs(ByteReader in)
@@ -175,17 +173,16 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
 
   static void moves(ByteWriter out, SortedMap<Integer, Move> moves) {
     out.varint(moves.size());
-    moves.forEach(
-        (log, move) -> {
-          int flags =
-              (move.isForMerge() ? FOR_MERGE : 0)
-                  | (move.copy().isPresent() ? WITH_COPY : 0)
-                  | (move.copy().filter(Move.Transfer::isFork).isPresent() ? WITH_FORK : 0);
-          out.u32(log | flags).u64(move.version());
-          nodes(out, move.to());
-          nodes(out, move.hosts());
-          move.copy().ifPresent(copy -> out.u32(copy.giver()).u32(copy.taker()));
-        });
+    moves.forEach((log, move) -> {
+      int flags =
+          (move.isForMerge() ? FOR_MERGE : 0)
+              | (move.copy().isPresent() ? WITH_COPY : 0)
+              | (move.copy().filter(Move.Transfer::isFork).isPresent() ? WITH_FORK : 0);
+      out.u32(log | flags).u64(move.version());
+      nodes(out, move.to());
+      nodes(out, move.hosts());
+      move.copy().ifPresent(copy -> out.u32(copy.giver()).u32(copy.taker()));
+    });
   }
 
   static SortedMap<Integer, Move> moves(ByteReader in) throws FormatException {

@@ -54,13 +54,11 @@ final class RelocationCodecs {
     out.varint(shared.others().size());
     shared
         .others()
-        .forEach(
-            (table, scopes) -> {
-              out.u32(table).varint(scopes.size());
-              scopes.forEach(
-                  (token, regions) ->
-                      CodecSupport.list(out.bytes(token), regions, TopologyCodecs::region));
-            });
+        .forEach((table, scopes) -> {
+          out.u32(table).varint(scopes.size());
+          scopes.forEach((token, regions) ->
+              CodecSupport.list(out.bytes(token), regions, TopologyCodecs::region));
+        });
   }
 
   static RelocationRecord record(ByteReader in) throws FormatException {

@@ -76,9 +76,8 @@ public record ClusterInitializer(ControllerClient voters) {
     regions.forEach(spec -> request.addRegion(DirectoriesWire.toProto(spec)));
     return voters
         .callLeader(DirectoriesGrpc.getInitMethod(), request.build())
-        .thenApply(
-            outcome ->
-                outcome.flatMap(
-                    answer -> FieldPath.toOutcome(() -> ClusterIds.read(answer.getClusterId()))));
+        .thenApply(outcome ->
+            outcome.flatMap(
+                answer -> FieldPath.toOutcome(() -> ClusterIds.read(answer.getClusterId()))));
   }
 }

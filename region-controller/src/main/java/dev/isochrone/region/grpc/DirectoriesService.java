@@ -321,23 +321,22 @@ public final class DirectoriesService {
     Duration wait = Duration.ofMillis(Integer.toUnsignedLong(request.getWaitMillis()));
     return waits
         .awaitGlobalAfter(request.getKnownVersion(), wait)
-        .thenApply(
-            unused -> {
-              GlobalDirectoryState state = controlPlane.global();
-              MirrorAnswer.Builder answer = MirrorAnswer.newBuilder().setVersion(state.version());
-              if (state.version() != request.getKnownVersion()) {
-                if (request.hasKnownTables()) {
-                  answer.setTables(
-                      sent.changes(
-                          state.tableSet(), request.getKnownTables(), request.getKnownVersion()));
-                  answer.setSameAnnex(
-                      request.getKnownAnnex() == DirectoriesWire.checksumOfAnnex(state));
-                  state = answer.getSameAnnex() ? state.core() : state.with(TableSet.NONE);
-                }
-                answer.setState(ProtoBytes.toProto(STATES.encode(state)));
-              }
-              return Outcome.done(answer.build());
-            });
+        .thenApply(unused -> {
+          GlobalDirectoryState state = controlPlane.global();
+          MirrorAnswer.Builder answer = MirrorAnswer.newBuilder().setVersion(state.version());
+          if (state.version() != request.getKnownVersion()) {
+            if (request.hasKnownTables()) {
+              answer.setTables(
+                  sent.changes(
+                      state.tableSet(), request.getKnownTables(), request.getKnownVersion()));
+              answer.setSameAnnex(
+                  request.getKnownAnnex() == DirectoriesWire.checksumOfAnnex(state));
+              state = answer.getSameAnnex() ? state.core() : state.with(TableSet.NONE);
+            }
+            answer.setState(ProtoBytes.toProto(STATES.encode(state)));
+          }
+          return Outcome.done(answer.build());
+        });
   }
 
   private static ChangeAnswer toAnswer(GlobalDirectoryState state) {

@@ -133,11 +133,9 @@ public final class DirectoriesWire {
     InstanceId instance = instance(request.getInstanceId());
     int weight = Math.max(1, node.getWeight());
     RegisteredNode registered =
-        path.construct(
-            () ->
-                new RegisteredNode(
-                    new NodeEntry(id, zone, client, internal, Optional.of(raft), weight),
-                    instance));
+        path.construct(() ->
+            new RegisteredNode(
+                new NodeEntry(id, zone, client, internal, Optional.of(raft), weight), instance));
     return new RegionNodes.Introduction(
         ClusterIds.readOptional(request.getClusterId()),
         FieldPath.of("region").region(request.getRegion()),

@@ -54,16 +54,15 @@ record UpgradeRequests(ControlPlane controlPlane, Channels channels) {
       return done(FinalizeUpgradeAnswer.getDefaultInstance());
     }
     return findUnready(state, Set.copyOf(request.getWithoutList()))
-        .thenCompose(
-            unready -> {
-              FinalizeUpgradeAnswer answer =
-                  FinalizeUpgradeAnswer.newBuilder().addAllUnready(unready).build();
-              return unready.isEmpty() && !request.getDryRun()
-                  ? controlPlane
-                      .change(cluster, new RaiseFormatLevel(FormatLevel.NEWEST))
-                      .thenApply(raised -> raised.map(done -> answer))
-                  : done(answer);
-            });
+        .thenCompose(unready -> {
+          FinalizeUpgradeAnswer answer =
+              FinalizeUpgradeAnswer.newBuilder().addAllUnready(unready).build();
+          return unready.isEmpty() && !request.getDryRun()
+              ? controlPlane
+                  .change(cluster, new RaiseFormatLevel(FormatLevel.NEWEST))
+                  .thenApply(raised -> raised.map(done -> answer))
+              : done(answer);
+        });
   }
 
   private CompletableFuture<List<UnreadyServer>> findUnready(
@@ -97,16 +96,14 @@ record UpgradeRequests(ControlPlane controlPlane, Channels channels) {
         .callAny(
             DirectoriesGrpc.getReadableFormatsMethod(), ReadableFormatsRequest.getDefaultInstance())
         .completeOnTimeout(NO_ANSWER, ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApply(
-            outcome ->
-                findReason(outcome)
-                    .map(
-                        reason ->
-                            UnreadyServer.newBuilder()
-                                .setServer(server.name())
-                                .setRegion(server.region())
-                                .setReason(reason)
-                                .build()));
+        .thenApply(outcome ->
+            findReason(outcome)
+                .map(reason ->
+                    UnreadyServer.newBuilder()
+                        .setServer(server.name())
+                        .setRegion(server.region())
+                        .setReason(reason)
+                        .build()));
   }
 
   private static Optional<String> findReason(Outcome<ReadableFormatsAnswer> outcome) {

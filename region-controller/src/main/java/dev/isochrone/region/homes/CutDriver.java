@@ -78,9 +78,8 @@ final class CutDriver extends OperationDriver<AdvanceCut> {
   private CompletableFuture<Outcome<List<HlcTimestamp>>> ask(
       Directory directory, RegionEntry heir, Cut cut) {
     return all(heir.layout().partitions().stream()
-            .map(
-                partition ->
-                    calls.cut(directory, new OriginPartition(heir.origin(), partition.id()), cut))
+            .map(partition ->
+                calls.cut(directory, new OriginPartition(heir.origin(), partition.id()), cut))
             .toList())
         .thenApply(answers -> times(heir.region(), answers));
   }

@@ -144,16 +144,14 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
     List<Region> senders = serving(directory).stream().map(RegionEntry::region).toList();
     return nodes.stream()
         .filter(node -> senders.contains(node.region()))
-        .filter(
-            node ->
-                node.replicas().stream()
-                    .flatMap(replica -> replica.outbox().links().stream())
-                    .filter(link -> link.peer().equals(failed))
-                    .anyMatch(link -> link.behind().lag().orElse(LAG_MAX).compareTo(LAG_MAX) >= 0))
+        .filter(node ->
+            node.replicas().stream()
+                .flatMap(replica -> replica.outbox().links().stream())
+                .filter(link -> link.peer().equals(failed))
+                .anyMatch(link -> link.behind().lag().orElse(LAG_MAX).compareTo(LAG_MAX) >= 0))
         .findFirst()
-        .map(
-            node ->
-                "%s is over %s s behind %s".formatted(failed, LAG_MAX.toSeconds(), node.region()));
+        .map(node ->
+            "%s is over %s s behind %s".formatted(failed, LAG_MAX.toSeconds(), node.region()));
   }
 
   /**
@@ -195,10 +193,9 @@ final class FailoverEnder extends OperationDriver<HomeCommand> {
     }
     RegionEntry back = directory.region(failed).orElseThrow();
     return serving(directory).stream()
-        .flatMap(
-            other ->
-                findLacking(back, other.region(), versions.current(), nodes).stream()
-                    .map(partition -> partition + " lacks changes of " + other.region()))
+        .flatMap(other ->
+            findLacking(back, other.region(), versions.current(), nodes).stream()
+                .map(partition -> partition + " lacks changes of " + other.region()))
         .findFirst();
   }
 

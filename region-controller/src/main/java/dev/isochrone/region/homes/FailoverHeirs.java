@@ -61,12 +61,11 @@ public final class FailoverHeirs {
     return of(state, order.region(), order.heir()).stream()
         .filter(table -> !table.heir().equals(Optional.ofNullable(previewed.get(table.table()))))
         .findFirst()
-        .map(
-            table ->
-                Refusal.of(
-                    RefusalCode.CONDITION_FAILED,
-                    "the heir of %s has changed since the preview, so other writes may be lost. %s was not failed over; preview it again"
-                        .formatted(table.table(), order.region())));
+        .map(table ->
+            Refusal.of(
+                RefusalCode.CONDITION_FAILED,
+                "the heir of %s has changed since the preview, so other writes may be lost. %s was not failed over; preview it again"
+                    .formatted(table.table(), order.region())));
   }
 
   /**

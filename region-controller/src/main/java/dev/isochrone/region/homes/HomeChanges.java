@@ -137,15 +137,14 @@ final class HomeChanges {
           .ifPresent(rows -> all.put(path.orElseThrow().scope(), rows));
     }
     return all.entrySet().stream()
-        .map(
-            each ->
-                moved(
-                    each.getValue(),
-                    each.getKey(),
-                    move.to(),
-                    move.reason(),
-                    move.request(),
-                    List.of()))
+        .map(each ->
+            moved(
+                each.getValue(),
+                each.getKey(),
+                move.to(),
+                move.reason(),
+                move.request(),
+                List.of()))
         .toList();
   }
 
@@ -344,14 +343,13 @@ final class HomeChanges {
   private CommandResult<GlobalDirectoryState> commit(
       HomeVersions versions, List<MovedScope> moved, HomeChange change) {
     return state.validated(
-        state.change(
-            draft -> {
-              draft.homes = homes.with(versions, moved, change);
-              if (change.reason() == MoveReason.FAILOVER) {
-                draft.relocation = draft.relocation.map(RelocationRecord::interrupted);
-                CommitChanges.interruptAll(draft);
-              }
-            }));
+        state.change(draft -> {
+          draft.homes = homes.with(versions, moved, change);
+          if (change.reason() == MoveReason.FAILOVER) {
+            draft.relocation = draft.relocation.map(RelocationRecord::interrupted);
+            CommitChanges.interruptAll(draft);
+          }
+        }));
   }
 
   private CommandResult<GlobalDirectoryState> commit(HomeVersions versions) {

@@ -42,25 +42,23 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
     return scopes.stream()
         .filter(each -> each.epoch() >= HomeVersions.FIRST && each.epoch() > request.homeVersion())
         .findFirst()
-        .flatMap(
-            moved ->
-                refuse(
-                    RefusalCode.CONDITION_FAILED,
-                    "rows of %s moved to %s at home version %d, and the request is based on version %d; see 'isochrone home list', and decide again",
-                    moved.table(),
-                    moved.home(),
-                    moved.epoch(),
-                    request.homeVersion()));
+        .flatMap(moved ->
+            refuse(
+                RefusalCode.CONDITION_FAILED,
+                "rows of %s moved to %s at home version %d, and the request is based on version %d; see 'isochrone home list', and decide again",
+                moved.table(),
+                moved.home(),
+                moved.epoch(),
+                request.homeVersion()));
   }
 
   /** Refuses a region that can't take any rows. */
   Optional<Refusal> checkTarget(Operation operation, Region region) {
     return checkHoldsData(region)
-        .or(
-            () ->
-                state.homes().isFailedOver(region)
-                    ? operation.check(Activity.FAILOVER, region)
-                    : Optional.empty());
+        .or(() ->
+            state.homes().isFailedOver(region)
+                ? operation.check(Activity.FAILOVER, region)
+                : Optional.empty());
   }
 
   /** Checks an orderly move, whose new home waits for all former ones. */
@@ -126,14 +124,13 @@ record HomeChecks(GlobalDirectoryState state, Directory directory) {
           region);
     }
     return heir.filter(chosen -> !others.contains(chosen))
-        .flatMap(
-            chosen ->
-                refuse(
-                    RefusalCode.INVALID_REQUEST,
-                    "%s can't take the rows of %s; choose one of %s",
-                    chosen,
-                    region,
-                    others));
+        .flatMap(chosen ->
+            refuse(
+                RefusalCode.INVALID_REQUEST,
+                "%s can't take the rows of %s; choose one of %s",
+                chosen,
+                region,
+                others));
   }
 
   /** Refuses heirs that may lack what DDL wrote without them, in any former home of the rows. */

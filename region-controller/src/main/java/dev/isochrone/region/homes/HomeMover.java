@@ -70,9 +70,8 @@ public record HomeMover(ControlPlane controlPlane, PhysicalClock clock) {
     }
     return controlPlane
         .submit(command)
-        .thenApply(
-            outcome ->
-                outcome.flatMap(after -> result(after, move, after.homes().versions().current())));
+        .thenApply(outcome ->
+            outcome.flatMap(after -> result(after, move, after.homes().versions().current())));
   }
 
   /**

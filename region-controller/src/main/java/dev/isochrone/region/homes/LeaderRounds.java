@@ -54,14 +54,13 @@ final class LeaderRounds {
     CompletableFuture<?> run(Round round) {
       return CompletableFuture.completedFuture(round)
           .thenCompose(step::run)
-          .whenComplete(
-              (outcome, failure) -> {
-                if (failure == null) {
-                  result.complete(outcome);
-                } else {
-                  result.completeExceptionally(failure);
-                }
-              });
+          .whenComplete((outcome, failure) -> {
+            if (failure == null) {
+              result.complete(outcome);
+            } else {
+              result.completeExceptionally(failure);
+            }
+          });
     }
   }
 
@@ -157,19 +156,17 @@ final class LeaderRounds {
         controlPlane
             .revertGuard()
             .confirm()
-            .thenCompose(
-                outcome ->
-                    outcome.fold(state -> run(steps, state, term), why -> refuse(steps, why)))
-            .whenComplete(
-                (done, failure) -> {
-                  controlPlane
-                      .stalls()
-                      .onEnd("the work on leases and failovers", /* result= */ null, failure);
-                  if (failure != null) {
-                    steps.forEach(step -> step.result().completeExceptionally(failure));
-                  }
-                  beginRound();
-                });
+            .thenCompose(outcome ->
+                outcome.fold(state -> run(steps, state, term), why -> refuse(steps, why)))
+            .whenComplete((done, failure) -> {
+              controlPlane
+                  .stalls()
+                  .onEnd("the work on leases and failovers", /* result= */ null, failure);
+              if (failure != null) {
+                steps.forEach(step -> step.result().completeExceptionally(failure));
+              }
+              beginRound();
+            });
   }
 
   /** A step that may propose is the last one, because the state after it may be unknown. */

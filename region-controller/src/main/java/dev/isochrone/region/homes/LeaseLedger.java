@@ -130,10 +130,8 @@ final class LeaseLedger {
     return Optional.of(unsteady)
         .filter(all -> all.size() == 1)
         .map(all -> all.get(0))
-        .filter(
-            region ->
-                nowNanos - lastRenewal(region, expectedSince.getOrDefault(region, nowNanos))
-                    >= after);
+        .filter(region ->
+            nowNanos - lastRenewal(region, expectedSince.getOrDefault(region, nowNanos)) >= after);
   }
 
   /**

@@ -187,11 +187,10 @@ public final class RegionFailovers {
         .map(Departure::region)
         .filter(lost -> round.ledger().mayHoldLease(lost, round.state().leases(), round.nowNanos()))
         .findFirst()
-        .map(
-            lost ->
-                Refusal.of(
-                    RefusalCode.REGION_BUSY,
-                    "the lease of " + lost + " has not run out yet; try again"));
+        .map(lost ->
+            Refusal.of(
+                RefusalCode.REGION_BUSY,
+                "the lease of " + lost + " has not run out yet; try again"));
   }
 
   private CompletableFuture<Outcome<LeaseState>> setLeases(
@@ -225,15 +224,14 @@ public final class RegionFailovers {
         hasFailedOverSincePlan(state, request) || isAboutCut
             ? Outcome.done(state)
             : state.apply(command(state, order)).outcome();
-    return tried.map(
-        next ->
-            next.version() == state.version()
-                ? describe(order, Stage.DONE, List.of(), state)
-                : describe(
-                    order,
-                    Stage.PLANNED,
-                    FailoverHeirs.of(state, order.region(), order.heir()),
-                    state));
+    return tried.map(next ->
+        next.version() == state.version()
+            ? describe(order, Stage.DONE, List.of(), state)
+            : describe(
+                order,
+                Stage.PLANNED,
+                FailoverHeirs.of(state, order.region(), order.heir()),
+                state));
   }
 
   private static boolean hasFailedOverSincePlan(
@@ -254,16 +252,15 @@ public final class RegionFailovers {
     }
     return probe
         .isAnyAnswering(region.spec().controllers())
-        .thenApply(
-            isAnswering ->
-                Outcome.done(
-                    new FailoverPlan(
-                        plan.stage(),
-                        plan.tables(),
-                        isAnswering,
-                        plan.lease(),
-                        plan.homeVersion(),
-                        plan.cutWaitsFor())));
+        .thenApply(isAnswering ->
+            Outcome.done(
+                new FailoverPlan(
+                    plan.stage(),
+                    plan.tables(),
+                    isAnswering,
+                    plan.lease(),
+                    plan.homeVersion(),
+                    plan.cutWaitsFor())));
   }
 
   /** A refused order is withdrawn, so that it can't take effect when the lease has run out. */
@@ -347,20 +344,19 @@ public final class RegionFailovers {
     return unless(
             FailoverHeirs.checkPreviewed(round.state(), order),
             () -> submit(round.state(), command(round.state(), order)))
-        .thenApply(
-            outcome -> {
-              Optional<Refusal> refusal = outcome.fold(state -> Optional.empty(), Optional::of);
-              if (refusal.filter(why -> why.kind() == RefusalKind.UNKNOWN).isEmpty()) {
-                round.ledger().release(order.region());
-              }
-              LOG.warn(
-                  "region {} {}",
-                  order.region(),
-                  refusal
-                      .map(why -> "is not known to be failed over: " + why.message())
-                      .orElse("is failed over"));
-              return outcome;
-            });
+        .thenApply(outcome -> {
+          Optional<Refusal> refusal = outcome.fold(state -> Optional.empty(), Optional::of);
+          if (refusal.filter(why -> why.kind() == RefusalKind.UNKNOWN).isEmpty()) {
+            round.ledger().release(order.region());
+          }
+          LOG.warn(
+              "region {} {}",
+              order.region(),
+              refusal
+                  .map(why -> "is not known to be failed over: " + why.message())
+                  .orElse("is failed over"));
+          return outcome;
+        });
   }
 
   /**

@@ -140,10 +140,8 @@ final class StandbyPolicy {
     Standbys standbys = new Standbys(directory);
     return directory.tables().values().stream()
         .filter(table -> table.placement().locality().isHomed())
-        .filter(
-            table ->
-                TableHomes.of(directory, table).stream()
-                    .anyMatch(home -> home.region().equals(region)))
+        .filter(table ->
+            TableHomes.of(directory, table).stream().anyMatch(home -> home.region().equals(region)))
         .anyMatch(
             table -> standbys.heir(table, region, Optional.empty()).equals(Optional.of(other)));
   }
@@ -166,17 +164,14 @@ final class StandbyPolicy {
     }
     long enough = resolvedMillis.values().stream().reduce(0L, Math::max) - patience.toMillis() / 2;
     Set<Region> away = new HashSet<>();
-    resolvedMillis.forEach(
-        (other, millis) -> {
-          if (millis > Math.max(0, enough) && !versions.isFailedOver(other)) {
-            lagging.remove(other);
-          } else if (lagging
-                  .computeIfAbsent(other, any -> TimeLimit.in(patience, ticker))
-                  .isExpired()
-              || versions.standbysOf(region).next().contains(other)) {
-            away.add(other);
-          }
-        });
+    resolvedMillis.forEach((other, millis) -> {
+      if (millis > Math.max(0, enough) && !versions.isFailedOver(other)) {
+        lagging.remove(other);
+      } else if (lagging.computeIfAbsent(other, any -> TimeLimit.in(patience, ticker)).isExpired()
+          || versions.standbysOf(region).next().contains(other)) {
+        away.add(other);
+      }
+    });
     return away;
   }
 

@@ -130,15 +130,11 @@ public final class BalanceDriver {
     if (step instanceof BalancePolicy.Transfer transfer) {
       var unused =
           transfer(region, transfer.log(), transfer.from(), transfer.to())
-              .thenCompose(
-                  isDone ->
-                      isDone && transfer.inExchange().isPresent()
-                          ? transfer(
-                              region,
-                              transfer.inExchange().getAsInt(),
-                              transfer.to(),
-                              transfer.from())
-                          : CompletableFuture.completedFuture(isDone));
+              .thenCompose(isDone ->
+                  isDone && transfer.inExchange().isPresent()
+                      ? transfer(
+                          region, transfer.inExchange().getAsInt(), transfer.to(), transfer.from())
+                      : CompletableFuture.completedFuture(isDone));
     } else if (step instanceof BalancePolicy.Split split) {
       var command = new LayoutCommand.SplitPartition(split.partition(), split.number());
       log(split.partition(), "split", nodes.split(cluster, command, /* isDryRun= */ false));
@@ -153,14 +149,13 @@ public final class BalanceDriver {
 
   private static <T> void log(int partition, String verb, CompletableFuture<Outcome<T>> answer) {
     var unused =
-        answer.thenAccept(
-            outcome ->
-                LOG.info(
-                    "partition {} {}",
-                    partition,
-                    outcome.<String>fold(
-                        done -> "is " + verb,
-                        refusal -> "can't be " + verb + ": " + refusal.message())));
+        answer.thenAccept(outcome ->
+            LOG.info(
+                "partition {} {}",
+                partition,
+                outcome.<String>fold(
+                    done -> "is " + verb,
+                    refusal -> "can't be " + verb + ": " + refusal.message())));
   }
 
   private CompletableFuture<Boolean> transfer(RegionEntry region, int log, NodeId from, NodeId to) {

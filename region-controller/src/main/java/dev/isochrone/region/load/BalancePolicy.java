@@ -128,11 +128,10 @@ public final class BalancePolicy {
     }
     Proposal best = proposals.get(0);
     Plan next =
-        plan.filter(
-                it ->
-                    it.step().equals(best.step())
-                        && it.layout().equals(layout)
-                        && it.leaders().equals(load.leaders()))
+        plan.filter(it ->
+                it.step().equals(best.step())
+                    && it.layout().equals(layout)
+                    && it.leaders().equals(load.leaders()))
             .orElseGet(() -> new Plan(best.step(), layout, load.leaders(), nanos));
     notes.add(describe(best));
     if (nanos - next.sinceNanos() < best.after().toNanos()) {
@@ -172,10 +171,8 @@ public final class BalancePolicy {
     } else if (sizes.usages().values().stream().anyMatch(NodeUsage::awaitsPeers)) {
       changes.stream()
           .limit(1)
-          .forEach(
-              change ->
-                  notes.add(
-                      change.why() + ". That waits for a replica or another region to catch up"));
+          .forEach(change ->
+              notes.add(change.why() + ". That waits for a replica or another region to catch up"));
     } else {
       proposals.addAll(changes);
     }

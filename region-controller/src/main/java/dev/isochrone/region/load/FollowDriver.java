@@ -146,12 +146,11 @@ public final class FollowDriver {
     latest = decision.candidates();
     decision
         .move()
-        .ifPresent(
-            move ->
-                pending =
-                    move.rows().isTenant()
-                        ? order(state.directory(), move)
-                        : propose(move, command(state, move)));
+        .ifPresent(move ->
+            pending =
+                move.rows().isTenant()
+                    ? order(state.directory(), move)
+                    : propose(move, command(state, move)));
   }
 
   private Optional<Refusal> check(GlobalDirectoryState state, Move move) {
@@ -194,27 +193,25 @@ public final class FollowDriver {
             .toList();
     return calls
         .moveTenant(nodes, move)
-        .thenApply(
-            hasBegun -> {
-              LOG.info(
-                  "a tenant of {} {} its users to {}",
-                  move.table().name(),
-                  hasBegun ? "begins to follow" : "could not follow",
-                  move.to());
-              return hasBegun
-                  ? Optional.of(() -> policy.onProposed(move, ticker.nanos()))
-                  : Optional.of(() -> policy.postpone(move));
-            });
+        .thenApply(hasBegun -> {
+          LOG.info(
+              "a tenant of {} {} its users to {}",
+              move.table().name(),
+              hasBegun ? "begins to follow" : "could not follow",
+              move.to());
+          return hasBegun
+              ? Optional.of(() -> policy.onProposed(move, ticker.nanos()))
+              : Optional.of(() -> policy.postpone(move));
+        });
   }
 
   private CompletableFuture<Optional<Runnable>> propose(Move move, MoveHome command) {
     return controlPlane
         .submit(command)
-        .thenApply(
-            outcome -> {
-              log(command, outcome);
-              return Optional.of(() -> policy.onProposed(move, ticker.nanos()));
-            });
+        .thenApply(outcome -> {
+          log(command, outcome);
+          return Optional.of(() -> policy.onProposed(move, ticker.nanos()));
+        });
   }
 
   /** Names no rows: a home value is user data. */

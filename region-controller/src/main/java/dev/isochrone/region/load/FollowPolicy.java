@@ -89,12 +89,11 @@ public final class FollowPolicy {
     return directory.overrides().versions().failovers().keySet().stream()
         .findFirst()
         .map(region -> "region " + region + " is failed over")
-        .or(
-            () ->
-                directory.departures().stream()
-                    .filter(Departure::isPending)
-                    .findFirst()
-                    .map(departure -> "region " + departure.region() + " is being removed"));
+        .or(() ->
+            directory.departures().stream()
+                .filter(Departure::isPending)
+                .findFirst()
+                .map(departure -> "region " + departure.region() + " is being removed"));
   }
 
   /** Notes when a home version first appears; cool-downs begin then. */

@@ -91,9 +91,8 @@ public record FollowRequests(ControlPlane controlPlane, Supplier<Candidates> lat
         .filter(table -> table.id() == id)
         .findAny()
         .map(Outcome::done)
-        .orElseGet(
-            () ->
-                Outcome.refused(
-                    Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table with id " + id)));
+        .orElseGet(() ->
+            Outcome.refused(
+                Refusal.of(RefusalCode.NO_SUCH_TABLE, "there is no table with id " + id)));
   }
 }

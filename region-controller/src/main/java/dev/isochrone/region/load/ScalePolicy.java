@@ -62,22 +62,20 @@ final class ScalePolicy {
     Optional<String> unrest = findUnrest(region, leaving, reports);
     int usable = hasAutomaticSplits ? Integer.MAX_VALUE : LogSpreading.usableNodes(region.layout());
     List<Advice> advice = new ArrayList<>();
-    zones.forEach(
-        (zone, nodes) -> {
-          Trend trend = trends.getOrDefault(zone, new Trend(nodes.size(), 0, nanos, ""));
-          Trend next =
-              unrest.isPresent()
-                  ? new Trend(trend.advised(), 0, nanos, "unchanged while " + unrest.get())
-                  : follow(
-                      trend,
-                      ZoneDemand.of(
-                          nodes.stream().map(reports::get).toList(), config.nodeBytesMax()),
-                      usable,
-                      /* isCopying= */ !region.moves().isEmpty(),
-                      nanos);
-          trends.put(zone, next);
-          advice.add(new Advice(zone, nodes, next.advised(), next.reason()));
-        });
+    zones.forEach((zone, nodes) -> {
+      Trend trend = trends.getOrDefault(zone, new Trend(nodes.size(), 0, nanos, ""));
+      Trend next =
+          unrest.isPresent()
+              ? new Trend(trend.advised(), 0, nanos, "unchanged while " + unrest.get())
+              : follow(
+                  trend,
+                  ZoneDemand.of(nodes.stream().map(reports::get).toList(), config.nodeBytesMax()),
+                  usable,
+                  /* isCopying= */ !region.moves().isEmpty(),
+                  nanos);
+      trends.put(zone, next);
+      advice.add(new Advice(zone, nodes, next.advised(), next.reason()));
+    });
     return advice;
   }
 

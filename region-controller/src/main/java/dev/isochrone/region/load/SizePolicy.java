@@ -71,12 +71,11 @@ record SizePolicy(
   /** Whether every replica has reported its size. */
   boolean knowsAllSizes() {
     return region.layout().partitions().stream()
-        .allMatch(
-            partition ->
-                partition.replicas().stream()
-                    .map(usages::get)
-                    .allMatch(
-                        usage -> usage != null && usage.storedBytes().containsKey(partition.id())));
+        .allMatch(partition ->
+            partition.replicas().stream()
+                .map(usages::get)
+                .allMatch(
+                    usage -> usage != null && usage.storedBytes().containsKey(partition.id())));
   }
 
   /** Whether the node's processors or logs are the limit. */
@@ -91,21 +90,19 @@ record SizePolicy(
     unavailable.removeAll(usages.keySet());
     return LogSpreading.findObstacle(region, unavailable)
         .filter(obstacle -> !isDense(obstacle.partition()))
-        .flatMap(
-            obstacle -> {
-              PartitionEntry partition = obstacle.partition();
-              String why =
-                  "partition %s is too large to share %s's rows with an emptier node"
-                      .formatted(partition.id(), obstacle.fuller());
-              if (bytesPerSlot(List.of(partition)) * obstacle.gapSlots() > gapBytesMin()) {
-                return Optional.of(
-                    split(partition, config.after().dividedBy(SIZE_TIME_DIVISOR), why));
-              }
-              return isStrained(obstacle.fuller())
-                      && requests(partition) >= config.requestsPerSecondMin() / 2.0
-                  ? Optional.of(split(partition, config.after(), why))
-                  : Optional.empty();
-            });
+        .flatMap(obstacle -> {
+          PartitionEntry partition = obstacle.partition();
+          String why =
+              "partition %s is too large to share %s's rows with an emptier node"
+                  .formatted(partition.id(), obstacle.fuller());
+          if (bytesPerSlot(List.of(partition)) * obstacle.gapSlots() > gapBytesMin()) {
+            return Optional.of(split(partition, config.after().dividedBy(SIZE_TIME_DIVISOR), why));
+          }
+          return isStrained(obstacle.fuller())
+                  && requests(partition) >= config.requestsPerSecondMin() / 2.0
+              ? Optional.of(split(partition, config.after(), why))
+              : Optional.empty();
+        });
   }
 
   /** A merge of partitions on different nodes must leave no gap that a split would close again. */

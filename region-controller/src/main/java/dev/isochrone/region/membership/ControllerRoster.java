@@ -73,11 +73,10 @@ public final class ControllerRoster {
     global.regions().values().stream()
         .map(region -> region.spec())
         .filter(spec -> !configured.contains(spec.region()))
-        .forEach(
-            spec ->
-                spec.controllers()
-                    .forEach(
-                        at -> known.putIfAbsent(at.node(), new MemberEndpoint(spec.region(), at))));
+        .forEach(spec ->
+            spec.controllers()
+                .forEach(
+                    at -> known.putIfAbsent(at.node(), new MemberEndpoint(spec.region(), at))));
   }
 
   /** Learns which disks vote, unless no voter answers. */
@@ -161,23 +160,22 @@ public final class ControllerRoster {
     Map<NodeId, CompletableFuture<Outcome<ControllerReport>>> calls = new TreeMap<>();
     others().forEach(at -> calls.put(at.internal().node(), client(List.of(at)).describeSeats()));
     return CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              Map<NodeId, ControllerReport> reports = new HashMap<>();
-              boolean hasEarlierRelease = false;
-              for (var call : calls.entrySet()) {
-                Outcome<ControllerReport> answer = call.getValue().join();
-                if (answer instanceof Outcome.Refused<ControllerReport> refused) {
-                  hasEarlierRelease |= refused.refusal().code() == RefusalCode.NOT_SUPPORTED;
-                } else if (answer instanceof Outcome.Done<ControllerReport> report
-                    && report.value().isPeerOf(self)
-                    && report.value().raft().node().equals(call.getKey())) {
-                  reports.put(call.getKey(), report.value());
-                }
-              }
-              reports.put(config.controller(), self);
-              return new Survey(staying, reports, hasEarlierRelease);
-            });
+        .thenApply(done -> {
+          Map<NodeId, ControllerReport> reports = new HashMap<>();
+          boolean hasEarlierRelease = false;
+          for (var call : calls.entrySet()) {
+            Outcome<ControllerReport> answer = call.getValue().join();
+            if (answer instanceof Outcome.Refused<ControllerReport> refused) {
+              hasEarlierRelease |= refused.refusal().code() == RefusalCode.NOT_SUPPORTED;
+            } else if (answer instanceof Outcome.Done<ControllerReport> report
+                && report.value().isPeerOf(self)
+                && report.value().raft().node().equals(call.getKey())) {
+              reports.put(call.getKey(), report.value());
+            }
+          }
+          reports.put(config.controller(), self);
+          return new Survey(staying, reports, hasEarlierRelease);
+        });
   }
 
   /**
@@ -191,9 +189,8 @@ public final class ControllerRoster {
             .toList();
     return answers.stream()
         .flatMap(answer -> answer.join().toOptional().flatMap(copy -> copy).stream())
-        .filter(
-            state ->
-                state.cluster().filter(its -> its.name().equals(config.clusterName())).isPresent())
+        .filter(state ->
+            state.cluster().filter(its -> its.name().equals(config.clusterName())).isPresent())
         .max(Comparator.comparingLong(GlobalDirectoryState::version))
         .orElse(GlobalDirectoryState.EMPTY);
   }

@@ -95,21 +95,19 @@ public final class DirectoryPropagation {
         roster
             .client(List.of(voter))
             .mirror(known, WAIT)
-            .thenAccept(
-                answer -> {
-                  answer.toOptional().flatMap(copy -> copy).ifPresent(directory::updateIfNewer);
-                  boolean isUseful =
-                      directory.state().version() > known.version() || tooSoon.isExpired();
-                  execute(
-                      () -> {
-                        waits.check();
-                        if (isUseful && sources().contains(voter)) {
-                          ask(voter);
-                        } else {
-                          asked.remove(voter);
-                        }
-                      });
-                });
+            .thenAccept(answer -> {
+              answer.toOptional().flatMap(copy -> copy).ifPresent(directory::updateIfNewer);
+              boolean isUseful =
+                  directory.state().version() > known.version() || tooSoon.isExpired();
+              execute(() -> {
+                waits.check();
+                if (isUseful && sources().contains(voter)) {
+                  ask(voter);
+                } else {
+                  asked.remove(voter);
+                }
+              });
+            });
   }
 
   private void execute(Runnable task) {

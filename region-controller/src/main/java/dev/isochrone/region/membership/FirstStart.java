@@ -211,13 +211,12 @@ public record FirstStart(
             roster
                 .clientOf(List.of(Objects.requireNonNull(entries.get(member), member.name())))
                 .register(config.clusterName(), bind)
-                .thenApply(
-                    outcome -> {
-                      if (outcome instanceof Outcome.Done<Boolean> done && done.value()) {
-                        hasCluster.set(true);
-                      }
-                      return outcome;
-                    }));
+                .thenApply(outcome -> {
+                  if (outcome instanceof Outcome.Done<Boolean> done && done.value()) {
+                    hasCluster.set(true);
+                  }
+                  return outcome;
+                }));
     return hasCluster.get();
   }
 

@@ -85,16 +85,14 @@ public final class ControllerMetrics {
             .toList(),
         /* overwrite= */ true);
     List<Vote> votes = now.votes();
-    gauges.forEach(
-        (gauge, value) ->
-            gauge.register(
-                votes.stream()
-                    .map(
-                        vote ->
-                            MultiGauge.Row.of(
-                                Tags.of("directory", vote.directory()), value.applyAsDouble(vote)))
-                    .toList(),
-                /* overwrite= */ true));
+    gauges.forEach((gauge, value) ->
+        gauge.register(
+            votes.stream()
+                .map(vote ->
+                    MultiGauge.Row.of(
+                        Tags.of("directory", vote.directory()), value.applyAsDouble(vote)))
+                .toList(),
+            /* overwrite= */ true));
     return PrometheusPage.of(registry);
   }
 

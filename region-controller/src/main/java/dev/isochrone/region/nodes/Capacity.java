@@ -33,10 +33,8 @@ public record Capacity(Map<NodeId, NodeUsage> usages, List<NodeReport.Advice> ad
         .filter(
             layout -> layout.contains(split.partition()) && layout.nextSplit() == split.number())
         .filter(layout -> PartitionSplits.find(state, split).isEmpty())
-        .flatMap(
-            layout ->
-                checkRoom(
-                    layout.partition(split.partition()).replicas(), size(split.partition()) / 2));
+        .flatMap(layout ->
+            checkRoom(layout.partition(split.partition()).replicas(), size(split.partition()) / 2));
   }
 
   /** Refuses a new merge if a disk can't take the partition once more. */

@@ -77,11 +77,10 @@ final class LogMoves {
     return replicas.stream()
         .filter(node -> to.contains(node) && !state.logs().containsKey(node))
         .findFirst()
-        .map(
-            node ->
-                "node "
-                    + node
-                    + " has not reported its logs yet. Upgrade it, and wait a minute after its start");
+        .map(node ->
+            "node "
+                + node
+                + " has not reported its logs yet. Upgrade it, and wait a minute after its start");
   }
 
   static RegionDirectoryState end(
@@ -99,14 +98,12 @@ final class LogMoves {
       return state; // Only the leader of its parent can tell that it is no longer needed.
     }
     RegionDirectoryState ended =
-        state.change(
-            next -> {
-              settle(next, command.log(), layout.sharing(command.log()), move.to());
-              merging
-                  .filter(
-                      child -> next.layout.orElseThrow().mergeTarget(child).log() == command.log())
-                  .ifPresent(child -> settle(next, child.log(), List.of(child), List.of()));
-            });
+        state.change(next -> {
+          settle(next, command.log(), layout.sharing(command.log()), move.to());
+          merging
+              .filter(child -> next.layout.orElseThrow().mergeTarget(child).log() == command.log())
+              .ifPresent(child -> settle(next, child.log(), List.of(child), List.of()));
+        });
     return move.isForMerge()
         ? PartitionMerges.continueAfterMove(ended, command.log(), isCopiedFirst)
         : ended;
@@ -153,13 +150,12 @@ final class LogMoves {
       RegionDraft next, int log, List<PartitionEntry> partitions, List<NodeId> nodes) {
     next.moves.remove(log);
     next.layout = next.layout.map(layout -> layout.moved(log, nodes));
-    next.logs.replaceAll(
-        (node, positions) -> {
-          SortedMap<Integer, LogPosition> kept = new TreeMap<>(positions);
-          if (!nodes.contains(node)) {
-            partitions.forEach(partition -> kept.remove(partition.id()));
-          }
-          return kept;
-        });
+    next.logs.replaceAll((node, positions) -> {
+      SortedMap<Integer, LogPosition> kept = new TreeMap<>(positions);
+      if (!nodes.contains(node)) {
+        partitions.forEach(partition -> kept.remove(partition.id()));
+      }
+      return kept;
+    });
   }
 }

@@ -85,11 +85,10 @@ record NodeChanges(RegionDirectoryState state) {
       return CommandResult.done(state);
     }
     return CommandResult.done(
-        state.change(
-            next -> {
-              next.nodes.put(id, node);
-              next.former.remove(id);
-            }));
+        state.change(next -> {
+          next.nodes.put(id, node);
+          next.former.remove(id);
+        }));
   }
 
   private CommandResult<RegionDirectoryState> remove(NodeId node) {
@@ -108,13 +107,12 @@ record NodeChanges(RegionDirectoryState state) {
               + "' if it is lost");
     }
     return CommandResult.done(
-        state.change(
-            next -> {
-              next.nodes.remove(node);
-              next.logs.remove(node);
-              next.leaving.remove(node);
-              next.former.put(node, removed.instance());
-            }));
+        state.change(next -> {
+          next.nodes.remove(node);
+          next.logs.remove(node);
+          next.leaving.remove(node);
+          next.former.put(node, removed.instance());
+        }));
   }
 
   private RegionDirectoryState setLeaving(NodeId node, boolean isLeaving) {

@@ -89,9 +89,8 @@ public final class NodeReplacement {
         Set<Zone> taken = staying.stream().map(this::zone).collect(Collectors.toSet());
         Optional<NodeId> next =
             region.nodes().values().stream()
-                .filter(
-                    node ->
-                        by.map(node.id()::equals).orElseGet(() -> !unavailable.contains(node.id())))
+                .filter(node ->
+                    by.map(node.id()::equals).orElseGet(() -> !unavailable.contains(node.id())))
                 .filter(node -> !node.id().equals(leaving) && !taken.contains(node.zone()))
                 .min(
                     Comparator.<NodeEntry, Boolean>comparing(

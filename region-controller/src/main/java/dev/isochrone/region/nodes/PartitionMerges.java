@@ -65,12 +65,11 @@ public final class PartitionMerges {
       leaving.remove(child.id());
     }
     List<NodeId> hosts = Stream.concat(child.replicas().stream(), nodes.stream()).toList();
-    return state.change(
-        next -> {
-          next.layout = Optional.of(layout.divided(leaving));
-          next.moves.put(
-              child.id(), new Move(state.version() + 1, nodes, hosts, /* isForMerge= */ true));
-        });
+    return state.change(next -> {
+      next.layout = Optional.of(layout.divided(leaving));
+      next.moves.put(
+          child.id(), new Move(state.version() + 1, nodes, hosts, /* isForMerge= */ true));
+    });
   }
 
   /**
@@ -128,10 +127,9 @@ public final class PartitionMerges {
       RegionDirectoryState state, int id, long version, boolean isCopiedFirst) {
     Layout layout = state.layout().orElseThrow();
     Move.Transfer transfer = new Move.Transfer(id, layout.mergeTarget(layout.partition(id)).id());
-    return state.copy(
-        next -> {
-          next.version = version;
-          SlotTransfers.begin(next, version, transfer, isCopiedFirst);
-        });
+    return state.copy(next -> {
+      next.version = version;
+      SlotTransfers.begin(next, version, transfer, isCopiedFirst);
+    });
   }
 }

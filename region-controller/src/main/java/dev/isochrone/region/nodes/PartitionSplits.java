@@ -86,14 +86,13 @@ public final class PartitionSplits {
             .skip(command.number() - 1)
             .findFirst()
             .filter(child -> child.parent() == command.partition());
-    return made.map(
-        child ->
-            new PartitionSplit(
-                command.number(),
-                child.parent(),
-                child.id(),
-                child.slots(),
-                !isUnderWay(state, child)));
+    return made.map(child ->
+        new PartitionSplit(
+            command.number(),
+            child.parent(),
+            child.id(),
+            child.slots(),
+            !isUnderWay(state, child)));
   }
 
   private static boolean isUnderWay(RegionDirectoryState state, PartitionEntry child) {

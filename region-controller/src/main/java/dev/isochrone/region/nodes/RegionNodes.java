@@ -141,15 +141,13 @@ public final class RegionNodes {
     NodeId name = introduction.node().entry().id();
     return directory
         .propose(new LayoutCommand.Register(introduction.node()))
-        .thenCompose(
-            outcome ->
-                outcome instanceof Outcome.Refused<RegionDirectoryState> refused
-                        && refused.refusal().code() == RefusalCode.WRONG_CLUSTER
-                        && introduction.isNewDisk()
-                    ? registerNewDisk(introduction.node(), refused.refusal())
-                    : CompletableFuture.completedFuture(
-                        outcome.flatMap(
-                            state -> toRegistration(state, name, introduction.logs()))));
+        .thenCompose(outcome ->
+            outcome instanceof Outcome.Refused<RegionDirectoryState> refused
+                    && refused.refusal().code() == RefusalCode.WRONG_CLUSTER
+                    && introduction.isNewDisk()
+                ? registerNewDisk(introduction.node(), refused.refusal())
+                : CompletableFuture.completedFuture(
+                    outcome.flatMap(state -> toRegistration(state, name, introduction.logs()))));
   }
 
   /**
@@ -185,14 +183,13 @@ public final class RegionNodes {
     return directory
         .propose(
             new LayoutCommand.Register(new RegisteredNode(node.entry().named(id), node.instance())))
-        .thenApply(
-            outcome ->
-                outcome.fold(
-                    changed -> toRegistration(changed, id, Optional.empty()),
-                    // Another new disk may have got the name first.
-                    other ->
-                        Outcome.refused(
-                            Refusal.later(RefusalCode.NOT_READY, other.message(), RETRY_DELAY))));
+        .thenApply(outcome ->
+            outcome.fold(
+                changed -> toRegistration(changed, id, Optional.empty()),
+                // Another new disk may have got the name first.
+                other ->
+                    Outcome.refused(
+                        Refusal.later(RefusalCode.NOT_READY, other.message(), RETRY_DELAY))));
   }
 
   private Outcome<Registration> toRegistration(
@@ -245,21 +242,19 @@ public final class RegionNodes {
   /** The nodes of the region, and what the controllers do by themselves. */
   public CompletableFuture<Outcome<NodeReport>> list(ClusterId cluster) {
     return confirm(cluster)
-        .thenApply(
-            outcome ->
-                outcome.map(
-                    state -> {
-                      Upkeep.Presence heard = presence(state);
-                      return new NodeReport(
-                          heard.silence().entrySet().stream()
-                              .map(node -> place(state, node.getKey(), node.getValue()))
-                              .toList(),
-                          Stream.concat(
-                                  Upkeep.of(state, heard, replaceAfter).notes().stream(),
-                                  loadNotes.stream())
-                              .toList(),
-                          capacity.advice());
-                    }));
+        .thenApply(outcome ->
+            outcome.map(state -> {
+              Upkeep.Presence heard = presence(state);
+              return new NodeReport(
+                  heard.silence().entrySet().stream()
+                      .map(node -> place(state, node.getKey(), node.getValue()))
+                      .toList(),
+                  Stream.concat(
+                          Upkeep.of(state, heard, replaceAfter).notes().stream(),
+                          loadNotes.stream())
+                      .toList(),
+                  capacity.advice());
+            }));
   }
 
   private static NodeReport.Place place(RegionDirectoryState state, NodeId node, Duration silent) {
@@ -365,11 +360,10 @@ public final class RegionNodes {
     Optional<Refusal> refusal =
         controlPlane
             .checkCluster(cluster)
-            .or(
-                () ->
-                    canFork()
-                        ? Optional.empty()
-                        : PartitionSplits.checkRoom(directory.state(), command, logsMax))
+            .or(() ->
+                canFork()
+                    ? Optional.empty()
+                    : PartitionSplits.checkRoom(directory.state(), command, logsMax))
             .or(() -> capacity.checkDisks(directory.state(), command));
     return unless(refusal, () -> change(cluster, command, isDryRun))
         .thenApply(
@@ -463,12 +457,11 @@ public final class RegionNodes {
     return state
         .binding()
         .map(binding -> directory.propose(new RegionDirectoryCommand.Bind(binding)))
-        .orElseGet(
-            () ->
-                refused(
-                    Refusal.later(
-                        RefusalCode.NOT_READY,
-                        "this region has not joined a cluster yet",
-                        RETRY_DELAY)));
+        .orElseGet(() ->
+            refused(
+                Refusal.later(
+                    RefusalCode.NOT_READY,
+                    "this region has not joined a cluster yet",
+                    RETRY_DELAY)));
   }
 }

@@ -32,10 +32,9 @@ record SlotHandover(SplitCalls calls) {
     Optional<PartitionEntry> giver =
         state
             .layout()
-            .flatMap(
-                before ->
-                    findGiver(before, next.layout().orElseThrow())
-                        .or(() -> findLaterGiver(state, next).map(before::partition)));
+            .flatMap(before ->
+                findGiver(before, next.layout().orElseThrow())
+                    .or(() -> findLaterGiver(state, next).map(before::partition)));
     return giver.isEmpty()
         ? completedFuture(Optional.empty())
         : pause(cluster, state.entry().orElseThrow(), giver.get());
@@ -54,13 +53,12 @@ record SlotHandover(SplitCalls calls) {
         SlotChanges.findCopy(after.moves())
             .filter(any -> SlotChanges.findCopy(before.moves()).isEmpty())
             .map(Move.Transfer::giver);
-    return copied.or(
-        () ->
-            after.moves().entrySet().stream()
-                .filter(move -> move.getValue().isForMerge())
-                .map(Map.Entry::getKey)
-                .filter(log -> !before.moves().containsKey(log))
-                .findFirst());
+    return copied.or(() ->
+        after.moves().entrySet().stream()
+            .filter(move -> move.getValue().isForMerge())
+            .map(Map.Entry::getKey)
+            .filter(log -> !before.moves().containsKey(log))
+            .findFirst());
   }
 
   /** All replicas pause, because any of them may lead next. Only the leader's answer counts. */

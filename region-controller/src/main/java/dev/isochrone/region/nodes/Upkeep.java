@@ -93,13 +93,12 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
     Upkeep plan() {
       region
           .moves()
-          .forEach(
-              (log, move) ->
-                  notes.add(
-                      partitions(log)
-                          + (move.hosts().equals(move.to())
-                              ? " take part in a split or merge"
-                              : " move to " + names(new TreeSet<>(move.to())))));
+          .forEach((log, move) ->
+              notes.add(
+                  partitions(log)
+                      + (move.hosts().equals(move.to())
+                          ? " take part in a split or merge"
+                          : " move to " + names(new TreeSet<>(move.to())))));
       Set<NodeId> storing =
           region.nodes().keySet().stream()
               .filter(state::holdsReplicas)
@@ -169,12 +168,11 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
     private void beginFirst(List<StartMove> moves) {
       Set<Integer> moving = new TreeSet<>(region.moves().keySet());
       SlotChanges.findCopy(region.moves())
-          .ifPresent(
-              copy -> {
-                moving.remove(region.layout().partition(copy.giver()).log());
-                moving.removeIf(
-                    log -> copy.isMerge() && log == region.layout().partition(copy.taker()).log());
-              });
+          .ifPresent(copy -> {
+            moving.remove(region.layout().partition(copy.giver()).log());
+            moving.removeIf(
+                log -> copy.isMerge() && log == region.layout().partition(copy.taker()).log());
+          });
       moves.stream()
           .filter(move -> moving.isEmpty() || region.moves().containsKey(move.log()))
           .findFirst()
@@ -185,9 +183,8 @@ public record Upkeep(Optional<RegionDirectoryCommand> step, List<String> notes) 
     private boolean hasLaterDisk(NodeId node) {
       String address = address(node);
       return region.nodes().keySet().stream()
-          .anyMatch(
-              other ->
-                  !other.equals(node) && !silent.contains(other) && address.equals(address(other)));
+          .anyMatch(other ->
+              !other.equals(node) && !silent.contains(other) && address.equals(address(other)));
     }
 
     private String address(NodeId node) {

@@ -137,10 +137,9 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
         // The rows get a scope even if they are there already, so that they keep their epoch.
         scopes()
             .find(table, path)
-            .filter(
-                present ->
-                    !present.home().equals(each.getValue())
-                        || !old.equals(Optional.of(each.getValue())))
+            .filter(present ->
+                !present.home().equals(each.getValue())
+                    || !old.equals(Optional.of(each.getValue())))
             .ifPresent(present -> moved.add(moved(present, path.scope(), each.getValue())));
       }
       rule = new HomeRule.ByValue(byValue.column(), homes);
@@ -160,14 +159,13 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
     Copies copies = order.copies().orElse(table.placement().copies());
     TableSpec changed = table.with(table.placement().withRule(rule).with(copies));
     return withMoved(
-        before.copy(
-            next -> {
-              next.tables.put(table.name(), changed);
-              next.homes = next.homes.without(table.name(), obsolete);
-              if (!copies.equals(table.placement().copies())) {
-                planAgain(List.of(table), next);
-              }
-            }),
+        before.copy(next -> {
+          next.tables.put(table.name(), changed);
+          next.homes = next.homes.without(table.name(), obsolete);
+          if (!copies.equals(table.placement().copies())) {
+            planAgain(List.of(table), next);
+          }
+        }),
         moved);
   }
 
@@ -179,13 +177,12 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
       throws RefusedException {
     Set<Region> members = Objects.requireNonNull(state.domains().get(domain.name())).regions();
     GlobalDirectoryState changed =
-        state.copy(
-            next -> {
-              next.domains.put(domain.name(), domain);
-              if (!members.equals(domain.regions())) {
-                planAgain(tables, next);
-              }
-            });
+        state.copy(next -> {
+          next.domains.put(domain.name(), domain);
+          if (!members.equals(domain.regions())) {
+            planAgain(tables, next);
+          }
+        });
     for (Region leaving : Sets.difference(members, domain.regions())) {
       for (TableSpec table : tables) {
         if (table.placement().rule() instanceof HomeRule.ByRegionColumn) {
@@ -208,12 +205,9 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
         "%s is the home of rows of %s; first run: isochrone home move %2$s %1$s --to REGION"
             .formatted(leaving, table.name()));
     Bytes ofRegion = scopes().ofRuleHome(table, leaving).scope().token();
-    return changed.copy(
-        next ->
-            next.homes =
-                next.homes
-                    .without(table.name(), Set.of(ofRegion))
-                    .with(List.of(present.as(value))));
+    return changed.copy(next ->
+        next.homes =
+            next.homes.without(table.name(), Set.of(ofRegion)).with(List.of(present.as(value))));
   }
 
   private Optional<MovedScope> move(TableSpec table, ScopePath path, Region to)
@@ -221,12 +215,11 @@ record NextPlacement(GlobalDirectoryState state, Instant time) {
     MovedScope present =
         scopes()
             .find(table, path)
-            .orElseThrow(
-                () ->
-                    Refusal.of(
-                            RefusalCode.NO_HOME,
-                            "the rule of " + table.label() + " gives these rows no home")
-                        .asException());
+            .orElseThrow(() ->
+                Refusal.of(
+                        RefusalCode.NO_HOME,
+                        "the rule of " + table.label() + " gives these rows no home")
+                    .asException());
     // After the removal of a region, its rows would join this scope, and so cross the border
     // without a relocation.
     require(

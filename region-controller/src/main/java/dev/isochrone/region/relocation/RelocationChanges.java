@@ -63,13 +63,11 @@ record RelocationChanges(GlobalDirectoryState state) {
         Operation.RELOCATE
             .check(state)
             .or(() -> Operation.RELOCATE.checkRelocation(state))
-            .or(
-                () ->
-                    state.homes().versions().failovers().keySet().stream()
-                        .findFirst()
-                        .flatMap(
-                            failed ->
-                                Operation.RELOCATE.check(Overlaps.Activity.FAILOVER, failed))));
+            .or(() ->
+                state.homes().versions().failovers().keySet().stream()
+                    .findFirst()
+                    .flatMap(
+                        failed -> Operation.RELOCATE.check(Overlaps.Activity.FAILOVER, failed))));
     RelocationPlan plan = RelocationPlan.of(state, order, Instant.EPOCH);
     int id = nextVersion();
     return enter(
@@ -104,11 +102,10 @@ record RelocationChanges(GlobalDirectoryState state) {
       case FORGET, ENDED -> {
         Relocation ended =
             new Relocation(Stage.ENDED, open.shared().homeVersion(), new TreeMap<>());
-        yield state.change(
-            next ->
-                next.relocation =
-                    Optional.of(
-                        new RelocationRecord(open.id(), open.order(), open.isGivenUp(), ended)));
+        yield state.change(next ->
+            next.relocation =
+                Optional.of(
+                    new RelocationRecord(open.id(), open.order(), open.isGivenUp(), ended)));
       }
     };
   }
@@ -121,15 +118,14 @@ record RelocationChanges(GlobalDirectoryState state) {
     return RelocationPlan.find(state, open.order(), time)
         .filter(
             plan -> open.shared().others().entrySet().containsAll(plan.nextHolders().entrySet()))
-        .map(
-            plan ->
-                enter(
-                    plan.after(),
-                    new RelocationRecord(
-                        open.id(),
-                        open.order(),
-                        /* isGivenUp= */ false,
-                        new Relocation(Stage.SWITCH, nextVersion(), plan.formerHolders()))))
+        .map(plan ->
+            enter(
+                plan.after(),
+                new RelocationRecord(
+                    open.id(),
+                    open.order(),
+                    /* isGivenUp= */ false,
+                    new Relocation(Stage.SWITCH, nextVersion(), plan.formerHolders()))))
         .orElseGet(() -> giveUp(open));
   }
 
@@ -158,14 +154,12 @@ record RelocationChanges(GlobalDirectoryState state) {
 
   private GlobalDirectoryState enter(GlobalDirectoryState placed, RelocationRecord entered) {
     Relocation shared = entered.shared();
-    return placed.change(
-        next -> {
-          next.homes = next.homes.with(state.homes().versions().next());
-          next.tables.replaceAll(
-              (name, table) ->
-                  shared.covers(table.id()) ? table.relocatedAt(shared.homeVersion()) : table);
-          next.relocation = Optional.of(entered);
-        });
+    return placed.change(next -> {
+      next.homes = next.homes.with(state.homes().versions().next());
+      next.tables.replaceAll((name, table) ->
+          shared.covers(table.id()) ? table.relocatedAt(shared.homeVersion()) : table);
+      next.relocation = Optional.of(entered);
+    });
   }
 
   private int nextVersion() {

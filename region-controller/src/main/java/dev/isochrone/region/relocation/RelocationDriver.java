@@ -57,15 +57,14 @@ public final class RelocationDriver extends OperationDriver<RelocationCommand> {
                     .checkSupported(state)
                     .map(Outcome::<GlobalDirectoryState>refused)
                     .orElseGet(() -> state.apply(begin).outcome())
-                    .map(
-                        tried ->
-                            new RelocationStatus(
-                                0,
-                                order.toString(),
-                                Relocation.Stage.COPY,
-                                /* isGivenUp= */ false,
-                                List.of(),
-                                rows(tried)))));
+                    .map(tried ->
+                        new RelocationStatus(
+                            0,
+                            order.toString(),
+                            Relocation.Stage.COPY,
+                            /* isGivenUp= */ false,
+                            List.of(),
+                            rows(tried)))));
   }
 
   /** Gives the relocation up, unless it has switched. */
@@ -129,15 +128,14 @@ public final class RelocationDriver extends OperationDriver<RelocationCommand> {
   private static RelocationStatus describe(GlobalDirectoryState state, List<Region> behind) {
     return state
         .relocation()
-        .map(
-            last ->
-                new RelocationStatus(
-                    last.id(),
-                    last.order().toString(),
-                    last.shared().stage(),
-                    last.isGivenUp(),
-                    behind,
-                    rows(state)))
+        .map(last ->
+            new RelocationStatus(
+                last.id(),
+                last.order().toString(),
+                last.shared().stage(),
+                last.isGivenUp(),
+                behind,
+                rows(state)))
         .orElse(RelocationStatus.NONE);
   }
 

@@ -128,15 +128,13 @@ public record GlobalRestore(
     return known.regions().values().stream()
         .flatMap(region -> region.nodes().values().stream())
         .filter(node -> copies.copies().containsKey(node.id()))
-        .filter(
-            node ->
-                !nodes.canRead(node.internal(), FormatFeature.DIRECTORY_GENERATIONS.level()).join())
+        .filter(node ->
+            !nodes.canRead(node.internal(), FormatFeature.DIRECTORY_GENERATIONS.level()).join())
         .findFirst()
-        .map(
-            node ->
-                "a restore ends the upgrade, but "
-                    + node.id()
-                    + " runs an earlier release; upgrade all nodes first");
+        .map(node ->
+            "a restore ends the upgrade, but "
+                + node.id()
+                + " runs an earlier release; upgrade all nodes first");
   }
 
   @Override

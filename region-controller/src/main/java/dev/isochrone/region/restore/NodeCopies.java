@@ -34,22 +34,19 @@ record NodeCopies(SortedMap<NodeId, Region> asked, Map<NodeId, NodeCopy> copies)
   static NodeCopies read(Reader reader, ClusterId cluster, Map<Region, PublishedRegion> regions) {
     SortedMap<NodeId, Region> asked = new TreeMap<>();
     Map<NodeId, CompletableFuture<Outcome<NodeCopy>>> calls = new HashMap<>();
-    regions.forEach(
-        (region, published) ->
-            published.nodes().values().stream()
-                .filter(node -> hasPartitions(node.id(), published))
-                .forEach(
-                    node -> {
-                      asked.put(node.id(), region);
-                      calls.put(node.id(), reader.read(node.internal(), cluster));
-                    }));
+    regions.forEach((region, published) ->
+        published.nodes().values().stream()
+            .filter(node -> hasPartitions(node.id(), published))
+            .forEach(node -> {
+              asked.put(node.id(), region);
+              calls.put(node.id(), reader.read(node.internal(), cluster));
+            }));
     Map<NodeId, NodeCopy> copies = new HashMap<>();
-    calls.forEach(
-        (node, call) -> {
-          if (call.join() instanceof Outcome.Done<NodeCopy> done) {
-            copies.put(node, done.value());
-          }
-        });
+    calls.forEach((node, call) -> {
+      if (call.join() instanceof Outcome.Done<NodeCopy> done) {
+        copies.put(node, done.value());
+      }
+    });
     return new NodeCopies(asked, copies);
   }
 

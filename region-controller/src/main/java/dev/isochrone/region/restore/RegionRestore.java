@@ -49,15 +49,14 @@ public record RegionRestore(
     GlobalDirectoryState state = global.get();
     return Optional.ofNullable(state.regions().get(region))
         .flatMap(RegionRecord::published)
-        .map(
-            published ->
-                new Known<>(
-                    own.get(),
-                    state.cluster().orElseThrow().id(),
-                    state.formatLevel(),
-                    Map.of(region, published),
-                    Duration.ZERO,
-                    Duration.ZERO));
+        .map(published ->
+            new Known<>(
+                own.get(),
+                state.cluster().orElseThrow().id(),
+                state.formatLevel(),
+                Map.of(region, published),
+                Duration.ZERO,
+                Duration.ZERO));
   }
 
   @Override

@@ -20,12 +20,11 @@ final class CheckpointCodec<S> implements Codec<DirectoryCheckpoint<S>> {
 
   @Override
   public Bytes encode(DirectoryCheckpoint<S> checkpoint) {
-    return FORMAT.encode(
-        out ->
-            out.u8(kind)
-                .u64(checkpoint.position().term())
-                .u64(checkpoint.position().index())
-                .bytes(states.encode(checkpoint.state())));
+    return FORMAT.encode(out ->
+        out.u8(kind)
+            .u64(checkpoint.position().term())
+            .u64(checkpoint.position().index())
+            .bytes(states.encode(checkpoint.state())));
   }
 
   @Override

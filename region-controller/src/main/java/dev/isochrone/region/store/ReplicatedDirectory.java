@@ -189,15 +189,13 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
     return leader
         .flatMap(id -> DiskName.of(new NodeId(id.name()), members.keySet()))
         .map(disk -> members.get(disk.server()))
-        .map(
-            memberEndpoint ->
-                Refusal.notLeader(memberEndpoint.region(), Optional.of(memberEndpoint.internal())))
-        .orElseGet(
-            () ->
-                Refusal.later(
-                    RefusalCode.NO_LEADER,
-                    "the directory has no known leader; an election takes a few seconds",
-                    RETRY_DELAY));
+        .map(memberEndpoint ->
+            Refusal.notLeader(memberEndpoint.region(), Optional.of(memberEndpoint.internal())))
+        .orElseGet(() ->
+            Refusal.later(
+                RefusalCode.NO_LEADER,
+                "the directory has no known leader; an election takes a few seconds",
+                RETRY_DELAY));
   }
 
   /** Stops this member. It remains a member of the group. */

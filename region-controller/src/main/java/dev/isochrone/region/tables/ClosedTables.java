@@ -88,12 +88,11 @@ record ClosedTables(GlobalDirectoryState state) {
    */
   private Optional<Refusal> checkFailovers(TableSpec table) {
     return failedHolders(table)
-        .filter(
-            failed ->
-                !FormatFeature.NEW_TABLES_INHERIT.isOn(state.formatLevel())
-                    || !(table.attributes().hasHistory() || table.attributes().links().isInternal())
-                    || state.homes().versions().openCut(failed).isPresent()
-                    || !new HomeScopes(state).homedIn(table, failed).isEmpty())
+        .filter(failed ->
+            !FormatFeature.NEW_TABLES_INHERIT.isOn(state.formatLevel())
+                || !(table.attributes().hasHistory() || table.attributes().links().isInternal())
+                || state.homes().versions().openCut(failed).isPresent()
+                || !new HomeScopes(state).homedIn(table, failed).isEmpty())
         .findFirst()
         .flatMap(failed -> Overlaps.Operation.LOAD.check(Overlaps.Activity.FAILOVER, failed));
   }
@@ -130,12 +129,11 @@ record ClosedTables(GlobalDirectoryState state) {
         .filter(
             moved -> table.isRelocated() && new HomeScopes(state).mayBeOutsideRule(table, moved))
         .findFirst()
-        .map(
-            moved ->
-                Refusal.of(
-                    RefusalCode.NOT_SUPPORTED,
-                    "a load would give the rows of %s (%s) the home of its rule again, which is not in their domain; drop the table and create it again"
-                        .formatted(table.label(), moved.scope())));
+        .map(moved ->
+            Refusal.of(
+                RefusalCode.NOT_SUPPORTED,
+                "a load would give the rows of %s (%s) the home of its rule again, which is not in their domain; drop the table and create it again"
+                    .formatted(table.label(), moved.scope())));
   }
 
   static boolean getsResidency(TableSpec old, TableSpec next) {
@@ -171,18 +169,17 @@ record ClosedTables(GlobalDirectoryState state) {
     List<MovedScope> moves = hidden.stream().flatMap(table -> movesOf(table).stream()).toList();
     return new NewTables(state)
         .add(hidden)
-        .copy(
-            next -> {
-              next.homes = moves.isEmpty() ? next.homes : next.homes.with(moves);
-              for (TableSpec table : hidden) {
-                Open part = table.load().open().orElseThrow();
-                if (part.role() != Role.NEW) {
-                  mark(next.tables, part);
-                  next.departures =
-                      next.departures.withHeirsOf(get(next.tables, part.table()).id(), table.id());
-                }
-              }
-            });
+        .copy(next -> {
+          next.homes = moves.isEmpty() ? next.homes : next.homes.with(moves);
+          for (TableSpec table : hidden) {
+            Open part = table.load().open().orElseThrow();
+            if (part.role() != Role.NEW) {
+              mark(next.tables, part);
+              next.departures =
+                  next.departures.withHeirsOf(get(next.tables, part.table()).id(), table.id());
+            }
+          }
+        });
   }
 
   private List<MovedScope> movesOf(TableSpec hidden) {
@@ -197,22 +194,15 @@ record ClosedTables(GlobalDirectoryState state) {
     List<TableSpec> old = parts.stream().map(part -> get(state.tables(), part.table())).toList();
     DroppedTables drops = new DroppedTables(state);
     return (drops.keepsAll() ? drops.keepAll(old, at) : state)
-        .copy(
-            next -> {
-              old.forEach(table -> next.tables.remove(table.name()));
-              next.forgetDroppedTables();
-              next.homes =
-                  next.homes.renaming(
-                      parts.stream().collect(Collectors.toMap(Open::hiddenName, Open::table)));
-              parts.forEach(
-                  part ->
-                      show(
-                          next.tables,
-                          part,
-                          part.table(),
-                          at,
-                          drops.keepsAll() && losesMoves(part)));
-            });
+        .copy(next -> {
+          old.forEach(table -> next.tables.remove(table.name()));
+          next.forgetDroppedTables();
+          next.homes =
+              next.homes.renaming(
+                  parts.stream().collect(Collectors.toMap(Open::hiddenName, Open::table)));
+          parts.forEach(part ->
+              show(next.tables, part, part.table(), at, drops.keepsAll() && losesMoves(part)));
+        });
   }
 
   private boolean losesMoves(Open part) {

@@ -132,25 +132,22 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
     }
     return new ClosedTables(state)
         .add(hide(stage.hidden(), inUse))
-        .change(
-            next -> {
-              closed.stream()
-                  .distinct()
-                  .filter(TableSpec::staysOpen)
-                  .forEach(table -> endOpenness(next, table));
-              closed.forEach(table -> close(next, table.name()));
-              stage.reopened().stream()
-                  .distinct()
-                  .map(inUse::get)
-                  .filter(table -> table != null && ClosedTables.belongsTo(id, table))
-                  .forEach(table -> release(next, table));
-              int fence =
-                  (stage.reopened().isEmpty() && stage.hidden().isEmpty()) ? fence(next) : 0;
-              next.commits =
-                  next.commits.with(
-                      id,
-                      new OpenCommit(stage.step(), fence, /* isSealed= */ false, Optional.empty()));
-            });
+        .change(next -> {
+          closed.stream()
+              .distinct()
+              .filter(TableSpec::staysOpen)
+              .forEach(table -> endOpenness(next, table));
+          closed.forEach(table -> close(next, table.name()));
+          stage.reopened().stream()
+              .distinct()
+              .map(inUse::get)
+              .filter(table -> table != null && ClosedTables.belongsTo(id, table))
+              .forEach(table -> release(next, table));
+          int fence = (stage.reopened().isEmpty() && stage.hidden().isEmpty()) ? fence(next) : 0;
+          next.commits =
+              next.commits.with(
+                  id, new OpenCommit(stage.step(), fence, /* isSealed= */ false, Optional.empty()));
+        });
   }
 
   private TableSpec requireClosable(@Nullable TableSpec table) throws RefusedException {
@@ -258,40 +255,37 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
           .asException();
     }
     return plan.state()
-        .change(
-            next -> {
-              affected.forEach(table -> close(next, table.name()));
-              mark(next, id, part -> part.withDecision(change.at()));
-              next.commits =
-                  next.commits.with(
-                      id,
-                      new OpenCommit(
-                          commit.step(),
-                          fence(next),
-                          /* isSealed= */ false,
-                          Optional.of(plan.publication())));
-            });
+        .change(next -> {
+          affected.forEach(table -> close(next, table.name()));
+          mark(next, id, part -> part.withDecision(change.at()));
+          next.commits =
+              next.commits.with(
+                  id,
+                  new OpenCommit(
+                      commit.step(),
+                      fence(next),
+                      /* isSealed= */ false,
+                      Optional.of(plan.publication())));
+        });
   }
 
   private GlobalDirectoryState seal(OpenCommit commit, HlcTimestamp at) throws RefusedException {
     if (!commit.isDecided()) {
       Checks.require(state.commits().checkDefinable()); // Readers would have to wait for that, too.
     }
-    return state.change(
-        next -> {
-          mark(
-              next,
+    return state.change(next -> {
+      mark(
+          next,
+          id,
+          part ->
+              part.role() == Role.CLOSED
+                  ? part
+                  : part.withSeal(Optional.of(at.max(part.decidedAt().orElse(at)))));
+      next.commits =
+          next.commits.with(
               id,
-              part ->
-                  part.role() == Role.CLOSED
-                      ? part
-                      : part.withSeal(Optional.of(at.max(part.decidedAt().orElse(at)))));
-          next.commits =
-              next.commits.with(
-                  id,
-                  new OpenCommit(
-                      commit.step(), fence(next), /* isSealed= */ true, commit.decision()));
-        });
+              new OpenCommit(commit.step(), fence(next), /* isSealed= */ true, commit.decision()));
+    });
   }
 
   private GlobalDirectoryState publish(OpenCommit commit, CommitCommand.Publish publish)
@@ -320,14 +314,13 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
   public static void interruptAll(GlobalDraft next) {
     next.commits
         .byId()
-        .forEach(
-            (id, commit) -> {
-              if (commit.isDecided()) {
-                unseal(next, id, commit);
-              } else {
-                rollBack(next, id);
-              }
-            });
+        .forEach((id, commit) -> {
+          if (commit.isDecided()) {
+            unseal(next, id, commit);
+          } else {
+            rollBack(next, id);
+          }
+        });
   }
 
   private static void unseal(GlobalDraft next, String id, OpenCommit decided) {

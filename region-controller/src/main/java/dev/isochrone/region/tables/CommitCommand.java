@@ -28,11 +28,10 @@ public sealed interface CommitCommand extends GlobalDirectoryCommand.Feature {
   @Override
   default Optional<Refusal> checkSupported(GlobalDirectoryState state) {
     return TableCheck.checkStagedCommitsOn(state)
-        .or(
-            () ->
-                newTables().stream()
-                    .flatMap(table -> TableCheck.checkNew(state, table).stream())
-                    .findFirst());
+        .or(() ->
+            newTables().stream()
+                .flatMap(table -> TableCheck.checkNew(state, table).stream())
+                .findFirst());
   }
 
   @Override

@@ -100,23 +100,21 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
                     "the change waits until heirs serve the rows of a failed or departing region"))
             : new Fences(survey, state)
                 .checkDurable(fencedTables(state, id, others), commit.fence());
-    return time.thenApply(
-        outcome -> {
-          contact(id).obstacle =
-              outcome.fold(any -> Optional.empty(), why -> Optional.of(why.message()));
-          return outcome.map(at -> commit.isSealed() ? timeOfPublication(state, id, at) : at);
-        });
+    return time.thenApply(outcome -> {
+      contact(id).obstacle =
+          outcome.fold(any -> Optional.empty(), why -> Optional.of(why.message()));
+      return outcome.map(at -> commit.isSealed() ? timeOfPublication(state, id, at) : at);
+    });
   }
 
   static List<TableSpec> fencedTables(GlobalDirectoryState state, String id, Set<Integer> others) {
     boolean isDecided = state.commits().find(id).orElseThrow().isDecided();
     return Stream.concat(
             state.sqlTables().inLoads().stream(), state.sqlTables().inUse(others).stream())
-        .filter(
-            table ->
-                others.contains(table.id())
-                    || (ClosedTables.belongsTo(id, table)
-                        && (!isDecided || isFencedAfterDecision(state, table))))
+        .filter(table ->
+            others.contains(table.id())
+                || (ClosedTables.belongsTo(id, table)
+                    && (!isDecided || isFencedAfterDecision(state, table))))
         .toList();
   }
 
@@ -161,13 +159,12 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
     state
         .commits()
         .byId()
-        .forEach(
-            (id, commit) -> {
-              if (isSilent(contact(id).lastNanos.get(), now)
-                  && !new CommitChanges(state, id).needsNode()) {
-                attempt("the end of commit " + id, () -> end(state, id, commit));
-              }
-            });
+        .forEach((id, commit) -> {
+          if (isSilent(contact(id).lastNanos.get(), now)
+              && !new CommitChanges(state, id).needsNode()) {
+            attempt("the end of commit " + id, () -> end(state, id, commit));
+          }
+        });
   }
 
   private CompletableFuture<Outcome<CommitCommand>> end(
@@ -198,14 +195,13 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
   private List<Stall> findLasting() {
     GlobalDirectoryState state = controlPlane.global();
     List<Stall> lasting = new ArrayList<>();
-    contacts.forEach(
-        (id, contact) -> {
-          Duration age = Duration.ofNanos(ticker.nanos() - contact.firstNanos);
-          Duration patience = contact.obstacle.isPresent() ? SILENCE_MAX : Stalls.PATIENCE;
-          if (age.compareTo(patience) >= 0) {
-            describe(state, id, contact.obstacle, age).ifPresent(lasting::add);
-          }
-        });
+    contacts.forEach((id, contact) -> {
+      Duration age = Duration.ofNanos(ticker.nanos() - contact.firstNanos);
+      Duration patience = contact.obstacle.isPresent() ? SILENCE_MAX : Stalls.PATIENCE;
+      if (age.compareTo(patience) >= 0) {
+        describe(state, id, contact.obstacle, age).ifPresent(lasting::add);
+      }
+    });
     return lasting;
   }
 
@@ -242,10 +238,9 @@ public final class CommitDriver extends OperationDriver<CommitCommand> {
             tables.stream()
                 .filter(new ClosedTables(state)::isLostPatch)
                 .findFirst()
-                .map(
-                    patch ->
-                        "start the failed region. If it is lost, give up the changes to %s: isochrone table drop %s --purge"
-                            .formatted(patch.visibleName(), patch.name()))
+                .map(patch ->
+                    "start the failed region. If it is lost, give up the changes to %s: isochrone table drop %s --purge"
+                        .formatted(patch.visibleName(), patch.name()))
                 .orElse(next),
             /* isFailure= */ obstacle.isPresent()));
   }

@@ -61,10 +61,9 @@ final class DefinitionChanges {
       }
       return CommandResult.done(
           define()
-              .change(
-                  next ->
-                      next.numbers =
-                          next.numbers.remembering(command.requestId(), next.numbers.table() - 1)));
+              .change(next ->
+                  next.numbers =
+                      next.numbers.remembering(command.requestId(), next.numbers.table() - 1)));
     } catch (RefusedException e) {
       return new CommandResult<>(state, Optional.of(e.refusal()));
     }
@@ -105,20 +104,19 @@ final class DefinitionChanges {
     Map<TableName, TableName> names = new TreeMap<>();
     byOldName.forEach((name, table) -> names.put(name, table.name()));
     names.entrySet().removeIf(name -> name.getKey().equals(name.getValue()));
-    return before.copy(
-        next -> {
-          byOldName.keySet().forEach(next.tables::remove);
-          if (!names.isEmpty()) {
-            SqlTables others = new SqlTables(next.tables.values());
-            Stream.concat(
-                    others.inLoads().stream(),
-                    names.keySet().stream().flatMap(name -> others.linkedTo(name).stream()))
-                .forEach(table -> next.tables.put(table.name(), relink(table, names)));
-            next.homes = next.homes.renaming(names);
-          }
-          Map<TableName, TableName> vacated = withoutReused(names);
-          byOldName.values().forEach(table -> put(next, relink(table, vacated)));
-        });
+    return before.copy(next -> {
+      byOldName.keySet().forEach(next.tables::remove);
+      if (!names.isEmpty()) {
+        SqlTables others = new SqlTables(next.tables.values());
+        Stream.concat(
+                others.inLoads().stream(),
+                names.keySet().stream().flatMap(name -> others.linkedTo(name).stream()))
+            .forEach(table -> next.tables.put(table.name(), relink(table, names)));
+        next.homes = next.homes.renaming(names);
+      }
+      Map<TableName, TableName> vacated = withoutReused(names);
+      byOldName.values().forEach(table -> put(next, relink(table, vacated)));
+    });
   }
 
   /** In the links of the command's own tables, a reused name means the table that has it next. */

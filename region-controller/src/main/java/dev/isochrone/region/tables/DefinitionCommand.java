@@ -50,11 +50,10 @@ public record DefinitionCommand(
   @Override
   public Optional<Refusal> checkSupported(GlobalDirectoryState state) {
     return TableCheck.checkDefinitionsOn(state)
-        .or(
-            () ->
-                created.stream()
-                    .flatMap(table -> TableCheck.checkNew(state, table).stream())
-                    .findFirst());
+        .or(() ->
+            created.stream()
+                .flatMap(table -> TableCheck.checkNew(state, table).stream())
+                .findFirst());
   }
 
   @Override

@@ -60,12 +60,10 @@ public record DroppedTables(GlobalDirectoryState state) {
   /** The same, and also without the dropped views and children that have values of these tables. */
   GlobalDirectoryState withoutCopiesOf(List<TableSpec> tables) {
     return new DroppedTables(withoutPastOf(tables))
-        .without(
-            kept ->
-                kept.placement().domains().isEmpty()
-                    && tables.stream()
-                        .anyMatch(
-                            table -> kept.attributes().links().parents().contains(table.name())));
+        .without(kept ->
+            kept.placement().domains().isEmpty()
+                && tables.stream()
+                    .anyMatch(table -> kept.attributes().links().parents().contains(table.name())));
   }
 
   private boolean isPastOf(TableSpec kept, TableSpec table) {
@@ -90,11 +88,10 @@ public record DroppedTables(GlobalDirectoryState state) {
         .isPresent()) {
       return CommandResult.done(state);
     } else if (found
-        .filter(
-            table ->
-                canBeKept(table)
-                    && !table.attributes().hasDefinition()
-                    && !ClosedTables.isStaged(table))
+        .filter(table ->
+            canBeKept(table)
+                && !table.attributes().hasDefinition()
+                && !ClosedTables.isStaged(table))
         .isEmpty()) {
       return changes.drop(drop.table(), drop.id());
     }
@@ -105,11 +102,10 @@ public record DroppedTables(GlobalDirectoryState state) {
   /** The same version without the tables that a statement drops. */
   GlobalDirectoryState dropTogether(List<TableSpec> dropped, HlcTimestamp now) {
     return (keepsAll() ? keepAll(dropped, now) : keepWithoutForeignKeys(dropped, now))
-        .copy(
-            draft -> {
-              dropped.forEach(table -> draft.tables.remove(table.name()));
-              draft.forgetDroppedTables();
-            });
+        .copy(draft -> {
+          dropped.forEach(table -> draft.tables.remove(table.name()));
+          draft.forgetDroppedTables();
+        });
   }
 
   boolean keepsAll() {
@@ -244,12 +240,11 @@ public record DroppedTables(GlobalDirectoryState state) {
     return overlap.isPresent()
         ? new CommandResult<>(state, overlap)
         : state.validated(
-            from.change(
-                next -> {
-                  table.load().open().ifPresent(open -> ClosedTables.release(next.tables, open));
-                  rename(next, table, renamed);
-                  next.forgetDroppedTables();
-                }));
+            from.change(next -> {
+              table.load().open().ifPresent(open -> ClosedTables.release(next.tables, open));
+              rename(next, table, renamed);
+              next.forgetDroppedTables();
+            }));
   }
 
   private static void rename(GlobalDraft next, TableSpec table, TableSpec renamed) {
@@ -274,9 +269,8 @@ public record DroppedTables(GlobalDirectoryState state) {
         all().collect(Collectors.groupingBy(DroppedTables::formerName, Collectors.counting()));
     return all()
         .min(
-            Comparator.comparing(
-                    (TableSpec table) ->
-                        !keepsAll() || drops.getOrDefault(formerName(table), 0L) <= NAMESAKES_MAX)
+            Comparator.comparing((TableSpec table) ->
+                    !keepsAll() || drops.getOrDefault(formerName(table), 0L) <= NAMESAKES_MAX)
                 .thenComparing(DroppedTables::timeOf)
                 .thenComparing(TableSpec::name))
         .map(chosen -> without(chosen::equals));
@@ -292,14 +286,13 @@ public record DroppedTables(GlobalDirectoryState state) {
 
   /** The same version without these kept tables and their groups. */
   GlobalDirectoryState without(Predicate<TableSpec> isPurged) {
-    return state.copy(
-        next -> {
-          all()
-              .filter(isPurged)
-              .flatMap(table -> group(table).stream())
-              .forEach(table -> next.tables.remove(table.name()));
-          next.forgetDroppedTables();
-        });
+    return state.copy(next -> {
+      all()
+          .filter(isPurged)
+          .flatMap(table -> group(table).stream())
+          .forEach(table -> next.tables.remove(table.name()));
+      next.forgetDroppedTables();
+    });
   }
 
   Stream<TableSpec> all() {

@@ -56,13 +56,11 @@ record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
   Set<Region> alwaysAwaited(Directory directory, List<TableSpec> tables) {
     List<Home> homes = homesOf(directory, tables);
     Set<Region> regions = neededForDurability(directory, tables);
-    regions.removeIf(
-        region ->
-            isDispensable(
-                region,
-                homes,
-                choice ->
-                    choice.barred().contains(region) || versions().returning().contains(region)));
+    regions.removeIf(region ->
+        isDispensable(
+            region,
+            homes,
+            choice -> choice.barred().contains(region) || versions().returning().contains(region)));
     return regions;
   }
 

@@ -39,12 +39,11 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
 
   /** The moved values of a rule by region column that name none of these regions. */
   List<MovedScope> valuesOutside(Set<Region> regions) {
-    return select(
-        moved ->
-            moved.scope().kind() == ScopeId.Kind.VALUE
-                && HomeScopes.ruleHome(old, moved.scope())
-                    .filter(named -> !regions.contains(named))
-                    .isPresent());
+    return select(moved ->
+        moved.scope().kind() == ScopeId.Kind.VALUE
+            && HomeScopes.ruleHome(old, moved.scope())
+                .filter(named -> !regions.contains(named))
+                .isPresent());
   }
 
   private List<MovedScope> select(Predicate<MovedScope> isInherited) {
@@ -82,10 +81,9 @@ record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidde
         .filter(name -> links.isOwnedBy(name) || table.placement().isResidentByHome())
         .map(name -> state.tables().get(name))
         .filter(Objects::nonNull)
-        .filter(
-            model ->
-                new HomeScopes(state).haveSameRule(model, table)
-                    && model.placement().domains().equals(table.placement().domains()))
+        .filter(model ->
+            new HomeScopes(state).haveSameRule(model, table)
+                && model.placement().domains().equals(table.placement().domains()))
         .findFirst()
         .map(model -> new InheritedMoves(state, model, table).select(InheritedMoves::isChosen))
         .orElse(List.of());

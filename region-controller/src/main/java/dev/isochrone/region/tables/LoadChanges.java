@@ -182,23 +182,20 @@ record LoadChanges(GlobalDirectoryState state, LoadCommand command) {
 
   Outcome<List<Open>> allPrepared() {
     return allOpen()
-        .flatMap(
-            all ->
-                all.stream().allMatch(Open::isPrepared)
-                    ? Outcome.done(all)
-                    : Outcome.refused(
-                        Refusal.of(
-                            RefusalCode.INVALID_REQUEST, "prepare the load before its commit")));
+        .flatMap(all ->
+            all.stream().allMatch(Open::isPrepared)
+                ? Outcome.done(all)
+                : Outcome.refused(
+                    Refusal.of(RefusalCode.INVALID_REQUEST, "prepare the load before its commit")));
   }
 
   private GlobalDirectoryState change(List<Open> all, BiConsumer<GlobalDraft, Open> change) {
     return all.isEmpty()
         ? state
-        : state.change(
-            next -> {
-              all.forEach(open -> change.accept(next, open));
-              next.forgetDroppedTables();
-            });
+        : state.change(next -> {
+          all.forEach(open -> change.accept(next, open));
+          next.forgetDroppedTables();
+        });
   }
 
   private int nextHomeVersion() {

@@ -85,10 +85,8 @@ public final class LoadDriver extends OperationDriver<LoadCommand> {
                   completedFuture(load.allOpen()),
                   all ->
                       checkFreezes(state, all)
-                          .thenApply(
-                              frozen ->
-                                  Outcome.done(
-                                      hear(load, frozen.fold(time -> "", Refusal::message)))));
+                          .thenApply(frozen ->
+                              Outcome.done(hear(load, frozen.fold(time -> "", Refusal::message)))));
         });
   }
 

@@ -51,11 +51,9 @@ record NewTableHeirs(GlobalDirectoryState state, TableSpec table) {
     Map<Region, Region> heirs = new TreeMap<>();
     modelsOfResidency()
         .forEach(model -> state.departures().heirs(model).forEach(heirs::putIfAbsent));
-    return state.copy(
-        next ->
-            heirs.forEach(
-                (removed, heir) ->
-                    next.departures = next.departures.withHeir(table.id(), removed, heir)));
+    return state.copy(next ->
+        heirs.forEach((removed, heir) ->
+            next.departures = next.departures.withHeir(table.id(), removed, heir)));
   }
 
   /** The rows that name a region which has left their domain have a moved value. */

@@ -58,12 +58,11 @@ record NewTables(GlobalDirectoryState state) {
     }
     GlobalDirectoryState added =
         withRoomFor(tables)
-            .copy(
-                next -> {
-                  next.tables.putAll(byName);
-                  next.numbers = next.numbers.skippingTables(tables.size());
-                  next.forgetDroppedTables();
-                });
+            .copy(next -> {
+              next.tables.putAll(byName);
+              next.numbers = next.numbers.skippingTables(tables.size());
+              next.forgetDroppedTables();
+            });
     added = state.validated(added).outcome().orThrow();
     for (TableSpec table : tables) {
       List<MovedScope> moves = InheritedMoves.ofNew(added, table);
@@ -81,17 +80,15 @@ record NewTables(GlobalDirectoryState state) {
         .relocation()
         .filter(RelocationRecord::isCopying)
         .map(RelocationRecord::order)
-        .filter(
-            order ->
-                order instanceof RelocationOrder.OfDomain change
-                    && table.placement().domains().contains(change.domain().name()))
-        .map(
-            order ->
-                Refusal.of(
-                    RefusalCode.REGION_BUSY,
-                    "a relocation is changing "
-                        + order
-                        + "; try again when 'isochrone relocation status' shows the end"));
+        .filter(order ->
+            order instanceof RelocationOrder.OfDomain change
+                && table.placement().domains().contains(change.domain().name()))
+        .map(order ->
+            Refusal.of(
+                RefusalCode.REGION_BUSY,
+                "a relocation is changing "
+                    + order
+                    + "; try again when 'isochrone relocation status' shows the end"));
   }
 
   private GlobalDirectoryState withRoomFor(List<TableSpec> tables) throws RefusedException {

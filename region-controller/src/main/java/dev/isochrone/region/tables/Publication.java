@@ -93,11 +93,10 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
       throws RefusedException {
     List<Open> parts = ClosedTables.parts(state.tables(), change.requestId());
     GlobalDirectoryState opened =
-        state.copy(
-            next -> {
-              parts.forEach(part -> open(next.tables, part, at));
-              next.commits = next.commits.without(change.requestId());
-            });
+        state.copy(next -> {
+          parts.forEach(part -> open(next.tables, part, at));
+          next.commits = next.commits.without(change.requestId());
+        });
     GlobalDirectoryState shown =
         new ClosedTables(opened)
             .replace(parts.stream().filter(part -> part.role() == Role.REPLACEMENT).toList(), at);

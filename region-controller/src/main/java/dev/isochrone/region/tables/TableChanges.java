@@ -250,12 +250,11 @@ record TableChanges(GlobalDirectoryState state) {
   private CommandResult<GlobalDirectoryState> withTables(
       Consumer<Map<TableName, TableSpec>> change, IdCounters idCounters) {
     return state.validated(
-        state.change(
-            next -> {
-              change.accept(next.tables);
-              next.numbers = idCounters;
-              next.forgetDroppedTables();
-            }));
+        state.change(next -> {
+          change.accept(next.tables);
+          next.numbers = idCounters;
+          next.forgetDroppedTables();
+        }));
   }
 
   private CommandResult<GlobalDirectoryState> createDomain(ResidencyDomain domain) {

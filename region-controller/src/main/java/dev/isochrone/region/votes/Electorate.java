@@ -71,24 +71,22 @@ public record Electorate(Set<NodeId> controllers, SortedMap<NodeId, Seat> seats)
   public boolean hasDismissed(Seat member) {
     return answeringVoters()
         .map(Map.Entry::getValue)
-        .anyMatch(
-            seat ->
-                seat.role() == Role.LEADER
-                    && seat.generation().equals(member.generation())
-                    && seat.term() >= member.term()
-                    && !seat.members().contains(member.disk()));
+        .anyMatch(seat ->
+            seat.role() == Role.LEADER
+                && seat.generation().equals(member.generation())
+                && seat.term() >= member.term()
+                && !seat.members().contains(member.disk()));
   }
 
   /** The controller that restores the directory: a voter if there is one, for its log. */
   public Optional<NodeId> restorer() {
     return answeringVoters()
         .findFirst()
-        .or(
-            () ->
-                seats.entrySet().stream()
-                    .filter(seat -> seat.getValue().role() != Role.WAITING)
-                    .filter(seat -> controllers.contains(seat.getKey()))
-                    .findFirst())
+        .or(() ->
+            seats.entrySet().stream()
+                .filter(seat -> seat.getValue().role() != Role.WAITING)
+                .filter(seat -> controllers.contains(seat.getKey()))
+                .findFirst())
         .map(Map.Entry::getKey);
   }
 

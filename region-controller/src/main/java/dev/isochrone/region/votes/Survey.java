@@ -43,12 +43,11 @@ public record Survey(
   private Electorate electorate(Predicate<NodeId> mayVote, Function<ControllerReport, Seat> seat) {
     Set<NodeId> ids = controllers.keySet().stream().filter(mayVote).collect(Collectors.toSet());
     SortedMap<NodeId, Seat> seats = new TreeMap<>();
-    reports.forEach(
-        (controller, report) -> {
-          if (mayVote.test(controller)) {
-            seats.put(controller, seat.apply(report));
-          }
-        });
+    reports.forEach((controller, report) -> {
+      if (mayVote.test(controller)) {
+        seats.put(controller, seat.apply(report));
+      }
+    });
     return new Electorate(ids, seats);
   }
 }

@@ -192,16 +192,15 @@ public class RemovalSurveyTest {
         HlcTimestamp.MIN,
         new ReplicaStatus.Outbox(0, 0, List.of()),
         IntStream.range(0, frontiers.length)
-            .mapToObj(
-                i ->
-                    new ReplicaStatus.Arrived(
-                        ASIA,
-                        new OriginPartition(LOST.origin(), i),
-                        1,
-                        new HlcTimestamp(frontiers[i]),
-                        Duration.ZERO,
-                        receivedFreeze,
-                        /* isFreezeWithheld= */ false))
+            .mapToObj(i ->
+                new ReplicaStatus.Arrived(
+                    ASIA,
+                    new OriginPartition(LOST.origin(), i),
+                    1,
+                    new HlcTimestamp(frontiers[i]),
+                    Duration.ZERO,
+                    receivedFreeze,
+                    /* isFreezeWithheld= */ false))
             .toList(),
         List.of(new ReplicaStatus.RowCount(TableName.parse("rows"), ASIA, 5)),
         new ReplicaStatus.Storage(0, 0, 0, 0),

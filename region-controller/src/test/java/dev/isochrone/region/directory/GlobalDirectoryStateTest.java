@@ -75,16 +75,15 @@ class GlobalDirectoryStateTest {
     assertThat(state.tables().keySet()).isEqualTo(model.tables.keySet());
     state
         .tables()
-        .forEach(
-            (name, table) -> {
-              GlobalModel.Table expected =
-                  Objects.requireNonNull(model.tables.get(name), name.toString());
-              assertThat(table.id()).isEqualTo(expected.id());
-              assertThat(table.columns()).isEqualTo(expected.columns());
-              assertThat(table.placement()).isEqualTo(expected.definition().placement());
-              assertThat(table.versions().schema())
-                  .isEqualTo(1 + table.columns().size() - expected.definition().columns().size());
-            });
+        .forEach((name, table) -> {
+          GlobalModel.Table expected =
+              Objects.requireNonNull(model.tables.get(name), name.toString());
+          assertThat(table.id()).isEqualTo(expected.id());
+          assertThat(table.columns()).isEqualTo(expected.columns());
+          assertThat(table.placement()).isEqualTo(expected.definition().placement());
+          assertThat(table.versions().schema())
+              .isEqualTo(1 + table.columns().size() - expected.definition().columns().size());
+        });
     Map<DomainName, Set<Region>> domains = new HashMap<>();
     state.domains().forEach((name, domain) -> domains.put(name, domain.regions()));
     assertThat(domains).isEqualTo(model.domains);
@@ -94,14 +93,13 @@ class GlobalDirectoryStateTest {
     Map<Region, Long> published = new HashMap<>();
     state
         .regions()
-        .forEach(
-            (name, region) -> {
-              origins.put(name, region.origin().number());
-              specs.put(name, region.spec());
-              region
-                  .published()
-                  .ifPresent(publishedRegion -> published.put(name, publishedRegion.version()));
-            });
+        .forEach((name, region) -> {
+          origins.put(name, region.origin().number());
+          specs.put(name, region.spec());
+          region
+              .published()
+              .ifPresent(publishedRegion -> published.put(name, publishedRegion.version()));
+        });
     assertThat(origins).isEqualTo(model.origins);
     assertThat(specs).isEqualTo(model.specs);
     assertThat(published).isEqualTo(model.published);
@@ -118,21 +116,19 @@ class GlobalDirectoryStateTest {
       Map<Integer, TableName> ids) {
     after
         .regions()
-        .forEach(
-            (name, region) -> {
-              if (!before.origin(name).equals(Optional.of(region.origin()))) {
-                assertThat(origins.add(region.origin())).as("new: %s", region.origin()).isTrue();
-              }
-            });
+        .forEach((name, region) -> {
+          if (!before.origin(name).equals(Optional.of(region.origin()))) {
+            assertThat(origins.add(region.origin())).as("new: %s", region.origin()).isTrue();
+          }
+        });
     after
         .tables()
-        .forEach(
-            (name, table) -> {
-              TableSpec old = before.tables().get(name);
-              if (old == null || old.id() != table.id()) {
-                assertThat(ids.put(table.id(), name)).as("id %d", table.id()).isNull();
-              }
-            });
+        .forEach((name, table) -> {
+          TableSpec old = before.tables().get(name);
+          if (old == null || old.id() != table.id()) {
+            assertThat(ids.put(table.id(), name)).as("id %d", table.id()).isNull();
+          }
+        });
   }
 
   @Test

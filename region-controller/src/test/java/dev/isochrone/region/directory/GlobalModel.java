@@ -79,10 +79,9 @@ final class GlobalModel {
     } else if (command instanceof TableCommand.DropDomain drop) {
       boolean bound =
           tables.values().stream()
-              .anyMatch(
-                  table ->
-                      table.definition().placement().residency().stream()
-                          .anyMatch(drop.domain()::equals));
+              .anyMatch(table ->
+                  table.definition().placement().residency().stream()
+                      .anyMatch(drop.domain()::equals));
       return !bound && domains.remove(drop.domain()) != null;
     }
     throw new AssertionError(command);

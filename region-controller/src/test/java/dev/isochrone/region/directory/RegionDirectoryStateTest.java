@@ -81,10 +81,9 @@ class RegionDirectoryStateTest {
       SortedMap<Integer, LogPosition> logs =
           Objects.requireNonNull(after.logs().get(node.getKey()));
       node.getValue()
-          .forEach(
-              (partition, position) ->
-                  assertThat(Objects.requireNonNull(logs.get(partition)).index())
-                      .isGreaterThanOrEqualTo(position.index()));
+          .forEach((partition, position) ->
+              assertThat(Objects.requireNonNull(logs.get(partition)).index())
+                  .isGreaterThanOrEqualTo(position.index()));
     }
   }
 

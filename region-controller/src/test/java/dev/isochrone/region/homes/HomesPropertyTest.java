@@ -98,20 +98,18 @@ class HomesPropertyTest {
     }
     if (command instanceof MoveHome move && move.path().scope().kind() == ScopeId.Kind.KEY) {
       homes()
-          .forEach(
-              (each, home) ->
-                  assertThat(home.region())
-                      .isEqualTo(
-                          each.equals(row) ? region : requireNonNull(before.get(each)).region()));
+          .forEach((each, home) ->
+              assertThat(home.region())
+                  .isEqualTo(
+                      each.equals(row) ? region : requireNonNull(before.get(each)).region()));
     } else if (command instanceof FailOver) {
       homes()
-          .forEach(
-              (each, home) -> {
-                assertThat(home.region()).isNotEqualTo(region);
-                if (!requireNonNull(before.get(each)).region().equals(region)) {
-                  assertThat(home).isEqualTo(before.get(each));
-                }
-              });
+          .forEach((each, home) -> {
+            assertThat(home.region()).isNotEqualTo(region);
+            if (!requireNonNull(before.get(each)).region().equals(region)) {
+              assertThat(home).isEqualTo(before.get(each));
+            }
+          });
     }
   }
 
@@ -133,12 +131,11 @@ class HomesPropertyTest {
     }
     fixture.apply(end);
     homes()
-        .forEach(
-            (row, home) -> {
-              if (!home.region().equals(requireNonNull(before.get(row)).region())) {
-                assertThat(announced.get(row)).as("the preview of %s", row).contains(home.region());
-              }
-            });
+        .forEach((row, home) -> {
+          if (!home.region().equals(requireNonNull(before.get(row)).region())) {
+            assertThat(announced.get(row)).as("the preview of %s", row).contains(home.region());
+          }
+        });
   }
 
   private void checkStep(Home before, Home after, int earlierVersion) {
@@ -155,21 +152,19 @@ class HomesPropertyTest {
     }
     awaited.remove(after.region());
     awaited.keySet().retainAll(regions);
-    awaited.forEach(
-        (region, version) ->
-            assertThat(after.former().getOrDefault(region, 0)).isGreaterThanOrEqualTo(version));
+    awaited.forEach((region, version) ->
+        assertThat(after.former().getOrDefault(region, 0)).isGreaterThanOrEqualTo(version));
   }
 
   /** Its clients look only for keys and values. */
   private void checkFirstRelease(Map<Row, Home> homes) {
     HomeOverrides overrides = fixture.state.directory().overrides();
-    homes.forEach(
-        (row, home) -> {
-          if (home.epoch() > 1 && Set.of("value", "column").contains(row.table())) {
-            assertThat(overrides.find(fixture.table(row.table()), row.key()))
-                .contains(new HomeOverrides.MovedHome(home.region(), home.epoch(), home.former()));
-          }
-        });
+    homes.forEach((row, home) -> {
+      if (home.epoch() > 1 && Set.of("value", "column").contains(row.table())) {
+        assertThat(overrides.find(fixture.table(row.table()), row.key()))
+            .contains(new HomeOverrides.MovedHome(home.region(), home.epoch(), home.former()));
+      }
+    });
   }
 
   private Map<Row, Home> homes() {

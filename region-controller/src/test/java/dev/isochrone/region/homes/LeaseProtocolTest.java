@@ -163,16 +163,15 @@ class LeaseProtocolTest {
       hasProposed = false;
       state = committed;
       int confirmed = waiting.size();
-      later(
-          () -> {
-            for (int i = 0; i < confirmed && !hasProposed; i++) {
-              waiting.remove().accept(this);
-            }
-            if (!hasProposed) {
-              upkeep();
-            }
-            isRunning = false;
-          });
+      later(() -> {
+        for (int i = 0; i < confirmed && !hasProposed; i++) {
+          waiting.remove().accept(this);
+        }
+        if (!hasProposed) {
+          upkeep();
+        }
+        isRunning = false;
+      });
     }
 
     LeaseLedger ledger() {

@@ -251,20 +251,19 @@ class StandbyPolicyTest {
     return RemovalSurveyTest.node(
         region,
         state.directory().region(region).orElseThrow().layout().partitions().stream()
-            .map(
-                partition ->
-                    new ReplicaStatus(
-                        partition.id(),
-                        any.leadership(),
-                        any.progress(),
-                        any.closed(),
-                        any.outbox(),
-                        List.of(arrived),
-                        any.rows(),
-                        any.storage(),
-                        any.rowCache(),
-                        any.queue(),
-                        any.digest()))
+            .map(partition ->
+                new ReplicaStatus(
+                    partition.id(),
+                    any.leadership(),
+                    any.progress(),
+                    any.closed(),
+                    any.outbox(),
+                    List.of(arrived),
+                    any.rows(),
+                    any.storage(),
+                    any.rowCache(),
+                    any.queue(),
+                    any.digest()))
             .toArray(ReplicaStatus[]::new));
   }
 

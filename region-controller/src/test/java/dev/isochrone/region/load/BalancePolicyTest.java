@@ -248,18 +248,17 @@ class BalancePolicyTest {
   private NodeLoad report(Layout layout, NodeId node, IntToDoubleFunction rates) {
     return new NodeLoad(
         ledBy(node)
-            .mapToObj(
-                id -> {
-                  SlotRange slots = layout.partitions().get(id).slots().get(0);
-                  int quarter = (int) ((slots.last() - slots.first()) * busySlots / 4);
-                  double rate = rates.applyAsDouble(id);
-                  return new PartitionLoad(
-                      id,
-                      rate,
-                      rate * busiestKeyShare,
-                      new Slot(slots.first() + quarter),
-                      new Slot(slots.first() + 3 * quarter));
-                })
+            .mapToObj(id -> {
+              SlotRange slots = layout.partitions().get(id).slots().get(0);
+              int quarter = (int) ((slots.last() - slots.first()) * busySlots / 4);
+              double rate = rates.applyAsDouble(id);
+              return new PartitionLoad(
+                  id,
+                  rate,
+                  rate * busiestKeyShare,
+                  new Slot(slots.first() + quarter),
+                  new Slot(slots.first() + 3 * quarter));
+            })
             .toList(),
         ledBy(node).boxed().collect(Collectors.toSet()));
   }
@@ -269,14 +268,12 @@ class BalancePolicyTest {
     return new Layout(
         1,
         IntStream.range(0, count)
-            .mapToObj(
-                id ->
-                    new PartitionEntry(
-                        id,
-                        List.of(
-                            new SlotRange(
-                                id * Slot.COUNT / count, (id + 1) * Slot.COUNT / count - 1)),
-                        NODES))
+            .mapToObj(id ->
+                new PartitionEntry(
+                    id,
+                    List.of(
+                        new SlotRange(id * Slot.COUNT / count, (id + 1) * Slot.COUNT / count - 1)),
+                    NODES))
             .toList());
   }
 

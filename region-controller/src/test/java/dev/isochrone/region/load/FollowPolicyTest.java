@@ -325,14 +325,13 @@ class FollowPolicyTest {
     candidates = decision.candidates();
     decision
         .move()
-        .ifPresent(
-            move -> {
-              if (!move.rows().isTenant()) {
-                apply(command(move));
-              }
-              policy.onProposed(move, now);
-              moves.add(new Moved(second, move.rows().path(), move.to()));
-            });
+        .ifPresent(move -> {
+          if (!move.rows().isTenant()) {
+            apply(command(move));
+          }
+          policy.onProposed(move, now);
+          moves.add(new Moved(second, move.rows().path(), move.to()));
+        });
   }
 
   private List<String> reasons() {

@@ -195,13 +195,12 @@ class ScalePolicyTest {
     int slots = Slot.COUNT / partitions;
     List<PartitionEntry> sharing =
         IntStream.range(0, partitions)
-            .mapToObj(
-                id ->
-                    new PartitionEntry(
-                        id,
-                        List.of(new SlotRange(id * slots, (id + 1) * slots - 1)),
-                        List.of(node(0)),
-                        /* log= */ 0))
+            .mapToObj(id ->
+                new PartitionEntry(
+                    id,
+                    List.of(new SlotRange(id * slots, (id + 1) * slots - 1)),
+                    List.of(node(0)),
+                    /* log= */ 0))
             .toList();
     return new RegionEntry(new Region("eu-west"), new Origin(1), new Layout(1, sharing), entries);
   }

@@ -92,9 +92,8 @@ class SizePolicyTest {
             .collect(
                 Collectors.groupingBy(
                     NodeEntry::zone,
-                    Collectors.summarizingLong(
-                        node ->
-                            stored(node.id()).values().stream().mapToLong(Long::longValue).sum())));
+                    Collectors.summarizingLong(node ->
+                        stored(node.id()).values().stream().mapToLong(Long::longValue).sum())));
     assertThat(byZone.values()).allMatch(disks -> disks.getMax() <= 1.2 * disks.getMin());
   }
 

@@ -225,10 +225,9 @@ public class LogMovesTest {
     for (PartitionEntry partition : state.layout().orElseThrow().partitions()) {
       partition
           .replicas()
-          .forEach(
-              node ->
-                  logs.computeIfAbsent(node, any -> new TreeMap<>())
-                      .put(partition.id(), new LogPosition(1, 9)));
+          .forEach(node ->
+              logs.computeIfAbsent(node, any -> new TreeMap<>())
+                  .put(partition.id(), new LogPosition(1, 9)));
     }
     return new LayoutCommand.RecordLogs(logs);
   }

@@ -150,22 +150,20 @@ class DirectoryGoldenTest {
         "global-state-history",
         new GlobalStateCodec(),
         changed(Map.of())
-            .copy(
-                next -> {
-                  next.formatLevel = 4;
-                  next.history = history;
-                }));
+            .copy(next -> {
+              next.formatLevel = 4;
+              next.history = history;
+            }));
   }
 
   static GlobalDirectoryState changed(Map<Region, DepartureRecord> departures) {
-    return GlobalDirectoryState.EMPTY.copy(
-        next -> {
-          next.version = 12;
-          next.cluster = Optional.of(new Directory.Cluster(CLUSTER, "test"));
-          next.numbers = new IdCounters(4, 9, List.of());
-          next.formatLevel = 2;
-          next.departures = new DepartureRecords(new TreeMap<>(departures));
-        });
+    return GlobalDirectoryState.EMPTY.copy(next -> {
+      next.version = 12;
+      next.cluster = Optional.of(new Directory.Cluster(CLUSTER, "test"));
+      next.numbers = new IdCounters(4, 9, List.of());
+      next.formatLevel = 2;
+      next.departures = new DepartureRecords(new TreeMap<>(departures));
+    });
   }
 
   @Test
@@ -250,11 +248,10 @@ class DirectoryGoldenTest {
         "global-state-commits",
         new GlobalStateCodec(),
         changed(Map.of())
-            .copy(
-                next -> {
-                  next.formatLevel = 4;
-                  next.commits = OpenCommits.NONE.with("c", commit);
-                }));
+            .copy(next -> {
+              next.formatLevel = 4;
+              next.commits = OpenCommits.NONE.with("c", commit);
+            }));
   }
 
   @Test

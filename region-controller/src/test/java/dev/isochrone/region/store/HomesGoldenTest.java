@@ -78,13 +78,12 @@ class HomesGoldenTest {
     DirectoryGoldenTest.require(
         "global-state-homes",
         new GlobalStateCodec(),
-        GlobalDirectoryState.EMPTY.copy(
-            next -> {
-              next.version = 12;
-              next.cluster = Optional.of(Places.CLUSTER);
-              next.formatLevel = 2;
-              next.homes = MovedHomes.of(new HomeVersions(4, us), List.of(moved), List.of(change));
-            }));
+        GlobalDirectoryState.EMPTY.copy(next -> {
+          next.version = 12;
+          next.cluster = Optional.of(Places.CLUSTER);
+          next.formatLevel = 2;
+          next.homes = MovedHomes.of(new HomeVersions(4, us), List.of(moved), List.of(change));
+        }));
   }
 
   @Test
@@ -100,14 +99,13 @@ class HomesGoldenTest {
     DirectoryGoldenTest.require(
         "global-state-cuts",
         new GlobalStateCodec(),
-        GlobalDirectoryState.EMPTY.copy(
-            next -> {
-              next.version = 12;
-              next.cluster = Optional.of(Places.CLUSTER);
-              next.formatLevel = 3;
-              next.homes =
-                  MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).with(cut.withEnd(end)));
-            }));
+        GlobalDirectoryState.EMPTY.copy(next -> {
+          next.version = 12;
+          next.cluster = Optional.of(Places.CLUSTER);
+          next.formatLevel = 3;
+          next.homes =
+              MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).with(cut.withEnd(end)));
+        }));
   }
 
   @Test
@@ -118,14 +116,13 @@ class HomesGoldenTest {
     DirectoryGoldenTest.require(
         "global-state-standbys",
         new GlobalStateCodec(),
-        GlobalDirectoryState.EMPTY.copy(
-            next -> {
-              next.version = 12;
-              next.cluster = Optional.of(Places.CLUSTER);
-              next.formatLevel = 4;
-              next.homes =
-                  MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).withStandbys(choices));
-            }));
+        GlobalDirectoryState.EMPTY.copy(next -> {
+          next.version = 12;
+          next.cluster = Optional.of(Places.CLUSTER);
+          next.formatLevel = 4;
+          next.homes =
+              MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).withStandbys(choices));
+        }));
   }
 
   @Test
@@ -136,13 +133,12 @@ class HomesGoldenTest {
     DirectoryGoldenTest.require(
         "global-state-returning",
         new GlobalStateCodec(),
-        GlobalDirectoryState.EMPTY.copy(
-            next -> {
-              next.version = 12;
-              next.cluster = Optional.of(Places.CLUSTER);
-              next.formatLevel = 5;
-              next.homes = MovedHomes.NONE.with(versions.withReturning(new TreeSet<>(Set.of(EU))));
-            }));
+        GlobalDirectoryState.EMPTY.copy(next -> {
+          next.version = 12;
+          next.cluster = Optional.of(Places.CLUSTER);
+          next.formatLevel = 5;
+          next.homes = MovedHomes.NONE.with(versions.withReturning(new TreeSet<>(Set.of(EU))));
+        }));
   }
 
   @Test
@@ -153,14 +149,13 @@ class HomesGoldenTest {
     DirectoryGoldenTest.require(
         "global-state-bars",
         new GlobalStateCodec(),
-        GlobalDirectoryState.EMPTY.copy(
-            next -> {
-              next.version = 12;
-              next.cluster = Optional.of(Places.CLUSTER);
-              next.formatLevel = 5;
-              next.homes =
-                  MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).withStandbys(choices));
-            }));
+        GlobalDirectoryState.EMPTY.copy(next -> {
+          next.version = 12;
+          next.cluster = Optional.of(Places.CLUSTER);
+          next.formatLevel = 5;
+          next.homes =
+              MovedHomes.NONE.with(new HomeVersions(4, new TreeMap<>()).withStandbys(choices));
+        }));
   }
 
   @Test
@@ -174,13 +169,12 @@ class HomesGoldenTest {
     DirectoryGoldenTest.require(
         "global-state-rulings",
         new GlobalStateCodec(),
-        GlobalDirectoryState.EMPTY.copy(
-            next -> {
-              next.version = 12;
-              next.cluster = Optional.of(Places.CLUSTER);
-              next.formatLevel = 5;
-              next.rulings = new Rulings(new TreeMap<>(Map.of(id, Ruling.ABORT)), 3);
-            }));
+        GlobalDirectoryState.EMPTY.copy(next -> {
+          next.version = 12;
+          next.cluster = Optional.of(Places.CLUSTER);
+          next.formatLevel = 5;
+          next.rulings = new Rulings(new TreeMap<>(Map.of(id, Ruling.ABORT)), 3);
+        }));
   }
 
   @Test
@@ -201,14 +195,13 @@ class HomesGoldenTest {
     DirectoryGoldenTest.require(
         "global-state-key-values",
         new GlobalStateCodec(),
-        GlobalDirectoryState.EMPTY.copy(
-            next -> {
-              next.version = 12;
-              next.cluster = Optional.of(Places.CLUSTER);
-              next.formatLevel = 5;
-              next.homes =
-                  MovedHomes.of(new HomeVersions(4, new TreeMap<>()), List.of(moved), List.of());
-            }));
+        GlobalDirectoryState.EMPTY.copy(next -> {
+          next.version = 12;
+          next.cluster = Optional.of(Places.CLUSTER);
+          next.formatLevel = 5;
+          next.homes =
+              MovedHomes.of(new HomeVersions(4, new TreeMap<>()), List.of(moved), List.of());
+        }));
   }
 
   private static void require(String name, GlobalDirectoryCommand command) throws Exception {

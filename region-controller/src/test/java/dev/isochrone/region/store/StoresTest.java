@@ -118,20 +118,17 @@ class StoresTest {
   void dataDirectory_ofAnotherController_isRefused() throws IOException {
     ControllerDataDirectory.open(dir, OWNER);
 
-    assertThatThrownBy(
-            () ->
-                ControllerDataDirectory.open(
-                    dir, new Owner("test", new NodeId("eu-west-c1"), Places.EU)))
+    assertThatThrownBy(() ->
+            ControllerDataDirectory.open(
+                dir, new Owner("test", new NodeId("eu-west-c1"), Places.EU)))
         .hasMessageContaining("eu-west-c0")
         .hasMessageContaining("eu-west-c1");
-    assertThatThrownBy(
-            () ->
-                ControllerDataDirectory.open(dir, new Owner("prod", OWNER.controller(), Places.EU)))
+    assertThatThrownBy(() ->
+            ControllerDataDirectory.open(dir, new Owner("prod", OWNER.controller(), Places.EU)))
         .hasMessageContaining("test")
         .hasMessageContaining("prod");
-    assertThatThrownBy(
-            () ->
-                ControllerDataDirectory.open(dir, new Owner("test", OWNER.controller(), Places.US)))
+    assertThatThrownBy(() ->
+            ControllerDataDirectory.open(dir, new Owner("test", OWNER.controller(), Places.US)))
         .hasMessageContaining("eu-west,")
         .hasMessageContaining("us-east");
   }

@@ -168,15 +168,14 @@ class CommitSimulationTest {
         .state
         .commits()
         .byId()
-        .forEach(
-            (id, commit) -> {
-              if (commit.isDecided()) {
-                decided.add(id);
-              }
-              if (driver.takeOver(directory.state, id)) {
-                running.add(new Gateway(Integer.parseInt(id)).finish());
-              }
-            });
+        .forEach((id, commit) -> {
+          if (commit.isDecided()) {
+            decided.add(id);
+          }
+          if (driver.takeOver(directory.state, id)) {
+            running.add(new Gateway(Integer.parseInt(id)).finish());
+          }
+        });
     if (directory.state.commits().byId().isEmpty() && running.isEmpty() && random.nextInt(3) == 0) {
       running.add(new Gateway(++migrations).migrate());
     }
@@ -201,9 +200,8 @@ class CommitSimulationTest {
     assertThat(numberOf(table("created"))).isEqualTo(numberOf(table("replaced")));
     for (TableSpec table : List.of(table("patched"), table("replaced"), table("created"))) {
       if (table.patchedSince().isEmpty()) {
-        PLACES.forEach(
-            place ->
-                assertThat(read(table, place)).as("%s", table.name()).isEqualTo(numberOf(table)));
+        PLACES.forEach(place ->
+            assertThat(read(table, place)).as("%s", table.name()).isEqualTo(numberOf(table)));
       }
     }
   }
@@ -239,44 +237,39 @@ class CommitSimulationTest {
       steps.add(() -> call(new Stage(id, 1, 2, List.of(), List.of(), hidden)));
       steps.add(() -> write(COUNTER, any -> read(table("replaced"), COUNTER)));
       PLACES.forEach(place -> steps.add(() -> write(place, any -> number)));
-      steps.add(
-          () ->
-              call(
-                  hasPatch
-                      ? new Stage(id, 2, 3, List.of(), List.of(), List.of())
-                      : new Seal(id, 2, HlcTimestamp.MIN)));
+      steps.add(() ->
+          call(
+              hasPatch
+                  ? new Stage(id, 2, 3, List.of(), List.of(), List.of())
+                  : new Seal(id, 2, HlcTimestamp.MIN)));
       steps.add(this::isFenced);
-      steps.add(
-          () -> {
-            DefinitionCommand change =
-                change(
-                    id,
-                    List.of(created),
-                    hasPatch ? List.of(replaced, patched) : List.of(replaced),
-                    List.of(table("created").id()));
-            return call(
-                hasPatch ? new Decide(known.fence(), change) : new Publish(known.fence(), change));
-          });
+      steps.add(() -> {
+        DefinitionCommand change =
+            change(
+                id,
+                List.of(created),
+                hasPatch ? List.of(replaced, patched) : List.of(replaced),
+                List.of(table("created").id()));
+        return call(
+            hasPatch ? new Decide(known.fence(), change) : new Publish(known.fence(), change));
+      });
       return finish();
     }
 
     Gateway finish() {
       steps.add(this::isFenced);
-      steps.add(
-          () -> {
-            if (known.isSealed()) {
-              steps.add(
-                  () ->
-                      call(
-                          new Publish(known.fence(), change(id, List.of(), List.of(), List.of()))));
-            } else {
-              PLACES.forEach(
-                  place -> steps.add(() -> write(place, table -> read(patchOf(table), place))));
-              steps.add(() -> call(new Seal(id, known.step(), HlcTimestamp.MIN)));
-            }
-            finish();
-            return true;
-          });
+      steps.add(() -> {
+        if (known.isSealed()) {
+          steps.add(
+              () -> call(new Publish(known.fence(), change(id, List.of(), List.of(), List.of()))));
+        } else {
+          PLACES.forEach(
+              place -> steps.add(() -> write(place, table -> read(patchOf(table), place))));
+          steps.add(() -> call(new Seal(id, known.step(), HlcTimestamp.MIN)));
+        }
+        finish();
+        return true;
+      });
       return this;
     }
 

@@ -207,20 +207,17 @@ class DefinitionsTest {
     directory.apply(drop("users", "emails"));
     TableSpec scratch = table("scratch", Links.NONE);
     directory.state =
-        directory.state.copy(
-            next -> {
-              for (int id = 3; id <= DroppedTables.KEPT_MAX; id++) {
-                next.tables.put(
-                    Dropped.keptName(id),
-                    scratch
-                        .as(id, scratch.name(), LoadState.NONE)
-                        .droppedAt(HlcTimestamp.of(2_000 + id, 0)));
-                next.numbers =
-                    next.numbers
-                        .remembering("scratch-" + id, next.numbers.table())
-                        .skippingTables(1);
-              }
-            });
+        directory.state.copy(next -> {
+          for (int id = 3; id <= DroppedTables.KEPT_MAX; id++) {
+            next.tables.put(
+                Dropped.keptName(id),
+                scratch
+                    .as(id, scratch.name(), LoadState.NONE)
+                    .droppedAt(HlcTimestamp.of(2_000 + id, 0)));
+            next.numbers =
+                next.numbers.remembering("scratch-" + id, next.numbers.table()).skippingTables(1);
+          }
+        });
     directory.apply(create(scratch));
     directory.apply(drop("scratch"));
 
@@ -370,9 +367,8 @@ class DefinitionsTest {
     List<TableSpec> large =
         Stream.of("users", "emails")
             .map(directory::table)
-            .map(
-                table ->
-                    table.with(table.attributes().withDefinition(Bytes.wrap(new byte[60_000]))))
+            .map(table ->
+                table.with(table.attributes().withDefinition(Bytes.wrap(new byte[60_000]))))
             .toList();
 
     for (int i = 0; i < 12; i++) {

@@ -99,13 +99,12 @@ final class ModelRegions implements FreezeSurvey {
   }
 
   private void log(Region origin, Consumer<Replica> change) {
-    live.forEach(
-        (region, replica) -> {
-          if (region.equals(origin)) {
-            change.accept(replica);
-          } else {
-            replica.inboxes.computeIfAbsent(origin, any -> new ArrayList<>()).add(change);
-          }
-        });
+    live.forEach((region, replica) -> {
+      if (region.equals(origin)) {
+        change.accept(replica);
+      } else {
+        replica.inboxes.computeIfAbsent(origin, any -> new ArrayList<>()).add(change);
+      }
+    });
   }
 }

@@ -137,15 +137,14 @@ public final class Caller {
   }
 
   private CompletableFuture<Optional<Refusal>> adopt(CompletableFuture<Outcome<Proof>> login) {
-    return login.thenApply(
-        outcome ->
-            outcome.fold(
-                proof -> {
-                  password = Optional.of(proof);
-                  standing = null;
-                  return Optional.empty();
-                },
-                Optional::of));
+    return login.thenApply(outcome ->
+        outcome.fold(
+            proof -> {
+              password = Optional.of(proof);
+              standing = null;
+              return Optional.empty();
+            },
+            Optional::of));
   }
 
   /** Whether it has shown a password, and not a token or only a certificate. */

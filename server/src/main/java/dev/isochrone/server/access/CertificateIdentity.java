@@ -37,11 +37,10 @@ final class CertificateIdentity {
             .flatMap(List::stream)
             .findFirst()
             .flatMap(name -> Principal.ifValid(Principal.Kind.CERTIFICATE, name))
-            .orElseGet(
-                () ->
-                    new Principal(
-                        Principal.Kind.CERTIFICATE,
-                        "serial " + certificate.getSerialNumber().toString(16)));
+            .orElseGet(() ->
+                new Principal(
+                    Principal.Kind.CERTIFICATE,
+                    "serial " + certificate.getSerialNumber().toString(16)));
     Optional<Region> region =
         uris.stream()
             .filter(uri -> uri.startsWith(Subject.REGION_URI))

@@ -156,15 +156,13 @@ public final class Logins implements AutoCloseable {
     return recordLogin(
         user,
         address,
-        check.whenComplete(
-            (outcome, fault) -> {
-              boolean isForgotten =
-                  !(outcome instanceof Outcome.Done) && attempts.asMap().remove(attempt, check);
-              if (isForgotten && Outcome.refused(BUSY).equals(outcome)) {
-                countFailure(
-                    guesser); // The guesser has learned that it is not a remembered password.
-              }
-            }));
+        check.whenComplete((outcome, fault) -> {
+          boolean isForgotten =
+              !(outcome instanceof Outcome.Done) && attempts.asMap().remove(attempt, check);
+          if (isForgotten && Outcome.refused(BUSY).equals(outcome)) {
+            countFailure(guesser); // The guesser has learned that it is not a remembered password.
+          }
+        }));
   }
 
   private <T> CompletableFuture<Outcome<T>> recordLogin(
@@ -174,19 +172,18 @@ public final class Logins implements AutoCloseable {
     AuditEvent event =
         new AuditEvent(
             recordedName, address, LOGIN, Optional.empty(), List.of(), "", AuditEvent.DONE);
-    return login.thenCompose(
-        outcome ->
-            outcome.fold(
-                value ->
-                    context
-                        .audit()
-                        .appendDurably(event)
-                        .thenApply(
-                            isRecorded -> isRecorded ? outcome : Outcome.<T>refused(NOT_RECORDED)),
-                refusal -> {
-                  context.audit().appendRefusal(event.withResult(refusal.code().name()));
-                  return refused(refusal);
-                }));
+    return login.thenCompose(outcome ->
+        outcome.fold(
+            value ->
+                context
+                    .audit()
+                    .appendDurably(event)
+                    .thenApply(
+                        isRecorded -> isRecorded ? outcome : Outcome.<T>refused(NOT_RECORDED)),
+            refusal -> {
+              context.audit().appendRefusal(event.withResult(refusal.code().name()));
+              return refused(refusal);
+            }));
   }
 
   /** Counts and records a login by SCRAM. */
@@ -242,14 +239,13 @@ public final class Logins implements AutoCloseable {
         .filter(principal -> principal.kind() == Principal.Kind.LOCAL)
         .map(user -> replacePassword(user.name(), oldPassword, newPassword, caller.address()))
         .orElseGet(() -> refused(NO_USER))
-        .thenCompose(
-            outcome ->
-                outcome.fold(
-                    change -> recorded(event, () -> store.apply(change)),
-                    refusal -> {
-                      context.audit().appendRefusal(event.withResult(refusal.code().name()));
-                      return refused(refusal);
-                    }));
+        .thenCompose(outcome ->
+            outcome.fold(
+                change -> recorded(event, () -> store.apply(change)),
+                refusal -> {
+                  context.audit().appendRefusal(event.withResult(refusal.code().name()));
+                  return refused(refusal);
+                }));
   }
 
   private CompletableFuture<Outcome<Long>> recorded(
@@ -257,11 +253,10 @@ public final class Logins implements AutoCloseable {
     return context
         .audit()
         .appendDurably(started)
-        .thenCompose(
-            isRecorded ->
-                isRecorded
-                    ? change.get().thenCompose(outcome -> recordResult(started, outcome))
-                    : refused(NOT_RECORDED));
+        .thenCompose(isRecorded ->
+            isRecorded
+                ? change.get().thenCompose(outcome -> recordResult(started, outcome))
+                : refused(NOT_RECORDED));
   }
 
   private CompletableFuture<Outcome<Long>> recordResult(AuditEvent started, Outcome<Long> outcome) {
@@ -278,14 +273,13 @@ public final class Logins implements AutoCloseable {
       String user, String oldPassword, String newPassword, String address) {
     return Passwords.checkLength(newPassword)
         .map(FutureOutcomes::<AccessChange>refused)
-        .orElseGet(
-            () ->
-                withPassword(
-                    user,
-                    oldPassword,
-                    address,
-                    (key, pair) ->
-                        new AccessChange.SetPassword(user, keyOf(newPassword), Optional.of(key))));
+        .orElseGet(() ->
+            withPassword(
+                user,
+                oldPassword,
+                address,
+                (key, pair) ->
+                    new AccessChange.SetPassword(user, keyOf(newPassword), Optional.of(key))));
   }
 
   private <T> CompletableFuture<Outcome<T>> withPassword(
@@ -302,20 +296,19 @@ public final class Logins implements AutoCloseable {
     if (isBlocked(ofUser)) {
       return refused(TOO_MANY_FAILURES);
     }
-    return compute(
-        () -> {
-          if (isBlocked(ofUser)) { // Attempts that were ahead in the queue have failed.
-            return Outcome.refused(TOO_MANY_FAILURES);
-          }
-          PasswordKey key = context.policy().get().users().getOrDefault(user, Passwords.NONE);
-          Optional<Ed25519Sign.KeyPair> pair = Passwords.open(key, password);
-          if (pair.isEmpty()) {
-            countFailure(ofUser);
-            countFailure(ofAddress);
-            return Outcome.refused(WRONG);
-          }
-          return Outcome.done(then.apply(key, pair.get()));
-        });
+    return compute(() -> {
+      if (isBlocked(ofUser)) { // Attempts that were ahead in the queue have failed.
+        return Outcome.refused(TOO_MANY_FAILURES);
+      }
+      PasswordKey key = context.policy().get().users().getOrDefault(user, Passwords.NONE);
+      Optional<Ed25519Sign.KeyPair> pair = Passwords.open(key, password);
+      if (pair.isEmpty()) {
+        countFailure(ofUser);
+        countFailure(ofAddress);
+        return Outcome.refused(WRONG);
+      }
+      return Outcome.done(then.apply(key, pair.get()));
+    });
   }
 
   private boolean isBlocked(Guesser ofUser) {

@@ -74,13 +74,12 @@ final class ProviderKeys implements AutoCloseable {
   synchronized void refreshSoon() {
     if (nextRefresh.isExpired() && !thread.isShutdown()) {
       nextRefresh = TimeLimit.in(REFRESH_INTERVAL_MIN.plusMillis(2L * TIMEOUT_MILLIS), ticker);
-      thread.execute(
-          () -> {
-            refresh();
-            synchronized (this) {
-              nextRefresh = TimeLimit.in(REFRESH_INTERVAL_MIN, ticker);
-            }
-          });
+      thread.execute(() -> {
+        refresh();
+        synchronized (this) {
+          nextRefresh = TimeLimit.in(REFRESH_INTERVAL_MIN, ticker);
+        }
+      });
     }
   }
 

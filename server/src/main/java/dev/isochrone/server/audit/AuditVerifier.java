@@ -112,38 +112,36 @@ public final class AuditVerifier {
     List<Source> exports = sources.stream().filter(source -> source.kind == Kind.EXPORT).toList();
     exports.forEach(
         export -> export.lasts.forEach((chain, last) -> exported.merge(chain, last, Math::max)));
-    cursors.forEach(
-        (chain, last) -> {
-          long reached = exported.getOrDefault(chain, 0L);
-          if (!exports.isEmpty() && reached < last) {
-            report(
-                "the exports lack %s of %s, which the cursor says were exported",
-                records(reached + 1, last), chain.node());
-          }
-          exported.merge(chain, last, Math::max);
-        });
+    cursors.forEach((chain, last) -> {
+      long reached = exported.getOrDefault(chain, 0L);
+      if (!exports.isEmpty() && reached < last) {
+        report(
+            "the exports lack %s of %s, which the cursor says were exported",
+            records(reached + 1, last), chain.node());
+      }
+      exported.merge(chain, last, Math::max);
+    });
     sources.stream()
         .filter(source -> source.kind != Kind.EXPORT)
         .forEach(source -> source.checkEnds(exported, isPartial));
     List<Summary> summaries = new ArrayList<>();
     Set<String> nodes = new HashSet<>();
-    chains.forEach(
-        (chain, evidence) -> {
-          if (!nodes.add(chain.node())) {
-            report(
-                "%s has more than one chain: its audit directory was emptied or replaced",
-                chain.node());
-          }
-          if (!evidence.ranges().isEmpty()) {
-            checkRanges(chain, evidence, isPartial);
-            summaries.add(
-                new Summary(
-                    chain.node(),
-                    chain.id(),
-                    evidence.ranges().firstKey(),
-                    evidence.ranges().lastEntry().getValue()));
-          }
-        });
+    chains.forEach((chain, evidence) -> {
+      if (!nodes.add(chain.node())) {
+        report(
+            "%s has more than one chain: its audit directory was emptied or replaced",
+            chain.node());
+      }
+      if (!evidence.ranges().isEmpty()) {
+        checkRanges(chain, evidence, isPartial);
+        summaries.add(
+            new Summary(
+                chain.node(),
+                chain.id(),
+                evidence.ranges().firstKey(),
+                evidence.ranges().lastEntry().getValue()));
+      }
+    });
     return new Report(summaries, List.copyOf(problems), problemCount);
   }
 
@@ -308,38 +306,36 @@ public final class AuditVerifier {
       if (kind == Kind.FILES && lasts.isEmpty()) {
         report("%s has no records, but a node's log has one from its start", name);
       }
-      firsts.forEach(
-          (chain, first) -> {
-            if (from > 0 && first > from + 1) {
-              reportGap(
-                  chain,
-                  from + 1,
-                  first,
-                  "and they were never exported; export more often, or raise security.audit.size-max");
-            } else if (from == 0
-                && !(isPartial && kind == Kind.FILES)
-                && !evidence(chain).canBeginAt(first)) {
-              gapsBefore.add(Map.entry(chain, first));
-              report(
-                  "%s begins with record %d, but the size limit did not remove all earlier ones",
-                  name, first);
-            }
-          });
+      firsts.forEach((chain, first) -> {
+        if (from > 0 && first > from + 1) {
+          reportGap(
+              chain,
+              from + 1,
+              first,
+              "and they were never exported; export more often, or raise security.audit.size-max");
+        } else if (from == 0
+            && !(isPartial && kind == Kind.FILES)
+            && !evidence(chain).canBeginAt(first)) {
+          gapsBefore.add(Map.entry(chain, first));
+          report(
+              "%s begins with record %d, but the size limit did not remove all earlier ones",
+              name, first);
+        }
+      });
       lasts.keySet().forEach(chain -> ends.putIfAbsent(chain, 0L));
-      ends.forEach(
-          (chain, end) -> {
-            long last = lasts.getOrDefault(chain, 0L);
-            long known = Math.max(end, exported.getOrDefault(chain, 0L));
-            if (kind == Kind.NODE && last > end) {
-              report(
-                  "%s has %s of %s in its files, which it did not write",
-                  name, records(end + 1, last), chain.node());
-            } else if (last < known) {
-              report(
-                  "%s lacks %s of %s: its end was cut off, or it is an older copy",
-                  name, records(last + 1, known), chain.node());
-            }
-          });
+      ends.forEach((chain, end) -> {
+        long last = lasts.getOrDefault(chain, 0L);
+        long known = Math.max(end, exported.getOrDefault(chain, 0L));
+        if (kind == Kind.NODE && last > end) {
+          report(
+              "%s has %s of %s in its files, which it did not write",
+              name, records(end + 1, last), chain.node());
+        } else if (last < known) {
+          report(
+              "%s lacks %s of %s: its end was cut off, or it is an older copy",
+              name, records(last + 1, known), chain.node());
+        }
+      });
     }
   }
 }

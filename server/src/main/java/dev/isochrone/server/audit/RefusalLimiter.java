@@ -62,19 +62,18 @@ final class RefusalLimiter {
   /** Returns the counts as entries, and forgets them. */
   List<AuditEntry> summarize(Instant now) {
     List<AuditEntry> entries = new ArrayList<>();
-    counts.forEach(
-        (caller, count) ->
-            entries.add(
-                new AuditEntry(
-                    now,
-                    caller.principal(),
-                    caller.address(),
-                    AuditEntry.REFUSALS,
-                    caller.result(),
-                    "",
-                    List.of(),
-                    "",
-                    count)));
+    counts.forEach((caller, count) ->
+        entries.add(
+            new AuditEntry(
+                now,
+                caller.principal(),
+                caller.address(),
+                AuditEntry.REFUSALS,
+                caller.result(),
+                "",
+                List.of(),
+                "",
+                count)));
     counts.clear();
     return entries;
   }

@@ -183,10 +183,8 @@ public final class CertificateFiles {
       Authority authority, List<X509CRL> lists) {
     SortedMap<BigInteger, Instant> revoked = new TreeMap<>();
     lists.stream()
-        .filter(
-            list ->
-                list.getIssuerX500Principal()
-                    .equals(authority.certificate().getSubjectX500Principal()))
+        .filter(list ->
+            list.getIssuerX500Principal().equals(authority.certificate().getSubjectX500Principal()))
         .flatMap(list -> Stream.ofNullable(list.getRevokedCertificates()))
         .flatMap(Set::stream)
         .forEach(

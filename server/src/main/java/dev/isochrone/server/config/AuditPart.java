@@ -23,9 +23,7 @@ public record AuditPart(
     return Arrays.stream(AuditLevel.values())
         .filter(level -> level.name().equalsIgnoreCase(text))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'security.audit.level' must be admin, writes or all"));
+        .orElseThrow(() ->
+            new IllegalArgumentException("'security.audit.level' must be admin, writes or all"));
   }
 }

@@ -136,9 +136,8 @@ public record ClusterFile(
     SortedMap<String, List<String>> domains = new TreeMap<>();
     directory
         .domains()
-        .forEach(
-            (name, domain) ->
-                domains.put(name.name(), domain.regions().stream().map(Region::name).toList()));
+        .forEach((name, domain) ->
+            domains.put(name.name(), domain.regions().stream().map(Region::name).toList()));
     SortedMap<String, TablePart> tables = new TreeMap<>();
     directory.tables().forEach((name, table) -> tables.put(name.toString(), TablePart.of(table)));
     ClusterFile file =
@@ -156,31 +155,28 @@ public record ClusterFile(
 
   private Directory directory(long version) {
     SortedMap<Region, RegionEntry> entries = new TreeMap<>();
-    regions.forEach(
-        (name, part) -> {
-          RegionEntry entry = at("regions." + name, () -> entry(new Region(name), part));
-          entries.put(entry.region(), entry);
-        });
+    regions.forEach((name, part) -> {
+      RegionEntry entry = at("regions." + name, () -> entry(new Region(name), part));
+      entries.put(entry.region(), entry);
+    });
     SortedMap<DomainName, ResidencyDomain> residencyDomains = new TreeMap<>();
     if (domains != null) {
-      domains.forEach(
-          (name, members) -> {
-            ResidencyDomain domain = at("domains." + name, () -> domain(name, members));
-            residencyDomains.put(domain.name(), domain);
-          });
+      domains.forEach((name, members) -> {
+        ResidencyDomain domain = at("domains." + name, () -> domain(name, members));
+        residencyDomains.put(domain.name(), domain);
+      });
     }
     SortedMap<TableName, TableSpec> specs = new TreeMap<>();
-    tables.forEach(
-        (name, part) -> {
-          TableSpec table =
-              at(
-                  "tables." + name,
-                  () -> {
-                    int unused = required(part.id(), "id");
-                    return part.spec(TableName.parse(name), entries, residencyDomains);
-                  });
-          specs.put(table.name(), table);
-        });
+    tables.forEach((name, part) -> {
+      TableSpec table =
+          at(
+              "tables." + name,
+              () -> {
+                int unused = required(part.id(), "id");
+                return part.spec(TableName.parse(name), entries, residencyDomains);
+              });
+      specs.put(table.name(), table);
+    });
     Directory.Cluster identity =
         at("cluster", () -> new Directory.Cluster(new ClusterId(cluster.id()), cluster.name()));
     return new Directory(version, identity, entries, specs, residencyDomains);

@@ -109,12 +109,11 @@ final class ConfigTree {
   /** Names the variables below the path, which may have caused an error of several keys. */
   private String variablesBelow(String path) {
     TreeSet<String> within = new TreeSet<>();
-    variables.forEach(
-        (key, variable) -> {
-          if (key.startsWith(path + "/")) {
-            within.add(variable);
-          }
-        });
+    variables.forEach((key, variable) -> {
+      if (key.startsWith(path + "/")) {
+        within.add(variable);
+      }
+    });
     return within.isEmpty()
         ? ""
         : " (also set by environment variables: " + String.join(", ", within) + ")";

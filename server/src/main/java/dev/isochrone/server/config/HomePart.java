@@ -113,9 +113,8 @@ public record HomePart(
       if (regions == null) {
         places.putAll(defaults);
       } else {
-        regions.forEach(
-            (region, coordinatesPart) ->
-                places.put(new Region(region), coordinatesPart.toCoordinates()));
+        regions.forEach((region, coordinatesPart) ->
+            places.put(new Region(region), coordinatesPart.toCoordinates()));
       }
       if (places.isEmpty()) {
         throw new IllegalArgumentException(
@@ -149,13 +148,12 @@ public record HomePart(
           key.stream()
               .filter(candidate -> candidate.name().equals(column))
               .findAny()
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          "'by-range' has no key column "
-                              + column
-                              + "; the columns are "
-                              + key.stream().map(KeyColumn::name).toList()));
+              .orElseThrow(() ->
+                  new IllegalArgumentException(
+                      "'by-range' has no key column "
+                          + column
+                          + "; the columns are "
+                          + key.stream().map(KeyColumn::name).toList()));
       List<HomeRule.ByRange.Span> ranges = new ArrayList<>();
       for (Span span : spans) {
         ranges.add(

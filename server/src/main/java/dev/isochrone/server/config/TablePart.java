@@ -335,9 +335,8 @@ public record TablePart(
   private SortedMap<Region, Coordinates> places(
       Map<Region, RegionEntry> regions, Map<DomainName, ResidencyDomain> domains) {
     SortedMap<Region, Coordinates> places = new TreeMap<>();
-    regions.forEach(
-        (region, entry) ->
-            entry.coordinates().ifPresent(coordinates -> places.put(region, coordinates)));
+    regions.forEach((region, entry) ->
+        entry.coordinates().ifPresent(coordinates -> places.put(region, coordinates)));
     domains.values().stream()
         .filter(domain -> domain.name().name().equals(residency))
         .findAny()

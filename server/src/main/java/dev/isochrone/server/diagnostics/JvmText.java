@@ -22,17 +22,16 @@ final class JvmText {
     line(text, "up", runtime.getUptime() / 1_000 + " s");
     line(text, "heap", heap.getUsed() + " of " + heap.getMax() + " bytes");
     ManagementFactory.getGarbageCollectorMXBeans()
-        .forEach(
-            collector ->
-                line(
-                    text,
-                    "gc",
-                    collector.getName()
-                        + ": "
-                        + collector.getCollectionCount()
-                        + " times, "
-                        + collector.getCollectionTime()
-                        + " ms"));
+        .forEach(collector ->
+            line(
+                text,
+                "gc",
+                collector.getName()
+                    + ": "
+                    + collector.getCollectionCount()
+                    + " times, "
+                    + collector.getCollectionTime()
+                    + " ms"));
     line(text, "system", system.getName() + " " + system.getVersion() + " " + system.getArch());
     line(text, "cores", Integer.toString(system.getAvailableProcessors()));
     line(text, "load", Double.toString(system.getSystemLoadAverage()));

@@ -45,22 +45,20 @@ public record ServerDiagnostics(
   Outcome<LogOrder.Done> setLogLevel(LogOrder order) {
     return process
         .log()
-        .map(
-            log ->
-                Outcome.done(
-                    new LogOrder.Done(
-                        name,
-                        order.logger(),
-                        log.setLevel(order.logger(), order.level()),
-                        order.level())))
-        .orElseGet(
-            () ->
-                Outcome.refused(
-                    Refusal.of(
-                        RefusalCode.NOT_SUPPORTED,
-                        name
-                            + " shares its process and log with other servers, so its log level"
-                            + " can't be changed")));
+        .map(log ->
+            Outcome.done(
+                new LogOrder.Done(
+                    name,
+                    order.logger(),
+                    log.setLevel(order.logger(), order.level()),
+                    order.level())))
+        .orElseGet(() ->
+            Outcome.refused(
+                Refusal.of(
+                    RefusalCode.NOT_SUPPORTED,
+                    name
+                        + " shares its process and log with other servers, so its log level"
+                        + " can't be changed")));
   }
 
   /** Collects all files. A file that fails contains the error instead. */

@@ -70,22 +70,20 @@ public final class ControllerDirectorySource implements DirectorySource {
             .setKnownTables(TableSetWire.checksum(tables))
             .setWaitMillis(Math.toIntExact(WAIT.toMillis()));
     cluster.ifPresent(id -> request.setClusterId(id.hex()));
-    current.ifPresent(
-        copy ->
-            request
-                .setClusterId(copy.directory().cluster().id().hex())
-                .setNode(EndpointWire.toProto(node))
-                .setKnownGlobal(copy.globalVersion())
-                .setKnownRegion(copy.regionVersion())
-                .setKnownTable(copy.directory().lastTableId())
-                .setLacksState(
-                    copy.states().global().isEmpty()
-                        || calls.getAndIncrement() % CALLS_PER_STATE == 0));
+    current.ifPresent(copy ->
+        request
+            .setClusterId(copy.directory().cluster().id().hex())
+            .setNode(EndpointWire.toProto(node))
+            .setKnownGlobal(copy.globalVersion())
+            .setKnownRegion(copy.regionVersion())
+            .setKnownTable(copy.directory().lastTableId())
+            .setLacksState(
+                copy.states().global().isEmpty()
+                    || calls.getAndIncrement() % CALLS_PER_STATE == 0));
     return controllers
         .callAny(DirectoriesGrpc.getFetchMethod(), request.build())
-        .thenApply(
-            outcome ->
-                outcome.flatMap(answer -> FieldPath.toOutcome(() -> read(known, tables, answer))));
+        .thenApply(outcome ->
+            outcome.flatMap(answer -> FieldPath.toOutcome(() -> read(known, tables, answer))));
   }
 
   private Optional<FetchedDirectory> read(Received known, TableSet tables, FetchAnswer answer)

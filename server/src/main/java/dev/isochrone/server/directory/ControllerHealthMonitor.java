@@ -64,26 +64,23 @@ public final class ControllerHealthMonitor {
     controllers
         .<HealthCheckRequest, HealthCheckResponse>callAll(
             HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance())
-        .forEach(
-            (controller, response) -> {
-              var unused = response.thenAccept(answer -> record(controller, answer));
-            });
+        .forEach((controller, response) -> {
+          var unused = response.thenAccept(answer -> record(controller, answer));
+        });
     controllers
         .<ReportLogsRequest, ReportLogsAnswer>callAll(
             DirectoriesGrpc.getReportLogsMethod(), ReportLogsRequest.getDefaultInstance())
-        .forEach(
-            (controller, response) -> {
-              var unused =
-                  response.thenAccept(
-                      outcome -> {
-                        if (outcome instanceof Outcome.Done<ReportLogsAnswer> done) {
-                          recordFacts(controller, done.value());
-                        } else {
-                          votes.remove(controller);
-                          stalls.remove(controller);
-                        }
-                      });
-            });
+        .forEach((controller, response) -> {
+          var unused =
+              response.thenAccept(outcome -> {
+                if (outcome instanceof Outcome.Done<ReportLogsAnswer> done) {
+                  recordFacts(controller, done.value());
+                } else {
+                  votes.remove(controller);
+                  stalls.remove(controller);
+                }
+              });
+        });
   }
 
   private void recordFacts(Address controller, ReportLogsAnswer answer) {
@@ -114,18 +111,17 @@ public final class ControllerHealthMonitor {
   /** The state of each controller, in the configured order. */
   public List<NodeStatus.Controller> status() {
     return controllers.addresses().stream()
-        .map(
-            controller -> {
-              CheckResult last = status.getOrDefault(controller, new CheckResult(true, 0));
-              return new NodeStatus.Controller(
-                  controller,
-                  last.answers()
-                      ? Duration.ZERO
-                      : Duration.ofNanos(Math.max(1_000_000, ticker.nanos() - last.atNanos())),
-                  Optional.ofNullable(certificates.get(controller)),
-                  votes.getOrDefault(controller, List.of()),
-                  stalls.getOrDefault(controller, List.of()));
-            })
+        .map(controller -> {
+          CheckResult last = status.getOrDefault(controller, new CheckResult(true, 0));
+          return new NodeStatus.Controller(
+              controller,
+              last.answers()
+                  ? Duration.ZERO
+                  : Duration.ofNanos(Math.max(1_000_000, ticker.nanos() - last.atNanos())),
+              Optional.ofNullable(certificates.get(controller)),
+              votes.getOrDefault(controller, List.of()),
+              stalls.getOrDefault(controller, List.of()));
+        })
         .toList();
   }
 }

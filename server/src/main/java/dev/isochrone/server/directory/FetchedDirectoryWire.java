@@ -74,23 +74,21 @@ public final class FetchedDirectoryWire {
             .addAllTo(move.to().stream().map(NodeId::name).toList())
             .addAllHost(move.hosts().stream().map(NodeId::name).toList());
     move.copy()
-        .ifPresent(
-            copy ->
-                proto
-                    .getCopyBuilder()
-                    .setGiver(copy.giver())
-                    .setTaker(copy.taker())
-                    .setFork(copy.isFork()));
+        .ifPresent(copy ->
+            proto
+                .getCopyBuilder()
+                .setGiver(copy.giver())
+                .setTaker(copy.taker())
+                .setFork(copy.isFork()));
     return proto.build();
   }
 
   /** Empty if the answer says that the caller's directory is current. */
   public static Outcome<Optional<FetchedDirectory>> fromProto(FetchAnswer answer) {
-    return FieldPath.toOutcome(
-        () ->
-            answer.hasDirectory()
-                ? Optional.of(read(answer, readTables(answer), DirectoryAnnex.read(answer)))
-                : Optional.empty());
+    return FieldPath.toOutcome(() ->
+        answer.hasDirectory()
+            ? Optional.of(read(answer, readTables(answer), DirectoryAnnex.read(answer)))
+            : Optional.empty());
   }
 
   /** The tables of an answer that has the whole directory. */
@@ -123,21 +121,20 @@ public final class FetchedDirectoryWire {
             ? Optional.empty()
             : Optional.of(keys(answer.getRegionKeys()));
     return FieldPath.of("raft")
-        .construct(
-            () ->
-                new FetchedDirectory(
-                    withOwnRegion(raft, moves, directory, region),
-                    region,
-                    answer.getGlobalVersion(),
-                    answer.getRegionVersion(),
-                    new FetchedDirectory.States(
-                        ProtoBytes.fromProto(answer.getGlobalState()),
-                        annex.state(),
-                        ProtoBytes.fromProto(answer.getRegionState())),
-                    annex.access(),
-                    annex.subjects(),
-                    tables.history(),
-                    keys));
+        .construct(() ->
+            new FetchedDirectory(
+                withOwnRegion(raft, moves, directory, region),
+                region,
+                answer.getGlobalVersion(),
+                answer.getRegionVersion(),
+                new FetchedDirectory.States(
+                    ProtoBytes.fromProto(answer.getGlobalState()),
+                    annex.state(),
+                    ProtoBytes.fromProto(answer.getRegionState())),
+                annex.access(),
+                annex.subjects(),
+                tables.history(),
+                keys));
   }
 
   /** Reads keys that a message has in their stored form. */
@@ -150,20 +147,19 @@ public final class FetchedDirectoryWire {
   }
 
   private static Move move(LogMove move, FieldPath path) throws RefusedException {
-    return path.construct(
-        () ->
-            new Move(
-                move.getVersion(),
-                move.getToList().stream().map(NodeId::new).toList(),
-                move.getHostList().stream().map(NodeId::new).toList(),
-                /* isForMerge= */ false,
-                move.hasCopy()
-                    ? Optional.of(
-                        new Move.Transfer(
-                            move.getCopy().getGiver(),
-                            move.getCopy().getTaker(),
-                            move.getCopy().getFork()))
-                    : Optional.empty()));
+    return path.construct(() ->
+        new Move(
+            move.getVersion(),
+            move.getToList().stream().map(NodeId::new).toList(),
+            move.getHostList().stream().map(NodeId::new).toList(),
+            /* isForMerge= */ false,
+            move.hasCopy()
+                ? Optional.of(
+                    new Move.Transfer(
+                        move.getCopy().getGiver(),
+                        move.getCopy().getTaker(),
+                        move.getCopy().getFork()))
+                : Optional.empty()));
   }
 
   /** Adds what only the nodes of the region know. */
@@ -179,17 +175,16 @@ public final class FetchedDirectoryWire {
     SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>();
     regionEntry
         .nodes()
-        .forEach(
-            (id, node) ->
-                nodes.put(
+        .forEach((id, node) ->
+            nodes.put(
+                id,
+                new NodeEntry(
                     id,
-                    new NodeEntry(
-                        id,
-                        node.zone(),
-                        node.client(),
-                        node.internal(),
-                        Optional.ofNullable(raft.get(id)),
-                        node.weight())));
+                    node.zone(),
+                    node.client(),
+                    node.internal(),
+                    Optional.ofNullable(raft.get(id)),
+                    node.weight())));
     SortedMap<Region, RegionEntry> regions = new TreeMap<>(directory.regions());
     regions.put(
         region,

@@ -163,11 +163,10 @@ public final class LeaseRenewer {
                     .setClusterId(request.getClusterId())
                     .setRegion(request.getRegion())
                     .build())
-            .thenAccept(
-                outcome ->
-                    outcome
-                        .toOptional()
-                        .ifPresent(answer -> lease.onFailover(answer.getHomeVersion())));
+            .thenAccept(outcome ->
+                outcome
+                    .toOptional()
+                    .ifPresent(answer -> lease.onFailover(answer.getHomeVersion())));
   }
 
   private void onAnswer(Address controller, long asked, Outcome<RenewLeaseAnswer> outcome) {

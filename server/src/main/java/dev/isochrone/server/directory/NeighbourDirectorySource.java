@@ -42,23 +42,21 @@ public final class NeighbourDirectorySource implements DirectorySource {
       Optional<FetchedDirectory> current) {
     return controllers
         .fetch(current)
-        .thenCompose(
-            answer ->
-                answer instanceof Outcome.Refused<?> && current.isPresent()
-                    ? findNewer(current.get())
-                        .thenApply(newer -> newer.isPresent() ? Outcome.done(newer) : answer)
-                    : CompletableFuture.completedFuture(answer));
+        .thenCompose(answer ->
+            answer instanceof Outcome.Refused<?> && current.isPresent()
+                ? findNewer(current.get())
+                    .thenApply(newer -> newer.isPresent() ? Outcome.done(newer) : answer)
+                : CompletableFuture.completedFuture(answer));
   }
 
   private CompletableFuture<Optional<FetchedDirectory>> findNewer(FetchedDirectory current) {
     CompletableFuture<Optional<FetchedDirectory>> found = new CompletableFuture<>();
     CompletableFuture<?>[] answers =
         nextNeighbours(current).stream()
-            .map(
-                node ->
-                    ask(node, current)
-                        .thenApply(copy -> copy.filter(other -> other.hasNewerVersionThan(current)))
-                        .thenAccept(newer -> newer.ifPresent(any -> found.complete(newer))))
+            .map(node ->
+                ask(node, current)
+                    .thenApply(copy -> copy.filter(other -> other.hasNewerVersionThan(current)))
+                    .thenAccept(newer -> newer.ifPresent(any -> found.complete(newer))))
             .toArray(CompletableFuture<?>[]::new);
     var unused = CompletableFuture.allOf(answers).thenRun(() -> found.complete(Optional.empty()));
     return found;
@@ -82,10 +80,9 @@ public final class NeighbourDirectorySource implements DirectorySource {
             .build();
     return new ControllerClient(channels, List.of(Address.of(node.internal())), TIMEOUT)
         .callAny(DirectoriesGrpc.getFetchMethod(), request)
-        .thenApply(
-            answer ->
-                answer.fold(
-                    FetchedDirectoryWire::fromProto, Outcome::<Optional<FetchedDirectory>>refused))
+        .thenApply(answer ->
+            answer.fold(
+                FetchedDirectoryWire::fromProto, Outcome::<Optional<FetchedDirectory>>refused))
         .thenApply(copy -> copy.fold(read -> read, refusal -> Optional.empty()));
   }
 }

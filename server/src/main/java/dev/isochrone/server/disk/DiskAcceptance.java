@@ -79,12 +79,11 @@ public final class DiskAcceptance implements AutoCloseable {
       Function<NodeId, ? extends CompletableFuture<? extends Outcome<?>>> register) {
     List<Set<NodeId>> others =
         groups.stream()
-            .map(
-                members -> {
-                  Set<NodeId> rest = new HashSet<>(members);
-                  rest.remove(server.id());
-                  return rest;
-                })
+            .map(members -> {
+              Set<NodeId> rest = new HashSet<>(members);
+              rest.remove(server.id());
+              return rest;
+            })
             .toList();
     DiskAcceptance acceptance = new DiskAcceptance(server, others, register);
     acceptance.scheduler.execute(acceptance::askAll);
@@ -113,11 +112,10 @@ public final class DiskAcceptance implements AutoCloseable {
     groups.stream()
         .flatMap(Set::stream)
         .distinct()
-        .forEach(
-            member -> {
-              unconfirmed.put(member, "no answer yet");
-              ask(member);
-            });
+        .forEach(member -> {
+          unconfirmed.put(member, "no answer yet");
+          ask(member);
+        });
     Threads.every(scheduler, LOG_DELAY, LOG_INTERVAL, this::logWaiting);
   }
 

@@ -129,11 +129,10 @@ public final class IdentityFile {
   public synchronized void raiseFormatLevel(int level) throws IOException {
     if (level > formatLevel()) {
       String region = property(REGION) + " (keep this directory, and start a later release)";
-      update(
-          changed -> {
-            changed.setProperty(FORMAT_LEVEL, Integer.toString(level));
-            change(changed, REGION, region);
-          });
+      update(changed -> {
+        changed.setProperty(FORMAT_LEVEL, Integer.toString(level));
+        change(changed, REGION, region);
+      });
     }
   }
 
@@ -174,11 +173,10 @@ public final class IdentityFile {
     if (identity.containsKey(CLUSTER)) {
       checkProperty(CLUSTER, cluster.hex());
     }
-    update(
-        changed -> {
-          changed.setProperty(CLUSTER, cluster.hex());
-          changed.setProperty(ACCEPTED, "yes");
-        });
+    update(changed -> {
+      changed.setProperty(CLUSTER, cluster.hex());
+      changed.setProperty(ACCEPTED, "yes");
+    });
   }
 
   /** Notes durably that the directory was accepted, before there is a cluster to bind it to. */

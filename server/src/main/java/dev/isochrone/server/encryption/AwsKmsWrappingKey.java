@@ -53,12 +53,11 @@ final class AwsKmsWrappingKey implements WrappingKey {
     try {
       return CLIENTS
           .get(service)
-          .encrypt(
-              request ->
-                  request
-                      .keyId(uri.arn())
-                      .plaintext(SdkBytes.fromByteArray(secret))
-                      .encryptionContext(context(associatedData)))
+          .encrypt(request ->
+              request
+                  .keyId(uri.arn())
+                  .plaintext(SdkBytes.fromByteArray(secret))
+                  .encryptionContext(context(associatedData)))
           .ciphertextBlob()
           .asByteArray();
     } catch (SdkException e) {
@@ -71,12 +70,11 @@ final class AwsKmsWrappingKey implements WrappingKey {
     try {
       return CLIENTS
           .get(service)
-          .decrypt(
-              request ->
-                  request
-                      .keyId(uri.arn())
-                      .ciphertextBlob(SdkBytes.fromByteArray(wrapped))
-                      .encryptionContext(context(associatedData)))
+          .decrypt(request ->
+              request
+                  .keyId(uri.arn())
+                  .ciphertextBlob(SdkBytes.fromByteArray(wrapped))
+                  .encryptionContext(context(associatedData)))
           .plaintext()
           .asByteArray();
     } catch (SdkException e) {

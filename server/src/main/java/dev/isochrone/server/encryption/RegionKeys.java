@@ -72,12 +72,11 @@ public record RegionKeys(
   /** Whether this is the next version, and has every key with which nodes may be writing. */
   public boolean follows(Optional<RegionKeys> former) {
     return former
-        .map(
-            keys ->
-                version == keys.version + 1
-                    && primary >= keys.primary
-                    && last() >= keys.last()
-                    && wrapped.firstKey() <= Math.max(1, keys.primary))
+        .map(keys ->
+            version == keys.version + 1
+                && primary >= keys.primary
+                && last() >= keys.last()
+                && wrapped.firstKey() <= Math.max(1, keys.primary))
         .orElse(version == 1);
   }
 
@@ -105,12 +104,11 @@ public record RegionKeys(
   }
 
   public Bytes encode() {
-    return FORMAT.encode(
-        out -> {
-          out.u64(version).string(wrappingKey.toString()).u32(primary);
-          out.u32(wrapped.firstKey()).varint(wrapped.size());
-          wrapped.values().forEach(out::bytes);
-        });
+    return FORMAT.encode(out -> {
+      out.u64(version).string(wrappingKey.toString()).u32(primary);
+      out.u32(wrapped.firstKey()).varint(wrapped.size());
+      wrapped.values().forEach(out::bytes);
+    });
   }
 
   public static RegionKeys decode(Bytes bytes) throws FormatException {

@@ -193,11 +193,10 @@ public final class HttpEndpoint implements AutoCloseable {
     var unused =
         connection
             .closeFuture()
-            .addListener(
-                ended -> {
-                  deadline.cancel(false);
-                  closed.complete(null);
-                });
+            .addListener(ended -> {
+              deadline.cancel(false);
+              closed.complete(null);
+            });
     if (tls.isPresent()) {
       SSLEngine engine = tls.get().createSSLEngine();
       engine.setUseClientMode(false);
@@ -237,14 +236,13 @@ public final class HttpEndpoint implements AutoCloseable {
       } else if (site.isPresent() && !pages.containsKey(path)) {
         visit(connection, path, request, closed);
       } else {
-        threads.execute(
-            () ->
-                send(
-                    connection,
-                    () ->
-                        isPermitted(connection, request)
-                            ? render(path, request)
-                            : empty(HttpResponseStatus.FORBIDDEN)));
+        threads.execute(() ->
+            send(
+                connection,
+                () ->
+                    isPermitted(connection, request)
+                        ? render(path, request)
+                        : empty(HttpResponseStatus.FORBIDDEN)));
       }
     }
 
@@ -265,12 +263,11 @@ public final class HttpEndpoint implements AutoCloseable {
     Map<String, String> headers = new HashMap<>();
     request
         .headers()
-        .forEach(
-            header ->
-                headers.merge(
-                    header.getKey().toLowerCase(Locale.ROOT),
-                    header.getValue(),
-                    (a, b) -> a + ", " + b));
+        .forEach(header ->
+            headers.merge(
+                header.getKey().toLowerCase(Locale.ROOT),
+                header.getValue(),
+                (a, b) -> a + ", " + b));
     var visit =
         new HttpSite.Request(
             request.method().name(),

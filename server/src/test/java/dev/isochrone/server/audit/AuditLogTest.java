@@ -76,10 +76,9 @@ class AuditLogTest {
 
     assertThat(test.lines())
         .hasSize(3)
-        .allMatch(
-            line ->
-                line.length() < AuditRecord.LINE_MAX
-                    && line.chars().allMatch(c -> c >= ' ' && c <= '~'));
+        .allMatch(line ->
+            line.length() < AuditRecord.LINE_MAX
+                && line.chars().allMatch(c -> c >= ' ' && c <= '~'));
     assertThat(test.entries().get(1).principal()).startsWith("\"}\n{").endsWith("...").hasSize(256);
     assertThat(problems(dir)).isEmpty();
   }

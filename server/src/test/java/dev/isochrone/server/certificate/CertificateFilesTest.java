@@ -103,12 +103,11 @@ class CertificateFilesTest {
     assertThat(out.add("alice", clients.issue(Subject.client("alice"), VALID), authorities))
         .hasSize(3);
     assertThat(out.add("bob", clients.issue(Subject.client("bob"), VALID), authorities)).hasSize(2);
-    assertThatThrownBy(
-            () ->
-                out.add(
-                    "eve",
-                    clients.issue(Subject.client("eve"), VALID),
-                    Map.of("ca", clients.certificate())))
+    assertThatThrownBy(() ->
+            out.add(
+                "eve",
+                clients.issue(Subject.client("eve"), VALID),
+                Map.of("ca", clients.certificate())))
         .hasMessageContaining("another authority");
     assertThat(out.has("eve")).isFalse();
   }

@@ -47,13 +47,12 @@ class ControllerHealthMonitorTest {
           new ControllerHealthMonitor(new ControllerClient(channels, List.of(at)), nanos::get);
 
       await()
-          .untilAsserted(
-              () -> {
-                monitor.checkAll();
-                assertThat(monitor.status())
-                    .containsExactly(
-                        new NodeStatus.Controller(at, Duration.ZERO, Optional.of(EXPIRES)));
-              });
+          .untilAsserted(() -> {
+            monitor.checkAll();
+            assertThat(monitor.status())
+                .containsExactly(
+                    new NodeStatus.Controller(at, Duration.ZERO, Optional.of(EXPIRES)));
+          });
     }
   }
 
@@ -72,20 +71,18 @@ class ControllerHealthMonitorTest {
       nanos.set(Duration.ofSeconds(9).toNanos());
       controllerHealthMonitor.checkAll();
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(controllerHealthMonitor.status())
-                      .containsExactly(new NodeStatus.Controller(at, Duration.ofSeconds(9))));
+          .untilAsserted(() ->
+              assertThat(controllerHealthMonitor.status())
+                  .containsExactly(new NodeStatus.Controller(at, Duration.ofSeconds(9))));
 
       try (RpcServer again = RpcServer.listen(ListenConfig.loopback(at.port()), List.of())) {
         again.announceServing();
         await()
-            .untilAsserted(
-                () -> {
-                  controllerHealthMonitor.checkAll();
-                  assertThat(controllerHealthMonitor.status())
-                      .containsExactly(new NodeStatus.Controller(at, Duration.ZERO));
-                });
+            .untilAsserted(() -> {
+              controllerHealthMonitor.checkAll();
+              assertThat(controllerHealthMonitor.status())
+                  .containsExactly(new NodeStatus.Controller(at, Duration.ZERO));
+            });
       }
     }
   }
@@ -101,13 +98,12 @@ class ControllerHealthMonitorTest {
       nanos.set(Duration.ofSeconds(9).toNanos());
 
       await()
-          .untilAsserted(
-              () -> {
-                monitor.checkAll();
-                assertThat(monitor.status())
-                    .containsExactly(
-                        new NodeStatus.Controller(at, Duration.ofSeconds(9), Optional.of(EXPIRES)));
-              });
+          .untilAsserted(() -> {
+            monitor.checkAll();
+            assertThat(monitor.status())
+                .containsExactly(
+                    new NodeStatus.Controller(at, Duration.ofSeconds(9), Optional.of(EXPIRES)));
+          });
     }
   }
 }

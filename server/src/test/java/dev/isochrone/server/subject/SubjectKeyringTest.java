@@ -58,10 +58,8 @@ class SubjectKeyringTest {
     assertThat(key.seal(ROW, DOCUMENT).encode()).isEqualTo(golden);
     assertThat(golden.length()).isEqualTo(DOCUMENT.length() + SealedPayload.OVERHEAD);
     assertThat(key.open(ROW, SealedPayload.decode(golden))).isEqualTo(DOCUMENT);
-    assertThatThrownBy(
-            () ->
-                key.open(
-                    new StoredKey(hex("000000070100000246530001")), SealedPayload.decode(golden)))
+    assertThatThrownBy(() ->
+            key.open(new StoredKey(hex("000000070100000246530001")), SealedPayload.decode(golden)))
         .isInstanceOf(FormatException.class);
   }
 
@@ -128,10 +126,9 @@ class SubjectKeyringTest {
     keyring.refresh();
     answer.complete(true);
     eventually()
-        .until(
-            () ->
-                Arrays.stream(loader.getStackTrace())
-                    .noneMatch(frame -> frame.getMethodName().equals("load")));
+        .until(() ->
+            Arrays.stream(loader.getStackTrace())
+                .noneMatch(frame -> frame.getMethodName().equals("load")));
     keyring.close();
 
     assertThat(keyring.key(subject)).isInstanceOf(Outcome.Refused.class);

@@ -46,14 +46,13 @@ final class CheckerModel {
     directory
         .tables()
         .values()
-        .forEach(
-            table -> {
-              tableNames.put(table.id(), table.name().toString());
-              isInAllRegions.put(
-                  table.id(),
-                  directory.regions().keySet().stream()
-                      .allMatch(region -> directory.holdsAll(table, region)));
-            });
+        .forEach(table -> {
+          tableNames.put(table.id(), table.name().toString());
+          isInAllRegions.put(
+              table.id(),
+              directory.regions().keySet().stream()
+                  .allMatch(region -> directory.holdsAll(table, region)));
+        });
   }
 
   /**

@@ -135,17 +135,16 @@ public final class DiskChecker {
     List<CheckResult> results = new ArrayList<>();
     results.add(
         new CheckResult(CLUSTER, "logs are consistent", LogChecker.check(logs, leaderships)));
-    copies.forEach(
-        (region, ofRegion) -> {
-          if (ofRegion.size() > 1) {
-            List<ReplicaDump> replicaDumps = ofRegion.stream().map(RegionDump::all).toList();
-            results.add(
-                new CheckResult(
-                    CLUSTER,
-                    "replicas of " + region + " are identical",
-                    ConvergenceChecker.check(replicaDumps)));
-          }
-        });
+    copies.forEach((region, ofRegion) -> {
+      if (ofRegion.size() > 1) {
+        List<ReplicaDump> replicaDumps = ofRegion.stream().map(RegionDump::all).toList();
+        results.add(
+            new CheckResult(
+                CLUSTER,
+                "replicas of " + region + " are identical",
+                ConvergenceChecker.check(replicaDumps)));
+      }
+    });
     if (copies.size() > 1) {
       List<ReplicaDump> shared =
           copies.values().stream().flatMap(List::stream).map(RegionDump::shared).toList();

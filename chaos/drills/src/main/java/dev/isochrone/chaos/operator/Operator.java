@@ -229,12 +229,11 @@ final class Operator implements AutoCloseable {
   /** Stops waiting for the nodes and partitions of a region that has left. */
   void abandon(String region) {
     Pattern waitsForRegion = Pattern.compile("^(node|partition) \\w+ " + region + "\\b");
-    commands.forEach(
-        (line, command) -> {
-          if (waitsForRegion.matcher(line).find()) {
-            command.cancel(/* mayInterruptIfRunning= */ true);
-          }
-        });
+    commands.forEach((line, command) -> {
+      if (waitsForRegion.matcher(line).find()) {
+        command.cancel(/* mayInterruptIfRunning= */ true);
+      }
+    });
   }
 
   List<String> unfinishedCommands() {

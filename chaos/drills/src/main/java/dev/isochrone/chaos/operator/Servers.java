@@ -163,10 +163,9 @@ final class Servers {
   /** Starts the servers whose kill has ended, except those of forgotten regions. */
   synchronized List<String> startStopped(Directory directory) throws IOException {
     List<String> servers =
-        names(
-            server ->
-                stopped.contains(server.name())
-                    && directory.departure(server.region()).filter(Departure::isSealed).isEmpty());
+        names(server ->
+            stopped.contains(server.name())
+                && directory.departure(server.region()).filter(Departure::isSealed).isEmpty());
     List<String> free = without(Verb.KILL, servers);
     start(free);
     return free;
@@ -190,11 +189,10 @@ final class Servers {
 
   private List<String> without(Verb verb, List<String> servers) {
     return servers.stream()
-        .filter(
-            server ->
-                faults.stream()
-                    .noneMatch(
-                        fault -> fault.step().verb() == verb && fault.servers().contains(server)))
+        .filter(server ->
+            faults.stream()
+                .noneMatch(
+                    fault -> fault.step().verb() == verb && fault.servers().contains(server)))
         .toList();
   }
 
@@ -289,19 +287,16 @@ final class Servers {
         controller = server.name();
       }
       ClusterObserver.nodeOf(server, directory)
-          .ifPresent(
-              node ->
-                  nodes.add(new Shape.Node(server.name(), node.id().name(), node.zone().name())));
+          .ifPresent(node ->
+              nodes.add(new Shape.Node(server.name(), node.id().name(), node.zone().name())));
     }
     List<Shape.Partition> partitions =
         region.layout().partitions().stream()
-            .map(
-                partition ->
-                    new Shape.Partition(
-                        partition.id(),
-                        partition.isChild(),
-                        partition.slots().stream().mapToInt(SlotRange::size).sum()
-                            >= Slot.COUNT / 2))
+            .map(partition ->
+                new Shape.Partition(
+                    partition.id(),
+                    partition.isChild(),
+                    partition.slots().stream().mapToInt(SlotRange::size).sum() >= Slot.COUNT / 2))
             .toList();
     return new Shape.Region(
         region.region().name(), controller, nodes, partitions, region.layout().entries().size());
@@ -309,11 +304,10 @@ final class Servers {
 
   /** Returns the servers that a step's object names now; none if they have left. */
   private List<String> resolve(String object) {
-    return names(
-        server ->
-            object.equals(server.name())
-                || object.equals(server.region().name())
-                || (server.isNode() && object.equals(Step.nodesOf(server.region().name()))));
+    return names(server ->
+        object.equals(server.name())
+            || object.equals(server.region().name())
+            || (server.isNode() && object.equals(Step.nodesOf(server.region().name()))));
   }
 
   private List<String> names(Predicate<Server> condition) {

@@ -135,9 +135,8 @@ final class Takeovers {
 
   private void change(String region, UnaryOperator<Takeover> change) {
     origin(region)
-        .ifPresent(
-            origin ->
-                takeovers.replaceAll(
-                    takeover -> takeover.origin() == origin ? change.apply(takeover) : takeover));
+        .ifPresent(origin ->
+            takeovers.replaceAll(
+                takeover -> takeover.origin() == origin ? change.apply(takeover) : takeover));
   }
 }

@@ -26,10 +26,9 @@ final class FindingDetails {
     this.operations = operations;
     this.instants =
         operations.stream()
-            .flatMapToLong(
-                operation ->
-                    LongStream.concat(
-                        LongStream.of(operation.invokedNanos()), operation.endedNanos().stream()))
+            .flatMapToLong(operation ->
+                LongStream.concat(
+                    LongStream.of(operation.invokedNanos()), operation.endedNanos().stream()))
             .sorted()
             .distinct()
             .boxed()

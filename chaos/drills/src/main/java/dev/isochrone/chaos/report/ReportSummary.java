@@ -129,14 +129,13 @@ final class ReportSummary {
   private Fact longestWait() {
     return model.availabilities().stream()
         .max(Comparator.comparingLong(ClientAvailability::longestWaitNanos))
-        .map(
-            availability ->
-                new Fact(
-                    "Longest wait",
-                    FigureFormat.duration(availability.longestWaitNanos()),
-                    availability.workload()
-                        + ", clients in "
-                        + FigureFormat.region(availability.region())))
+        .map(availability ->
+            new Fact(
+                "Longest wait",
+                FigureFormat.duration(availability.longestWaitNanos()),
+                availability.workload()
+                    + ", clients in "
+                    + FigureFormat.region(availability.region())))
         .orElse(new Fact("Longest wait", "–", "there were no requests"));
   }
 

@@ -18,7 +18,8 @@ public final class ResultTable {
   private static final String HEAD =
       """
       | drill | seed | result | checks | answered | commits | refused | unknown | longest wait |
-      |---|---|---|---|---|---|---|---|---|""";
+      |---|---|---|---|---|---|---|---|---|\
+      """;
 
   private ResultTable() {}
 

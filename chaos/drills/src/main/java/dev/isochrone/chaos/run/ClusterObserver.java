@@ -71,11 +71,10 @@ public final class ClusterObserver implements AutoCloseable {
     return new View(
         client,
         nodes.get().stream()
-            .map(
-                server ->
-                    nodeOf(server, client.directory())
-                        .map(NodeEntry::id)
-                        .orElse(new NodeId(server.name())))
+            .map(server ->
+                nodeOf(server, client.directory())
+                    .map(NodeEntry::id)
+                    .orElse(new NodeId(server.name())))
             .collect(Collectors.toSet()));
   }
 
@@ -114,15 +113,13 @@ public final class ClusterObserver implements AutoCloseable {
     current
         .client()
         .status()
-        .forEach(
-            (node, status) ->
-                DiskName.of(node, current.nodes())
-                    .ifPresent(
-                        disk ->
-                            statuses.merge(
-                                disk.server(),
-                                status,
-                                (one, other) -> one instanceof Outcome.Done<?> ? one : other)));
+        .forEach((node, status) ->
+            DiskName.of(node, current.nodes())
+                .ifPresent(disk ->
+                    statuses.merge(
+                        disk.server(),
+                        status,
+                        (one, other) -> one instanceof Outcome.Done<?> ? one : other)));
     return statuses;
   }
 

@@ -146,13 +146,12 @@ final class ClusterRoles implements RoleResolver {
     record ObservedLeader(String node, long term) {}
     return nodes.stream()
         .filter(node -> node.region().equals(region))
-        .flatMap(
-            node ->
-                node.replicas().stream()
-                    .filter(replica -> replica.partition() == 0)
-                    .map(ReplicaStatus::leadership)
-                    .filter(ReplicaStatus.Leadership::leads)
-                    .map(leadership -> new ObservedLeader(node.node().name(), leadership.term())))
+        .flatMap(node ->
+            node.replicas().stream()
+                .filter(replica -> replica.partition() == 0)
+                .map(ReplicaStatus::leadership)
+                .filter(ReplicaStatus.Leadership::leads)
+                .map(leadership -> new ObservedLeader(node.node().name(), leadership.term())))
         .max(Comparator.comparingLong(ObservedLeader::term))
         .map(ObservedLeader::node);
   }

@@ -153,10 +153,9 @@ final class HomeChanges implements AutoCloseable {
 
   private List<DrillWorkload> workloadsWithRowsOf(Region ruleHome) {
     return workloads.homed().stream()
-        .filter(
-            workload ->
-                hasRegionColumn(workload.table())
-                    || workload.table().placement().rule().equals(new HomeRule.Pinned(ruleHome)))
+        .filter(workload ->
+            hasRegionColumn(workload.table())
+                || workload.table().placement().rule().equals(new HomeRule.Pinned(ruleHome)))
         .toList();
   }
 

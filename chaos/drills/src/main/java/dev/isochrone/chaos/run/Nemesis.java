@@ -196,10 +196,9 @@ final class Nemesis implements AutoCloseable {
   private ProxyNetwork network() throws IOException {
     return deployment
         .network()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "this cluster has no proxies between its servers; create one with 'isochrone local up --proxies'"));
+        .orElseThrow(() ->
+            new IOException(
+                "this cluster has no proxies between its servers; create one with 'isochrone local up --proxies'"));
   }
 
   /** Returns the affected directions of traffic. */

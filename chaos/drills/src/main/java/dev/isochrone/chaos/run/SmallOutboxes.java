@@ -21,10 +21,9 @@ public final class SmallOutboxes {
   /** Spares a drill the restart of all nodes. Call it before the cluster starts. */
   public static void prepare(LocalDeployment deployment, Drill drill) throws IOException {
     if (drill.faults().stream()
-        .anyMatch(
-            timed ->
-                timed.fault() instanceof Fault.ChangeCluster change
-                    && change.change() == Fault.ChangeCluster.Change.OUTLAST)) {
+        .anyMatch(timed ->
+            timed.fault() instanceof Fault.ChangeCluster change
+                && change.change() == Fault.ChangeCluster.Change.OUTLAST)) {
       List<String> unused = configure(deployment, region -> true);
     }
   }

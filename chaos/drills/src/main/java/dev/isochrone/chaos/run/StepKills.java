@@ -82,15 +82,14 @@ final class StepKills {
     ExecutorService threads = Executors.newFixedThreadPool(protocol.steps().size() + 1);
     StopSignal end = new StopSignal();
     Future<?> reader =
-        threads.submit(
-            () -> {
-              while (!planner.isComplete() && !end.isRequested()) {
-                readLogs(logs, planner, threads);
-                maySpare = planner.maySpare();
-                end.sleep(READ_INTERVAL);
-              }
-              return planner;
-            });
+        threads.submit(() -> {
+          while (!planner.isComplete() && !end.isRequested()) {
+            readLogs(logs, planner, threads);
+            maySpare = planner.maySpare();
+            end.sleep(READ_INTERVAL);
+          }
+          return planner;
+        });
     return () -> {
       try {
         awaitLastSteps(reader);

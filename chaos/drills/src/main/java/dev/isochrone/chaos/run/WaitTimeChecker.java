@@ -41,24 +41,23 @@ public final class WaitTimeChecker {
   /** Checks the workloads that have a limit. */
   List<CheckResult> check(SortedMap<String, Duration> limits) {
     List<CheckResult> results = new ArrayList<>();
-    limits.forEach(
-        (workload, limit) -> {
-          for (String region : regions()) {
-            History history = requestsOf(workload, region);
-            long longestBefore =
-                longestWaitNanos(
-                    history.filter(operation -> operation.invokedNanos() < faultsFromNanos));
-            results.add(
-                new CheckResult(
-                    workload,
-                    "answered in " + region,
-                    AvailabilityChecker.check(
-                        history,
-                        key -> region,
-                        new AvailabilityLimits(
-                            limit.toNanos() + longestBefore, Long.MAX_VALUE, Long.MAX_VALUE))));
-          }
-        });
+    limits.forEach((workload, limit) -> {
+      for (String region : regions()) {
+        History history = requestsOf(workload, region);
+        long longestBefore =
+            longestWaitNanos(
+                history.filter(operation -> operation.invokedNanos() < faultsFromNanos));
+        results.add(
+            new CheckResult(
+                workload,
+                "answered in " + region,
+                AvailabilityChecker.check(
+                    history,
+                    key -> region,
+                    new AvailabilityLimits(
+                        limit.toNanos() + longestBefore, Long.MAX_VALUE, Long.MAX_VALUE))));
+      }
+    });
     return results;
   }
 
@@ -94,11 +93,10 @@ public final class WaitTimeChecker {
   }
 
   private History requestsOf(String workload, String region) {
-    return history.filter(
-        operation ->
-            operation.key().startsWith(workload + "/")
-                && operation.client().region().equals(region)
-                && !isServedByAnyReplica(operation));
+    return history.filter(operation ->
+        operation.key().startsWith(workload + "/")
+            && operation.client().region().equals(region)
+            && !isServedByAnyReplica(operation));
   }
 
   private SortedSet<String> regions() {

@@ -28,16 +28,14 @@ public final class WorkloadGroup implements AutoCloseable {
   static WorkloadGroup of(List<String> names, WorkloadParams params) {
     return new WorkloadGroup(
         names.stream()
-            .map(
-                name ->
-                    DrillWorkloads.create(name, params)
-                        .orElseThrow(
-                            () ->
-                                new IllegalArgumentException(
-                                    "unknown workload '"
-                                        + name
-                                        + "'; use one of "
-                                        + DrillWorkloads.names())))
+            .map(name ->
+                DrillWorkloads.create(name, params)
+                    .orElseThrow(() ->
+                        new IllegalArgumentException(
+                            "unknown workload '"
+                                + name
+                                + "'; use one of "
+                                + DrillWorkloads.names())))
             .toList());
   }
 

@@ -39,10 +39,8 @@ record WriteGaps(long nanos, long withoutMajorityNanos) {
     List<FaultSpan> replacements = spans(history.faults(), REPLACE);
     List<FaultSpan> kills =
         spans(history.faults(), KILL).stream()
-            .filter(
-                kill ->
-                    replacements.stream()
-                        .anyMatch(r -> r.overlaps(kill.fromNanos(), kill.toNanos())))
+            .filter(kill ->
+                replacements.stream().anyMatch(r -> r.overlaps(kill.fromNanos(), kill.toNanos())))
             .toList();
     List<Long> acknowledged =
         history.operations().stream()

@@ -144,11 +144,10 @@ public enum Protocol {
     return Arrays.stream(values())
         .filter(protocol -> protocol.text.equals(text))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' has no steps; use one of %s"
-                        .formatted(text, Arrays.stream(values()).map(Protocol::text).toList())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'%s' has no steps; use one of %s"
+                    .formatted(text, Arrays.stream(values()).map(Protocol::text).toList())));
   }
 
   private static Step recorded() {

@@ -39,13 +39,12 @@ final class AnswerConverter {
   /** Returns the value from which {@link #document} created the document, or the columns of SQL. */
   static String value(Document document) {
     return document.fields().values().stream()
-        .map(
-            value ->
-                value instanceof Value.Text text
-                    ? text.value()
-                    : value instanceof Value.Int64 number
-                        ? Long.toString(number.value())
-                        : "unexpected value")
+        .map(value ->
+            value instanceof Value.Text text
+                ? text.value()
+                : value instanceof Value.Int64 number
+                    ? Long.toString(number.value())
+                    : "unexpected value")
         .collect(Collectors.joining(" "));
   }
 

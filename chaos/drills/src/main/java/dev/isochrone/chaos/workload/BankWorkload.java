@@ -72,9 +72,8 @@ sealed class BankWorkload implements WorkloadDefinition permits SqlBankWorkload 
     this.context = context;
     this.accounts =
         context.regions().stream()
-            .flatMap(
-                home ->
-                    IntStream.range(0, ACCOUNTS_PER_REGION).mapToObj(i -> home + "/account-" + i))
+            .flatMap(home ->
+                IntStream.range(0, ACCOUNTS_PER_REGION).mapToObj(i -> home + "/account-" + i))
             .toList();
   }
 

@@ -101,12 +101,11 @@ record FinalState(WorkloadContext context, Region region, Table table) {
   List<FailoverChecker.LateWrite> lateWrites(UnaryOperator<String> historyKey)
       throws RefusedException {
     return conflicts().stream()
-        .map(
-            conflict ->
-                new FailoverChecker.LateWrite(
-                    historyKey.apply(context.historyKey(KeyText.format(conflict.key()))),
-                    AnswerConverter.version(conflict.loser().version()),
-                    conflict.document().map(AnswerConverter::value)))
+        .map(conflict ->
+            new FailoverChecker.LateWrite(
+                historyKey.apply(context.historyKey(KeyText.format(conflict.key()))),
+                AnswerConverter.version(conflict.loser().version()),
+                conflict.document().map(AnswerConverter::value)))
         .toList();
   }
 

@@ -38,12 +38,11 @@ final class HomeChecks {
 
   /** Reports the results, and returns the history without what failovers have lost. */
   History check(History history, Consumer<CheckResult> results) throws RefusedException {
-    lastEpochs.forEach(
-        (region, epoch) ->
-            results.accept(
-                context.checkResult(
-                    "one home at a time",
-                    HomeChecker.check(region.name(), rowsOf(region, history), epoch, failovers))));
+    lastEpochs.forEach((region, epoch) ->
+        results.accept(
+            context.checkResult(
+                "one home at a time",
+                HomeChecker.check(region.name(), rowsOf(region, history), epoch, failovers))));
     if (failovers.isEmpty()) {
       return history;
     }

@@ -50,18 +50,15 @@ final class LeftTransactions {
     SortedMap<String, String> states = new TreeMap<>();
     client
         .transactions(node -> true)
-        .forEach(
-            (node, answer) -> {
-              if (answer instanceof Outcome.Refused<?> refused) {
-                states.put("any of " + node, refused.refusal().message());
-              }
-              answer.toOptional().orElse(List.of()).stream()
-                  .filter(each -> !each.state().equals("open"))
-                  .forEach(
-                      each ->
-                          states.put(
-                              each.id(), each.state() + " at " + node + " " + each.reason()));
-            });
+        .forEach((node, answer) -> {
+          if (answer instanceof Outcome.Refused<?> refused) {
+            states.put("any of " + node, refused.refusal().message());
+          }
+          answer.toOptional().orElse(List.of()).stream()
+              .filter(each -> !each.state().equals("open"))
+              .forEach(each ->
+                  states.put(each.id(), each.state() + " at " + node + " " + each.reason()));
+        });
     return states;
   }
 }

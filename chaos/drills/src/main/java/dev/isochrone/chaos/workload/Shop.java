@@ -42,7 +42,8 @@ final class Shop {
       ALTER TABLE counters SET (home_of = 'tenant_id');
       ALTER TABLE orders SET (home_of = 'tenant_id');
       ALTER TABLE lines SET (home_of = 'order_id');
-      ALTER SEQUENCE invoices SET (locality = 'regional')""";
+      ALTER SEQUENCE invoices SET (locality = 'regional')\
+      """;
 
   private Shop() {}
 

@@ -28,7 +28,8 @@ final class ShopChecks {
       SELECT 'sign-ups', 0 WHERE (SELECT count(*) FROM tenants) - (SELECT count(*) FROM counters) <> (SELECT count(*) FROM receipts WHERE kind = 'sign-up')
       SELECT 'balance', id FROM tenants t WHERE balance <> 100 + (SELECT coalesce(sum(amount), 0) FROM receipts WHERE tenant_id = t.id)
       SELECT 'price', id FROM products p WHERE price <> 10 * id + (SELECT count(*) FROM receipts WHERE tenant_id = p.id AND kind = 'price')
-      SELECT 'runs of job', id FROM jobs WHERE runs <> (SELECT count(*) FROM receipts WHERE kind = 'lock')""";
+      SELECT 'runs of job', id FROM jobs WHERE runs <> (SELECT count(*) FROM receipts WHERE kind = 'lock')\
+      """;
 
   private final WorkloadContext context;
   private final Multiset<String> ids = ConcurrentHashMultiset.create();
@@ -94,10 +95,9 @@ final class ShopChecks {
     Findings findings = new Findings();
     ids.entrySet().stream()
         .filter(id -> id.getCount() > 1)
-        .forEach(
-            id ->
-                findings.add(
-                    Violation.ELEMENT_TWICE, String.valueOf(id.getElement()), "was given twice"));
+        .forEach(id ->
+            findings.add(
+                Violation.ELEMENT_TWICE, String.valueOf(id.getElement()), "was given twice"));
     return findings.verdict(ids.size(), "ids");
   }
 }

@@ -22,7 +22,8 @@ final class ShopWorkload implements WorkloadDefinition {
       CREATE INDEX ON receipts (tenant_id);
       CREATE TABLE jobs (id int PRIMARY KEY, runs int);
       INSERT INTO jobs VALUES (1, 0);
-      INSERT INTO products VALUES (3, 30)""";
+      INSERT INTO products VALUES (3, 30)\
+      """;
 
   private static final List<String> TABLES =
       List.of("products", "tenants", "users", "counters", "orders", "lines", "receipts", "jobs");

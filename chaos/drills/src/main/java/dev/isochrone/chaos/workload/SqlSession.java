@@ -203,14 +203,13 @@ final class SqlSession implements AutoCloseable {
     context
         .clientConfig()
         .tls()
-        .ifPresent(
-            files -> {
-              properties.setProperty("sslmode", "verify-full");
-              properties.setProperty("sslrootcert", files.ca().toString());
-              properties.setProperty("sslcert", files.cert().toString());
-              properties.setProperty("sslkey", files.key().toString());
-              properties.setProperty("pemKeyAlgorithm", "EC");
-            });
+        .ifPresent(files -> {
+          properties.setProperty("sslmode", "verify-full");
+          properties.setProperty("sslrootcert", files.ca().toString());
+          properties.setProperty("sslcert", files.cert().toString());
+          properties.setProperty("sslkey", files.key().toString());
+          properties.setProperty("pemKeyAlgorithm", "EC");
+        });
     return properties;
   }
 

@@ -46,7 +46,8 @@ final class TenantWorkload implements WorkloadDefinition {
           "SELECT n - (SELECT count(*) FROM orders WHERE tenant_id = c.tenant_id) FROM counters c WHERE id = ?",
           """
           SELECT count(*) - 2 * n FROM counters JOIN orders o USING (tenant_id) JOIN lines ON order_id = o.id
-          WHERE tenant_id = ? GROUP BY n""");
+          WHERE tenant_id = ? GROUP BY n\
+          """);
 
   private final WorkloadContext context;
   private final Set<Long> orderIds = ConcurrentHashMap.newKeySet();

@@ -60,9 +60,8 @@ final class WorkloadContext implements AutoCloseable {
     this.nodeCalls = new NodeCalls(params.client().tls(), Ticker.system());
     params
         .regions()
-        .forEach(
-            region ->
-                clients.put(region, new ReconnectingClient(params.client().withRegion(region))));
+        .forEach(region ->
+            clients.put(region, new ReconnectingClient(params.client().withRegion(region))));
   }
 
   /**

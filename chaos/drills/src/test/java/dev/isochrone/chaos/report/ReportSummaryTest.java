@@ -59,11 +59,10 @@ class ReportSummaryTest {
   private static ReportSummary.Fact faults(String... nodes) {
     List<FaultEvent> events =
         Stream.of(nodes)
-            .flatMap(
-                node ->
-                    Stream.of(
-                        new FaultEvent(0, "kill", node, true),
-                        new FaultEvent(1_000_000_000, "kill", node, false)))
+            .flatMap(node ->
+                Stream.of(
+                    new FaultEvent(0, "kill", node, true),
+                    new FaultEvent(1_000_000_000, "kill", node, false)))
             .toList();
     return ReportSummary.facts(ReportModel.of(run(), history(events))).get(0);
   }

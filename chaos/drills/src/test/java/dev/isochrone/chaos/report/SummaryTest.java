@@ -45,7 +45,8 @@ class SummaryTest {
             "acked":1,"unknown":1,"failed":1,"unavail_ms":50,"pmax_ms":20,"converge_ms":40,\
             "lag_max_ms":30,"kills":2,"questions":[\
             {"load":"sets","question":"nothing lost","result":"failed","findings":3},\
-            {"load":"cluster","question":"alike","result":"inconclusive","findings":0}]}""");
+            {"load":"cluster","question":"alike","result":"inconclusive","findings":0}]}\
+            """);
   }
 
   @Test

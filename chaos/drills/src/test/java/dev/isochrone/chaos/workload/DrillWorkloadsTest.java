@@ -38,10 +38,9 @@ class DrillWorkloadsTest {
             "sql-tenants",
             "sql-shop",
             "backup")
-        .allSatisfy(
-            name ->
-                assertThat(DrillWorkloads.create(name, unreachableCluster()).orElseThrow().name())
-                    .isEqualTo(name));
+        .allSatisfy(name ->
+            assertThat(DrillWorkloads.create(name, unreachableCluster()).orElseThrow().name())
+                .isEqualTo(name));
     assertThat(DrillWorkloads.create("nothing", unreachableCluster())).isEmpty();
   }
 
@@ -59,9 +58,8 @@ class DrillWorkloadsTest {
 
       assertThat(workload.check())
           .isNotEmpty()
-          .allSatisfy(
-              checkResult ->
-                  assertThat(checkResult.verdict()).isInstanceOf(Verdict.Inconclusive.class));
+          .allSatisfy(checkResult ->
+              assertThat(checkResult.verdict()).isInstanceOf(Verdict.Inconclusive.class));
     }
   }
 

@@ -76,19 +76,18 @@ public final class BoundedStalenessChecker {
     acknowledged
         .before(mustShowBefore)
         .filter(floor -> !keyHistory.hasReadAtLeast(read, floor.version()))
-        .ifPresent(
-            floor ->
-                findings.add(
-                    violation,
-                    read.key(),
-                    floor.version()
-                        + " was acknowledged "
-                        + (read.invokedNanos() - floor.operation().endedNanos().orElseThrow())
-                        + " ns before the read, which does not show it; allowed staleness: "
-                        + stalenessMax
-                        + " ns",
-                    floor.operation(),
-                    read));
+        .ifPresent(floor ->
+            findings.add(
+                violation,
+                read.key(),
+                floor.version()
+                    + " was acknowledged "
+                    + (read.invokedNanos() - floor.operation().endedNanos().orElseThrow())
+                    + " ns before the read, which does not show it; allowed staleness: "
+                    + stalenessMax
+                    + " ns",
+                floor.operation(),
+                read));
   }
 
   /**
@@ -97,10 +96,8 @@ public final class BoundedStalenessChecker {
   private static long provenStaleness(
       KeyHistory keyHistory, Operation read, List<KnownVersionTimeline.Floor> writes) {
     return writes.stream()
-        .filter(
-            write ->
-                write.operation().precedes(read)
-                    && !keyHistory.hasReadAtLeast(read, write.version()))
+        .filter(write ->
+            write.operation().precedes(read) && !keyHistory.hasReadAtLeast(read, write.version()))
         .mapToLong(write -> read.invokedNanos() - write.operation().endedNanos().orElseThrow())
         .max()
         .orElse(0);

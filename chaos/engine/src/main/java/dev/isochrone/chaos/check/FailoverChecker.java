@@ -143,12 +143,11 @@ public final class FailoverChecker {
   private void checkHeir(History history, Findings findings) {
     OptionalLong first =
         history.operations().stream()
-            .filter(
-                write ->
-                    write
-                        .writtenVersion()
-                        .filter(version -> version.homeEpoch() == region.epoch())
-                        .isPresent())
+            .filter(write ->
+                write
+                    .writtenVersion()
+                    .filter(version -> version.homeEpoch() == region.epoch())
+                    .isPresent())
             .mapToLong(write -> write.endedNanos().orElseThrow())
             .min();
     if (first.isEmpty()) {

@@ -44,16 +44,14 @@ record HeirRewrite(ObservedVersion version, Optional<VersionedValue> source) {
             operations.stream().flatMap(each -> found(each).stream()))
         .filter(version -> version.homeEpoch() == heirEpoch)
         .min(Comparator.naturalOrder())
-        .filter(
-            first ->
-                operations.stream()
-                    .map(Operation::writtenVersion)
-                    .noneMatch(Optional.of(first)::equals))
-        .filter(
-            first ->
-                known.stream()
-                    .filter(each -> versionOf(each).equals(first))
-                    .allMatch(each -> each.value().equals(inherited)))
+        .filter(first ->
+            operations.stream()
+                .map(Operation::writtenVersion)
+                .noneMatch(Optional.of(first)::equals))
+        .filter(first ->
+            known.stream()
+                .filter(each -> versionOf(each).equals(first))
+                .allMatch(each -> each.value().equals(inherited)))
         .map(first -> new HeirRewrite(first, source));
   }
 

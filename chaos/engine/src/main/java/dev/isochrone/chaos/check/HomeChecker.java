@@ -70,14 +70,13 @@ public final class HomeChecker {
     writes.stream()
         .filter(write -> version(write).origin() != version(first).origin())
         .findFirst()
-        .ifPresent(
-            other ->
-                findings.add(
-                    Violation.TWO_HOMES,
-                    subject,
-                    "two regions took writes in epoch " + version(first).homeEpoch(),
-                    first,
-                    other));
+        .ifPresent(other ->
+            findings.add(
+                Violation.TWO_HOMES,
+                subject,
+                "two regions took writes in epoch " + version(first).homeEpoch(),
+                first,
+                other));
   }
 
   private void checkOrder() {
@@ -110,18 +109,17 @@ public final class HomeChecker {
 
   private void measurePauses() {
     List<Long> pauses = new ArrayList<>();
-    writesByEpoch.forEach(
-        (epoch, writes) -> {
-          long first = end(writes.get(0));
-          if (failovers.stream().noneMatch(failed -> failed.epoch() == epoch)) {
-            writesByEpoch.headMap(epoch).values().stream()
-                .flatMap(List::stream)
-                .mapToLong(HomeChecker::end)
-                .filter(nanos -> nanos <= first)
-                .max()
-                .ifPresent(last -> pauses.add(Duration.ofNanos(first - last).toMillis()));
-          }
-        });
+    writesByEpoch.forEach((epoch, writes) -> {
+      long first = end(writes.get(0));
+      if (failovers.stream().noneMatch(failed -> failed.epoch() == epoch)) {
+        writesByEpoch.headMap(epoch).values().stream()
+            .flatMap(List::stream)
+            .mapToLong(HomeChecker::end)
+            .filter(nanos -> nanos <= first)
+            .max()
+            .ifPresent(last -> pauses.add(Duration.ofNanos(first - last).toMillis()));
+      }
+    });
     findings.setFigure("handovers", Math.max(0, writesByEpoch.size() - 1));
     if (!pauses.isEmpty()) {
       pauses.sort(Comparator.naturalOrder());

@@ -32,9 +32,8 @@ final class KeyHistory {
     for (Operation write : writes) {
       write
           .value()
-          .ifPresent(
-              value ->
-                  writesByValue.computeIfAbsent(value, unused -> new ArrayList<>()).add(write));
+          .ifPresent(value ->
+              writesByValue.computeIfAbsent(value, unused -> new ArrayList<>()).add(write));
     }
   }
 
@@ -66,10 +65,9 @@ final class KeyHistory {
   /** Returns the versions that these reads returned, as far as they are known. */
   List<KnownVersionTimeline.Floor> readVersions(List<Operation> someReads) {
     List<KnownVersionTimeline.Floor> floors = new ArrayList<>();
-    someReads.forEach(
-        read ->
-            readVersion(read)
-                .ifPresent(version -> floors.add(new KnownVersionTimeline.Floor(version, read))));
+    someReads.forEach(read ->
+        readVersion(read)
+            .ifPresent(version -> floors.add(new KnownVersionTimeline.Floor(version, read))));
     return floors;
   }
 

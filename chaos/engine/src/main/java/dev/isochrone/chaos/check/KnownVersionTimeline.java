@@ -26,13 +26,12 @@ final class KnownVersionTimeline {
     KnownVersionTimeline timeline = new KnownVersionTimeline();
     floors.stream()
         .sorted(Comparator.comparingLong(KnownVersionTimeline::endedNanos))
-        .forEach(
-            floor -> {
-              Map.Entry<Long, Floor> last = timeline.floorByNanos.lastEntry();
-              if (last == null || last.getValue().version().compareTo(floor.version()) < 0) {
-                timeline.floorByNanos.put(endedNanos(floor), floor);
-              }
-            });
+        .forEach(floor -> {
+          Map.Entry<Long, Floor> last = timeline.floorByNanos.lastEntry();
+          if (last == null || last.getValue().version().compareTo(floor.version()) < 0) {
+            timeline.floorByNanos.put(endedNanos(floor), floor);
+          }
+        });
     return timeline;
   }
 

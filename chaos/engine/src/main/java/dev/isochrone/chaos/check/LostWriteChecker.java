@@ -134,12 +134,11 @@ public final class LostWriteChecker {
       versions
           .greatestKnown()
           .filter(greatest -> greatest.compareTo(visibleVersion) > 0)
-          .ifPresent(
-              greatest ->
-                  findings.add(
-                      Violation.LESSER_VISIBLE,
-                      key,
-                      visibleVersion + " is visible instead of the greater version " + greatest));
+          .ifPresent(greatest ->
+              findings.add(
+                  Violation.LESSER_VISIBLE,
+                  key,
+                  visibleVersion + " is visible instead of the greater version " + greatest));
     }
   }
 

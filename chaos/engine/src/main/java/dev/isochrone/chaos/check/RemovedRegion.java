@@ -26,11 +26,8 @@ public record RemovedRegion(String name, int origin, Optional<HybridTime> lostAf
     return new History(
         history.provenance(),
         history.operations().stream()
-            .map(
-                operation ->
-                    isNamed(operation)
-                        ? operation.withOutcome(OperationOutcome.Open.OPEN)
-                        : operation)
+            .map(operation ->
+                isNamed(operation) ? operation.withOutcome(OperationOutcome.Open.OPEN) : operation)
             .toList(),
         history.faults());
   }
@@ -49,23 +46,21 @@ public record RemovedRegion(String name, int origin, Optional<HybridTime> lostAf
             .toList();
     List<Operation> lost =
         added.stream()
-            .filter(
-                operation ->
-                    operation.action() instanceof Action.Add add
-                        && !finalElements.contains(add.element()))
+            .filter(operation ->
+                operation.action() instanceof Action.Add add
+                    && !finalElements.contains(add.element()))
             .toList();
     Findings findings = new Findings();
     findings.setFigure("named", added.stream().filter(this::isNamed).count());
     findings.setFigure("lost", lost.size());
     lost.stream()
         .filter(operation -> !isNamed(operation))
-        .forEach(
-            operation ->
-                findings.add(
-                    Violation.ELEMENT_LOST,
-                    key,
-                    "an acknowledged insert is missing that no preview named",
-                    operation));
+        .forEach(operation ->
+            findings.add(
+                Violation.ELEMENT_LOST,
+                key,
+                "an acknowledged insert is missing that no preview named",
+                operation));
     checkHeir(key, added, findings);
     return findings.verdict(added.size(), "elements");
   }
@@ -82,21 +77,19 @@ public record RemovedRegion(String name, int origin, Optional<HybridTime> lostAf
     List<Operation> own = added.stream().filter(this::isOwn).toList();
     own.stream()
         .filter(first.get()::precedes)
-        .forEach(
-            late ->
-                findings.add(
-                    Violation.TWO_HOMES,
-                    key,
-                    name + " took a write after its heir",
-                    first.get(),
-                    late));
+        .forEach(late ->
+            findings.add(
+                Violation.TWO_HOMES,
+                key,
+                name + " took a write after its heir",
+                first.get(),
+                late));
     own.stream()
         .mapToLong(RemovedRegion::endedNanos)
         .max()
-        .ifPresent(
-            last ->
-                findings.setFigure(
-                    "no_home_ms", Duration.ofNanos(endedNanos(first.get()) - last).toMillis()));
+        .ifPresent(last ->
+            findings.setFigure(
+                "no_home_ms", Duration.ofNanos(endedNanos(first.get()) - last).toMillis()));
   }
 
   private boolean isOwn(Operation operation) {

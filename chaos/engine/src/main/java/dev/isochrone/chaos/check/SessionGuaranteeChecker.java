@@ -39,18 +39,15 @@ public final class SessionGuaranteeChecker {
     SessionGuaranteeChecker checker = new SessionGuaranteeChecker(Set.copyOf(levels));
     history
         .byKey()
-        .forEach(
-            (key, all) -> {
-              KeyHistory keyHistory = new KeyHistory(all);
-              all.stream()
-                  .filter(operation -> !operation.client().session().isEmpty())
-                  .collect(
-                      Collectors.groupingBy(
-                          operation -> operation.client().session(),
-                          TreeMap::new,
-                          Collectors.toList()))
-                  .forEach((session, operations) -> checker.check(key, keyHistory, operations));
-            });
+        .forEach((key, all) -> {
+          KeyHistory keyHistory = new KeyHistory(all);
+          all.stream()
+              .filter(operation -> !operation.client().session().isEmpty())
+              .collect(
+                  Collectors.groupingBy(
+                      operation -> operation.client().session(), TreeMap::new, Collectors.toList()))
+              .forEach((session, operations) -> checker.check(key, keyHistory, operations));
+        });
     checker.findings.setFigure("sessions", checker.sessions);
     checker.findings.setFigure("reads", checker.reads);
     checker.findings.setFigure("writes", checker.writes);
@@ -78,13 +75,12 @@ public final class SessionGuaranteeChecker {
     }
     operations.stream()
         .filter(Operation::isAcknowledgedWrite)
-        .forEach(
-            write -> {
-              writes++;
-              long invokedNanos = write.invokedNanos();
-              checkWrite(Violation.WRITES_OUT_OF_ORDER, key, written.before(invokedNanos), write);
-              checkWrite(Violation.WRITE_BEFORE_ITS_CAUSE, key, read.before(invokedNanos), write);
-            });
+        .forEach(write -> {
+          writes++;
+          long invokedNanos = write.invokedNanos();
+          checkWrite(Violation.WRITES_OUT_OF_ORDER, key, written.before(invokedNanos), write);
+          checkWrite(Violation.WRITE_BEFORE_ITS_CAUSE, key, read.before(invokedNanos), write);
+        });
   }
 
   private boolean isRead(Operation operation) {

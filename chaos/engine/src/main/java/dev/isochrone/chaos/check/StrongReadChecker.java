@@ -82,16 +82,15 @@ public final class StrongReadChecker {
       Optional<KnownVersionTimeline.Floor> floor) {
     floor
         .filter(known -> !keyHistory.hasReadAtLeast(read, known.version()))
-        .ifPresent(
-            known ->
-                findings.add(
-                    Violation.STALE_READ,
-                    key,
-                    versionRead(keyHistory, read)
-                        + " was read after a client had seen "
-                        + known.version(),
-                    known.operation(),
-                    read));
+        .ifPresent(known ->
+            findings.add(
+                Violation.STALE_READ,
+                key,
+                versionRead(keyHistory, read)
+                    + " was read after a client had seen "
+                    + known.version(),
+                known.operation(),
+                read));
   }
 
   private static String versionRead(KeyHistory keyHistory, Operation read) {
@@ -104,11 +103,10 @@ public final class StrongReadChecker {
         versionedValue
             .value()
             .map(keyHistory::writesOf)
-            .orElseGet(
-                () ->
-                    keyHistory.writes().stream()
-                        .filter(write -> write.action() instanceof Action.Delete)
-                        .toList());
+            .orElseGet(() ->
+                keyHistory.writes().stream()
+                    .filter(write -> write.action() instanceof Action.Delete)
+                    .toList());
     List<Operation> possibleWriters =
         writers.stream().filter(StrongReadChecker::mayHaveWritten).toList();
     String description = versionedValue.value().map(value -> "value " + value).orElse("a deletion");

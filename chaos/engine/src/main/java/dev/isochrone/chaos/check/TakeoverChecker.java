@@ -66,10 +66,8 @@ public final class TakeoverChecker {
     Map<String, Long> fates = new HashMap<>();
     history
         .byKey()
-        .forEach(
-            (key, operations) ->
-                checkWrites(
-                    key, operations, Optional.ofNullable(values.remove(key)), fates, findings));
+        .forEach((key, operations) ->
+            checkWrites(key, operations, Optional.ofNullable(values.remove(key)), fates, findings));
     values.forEach((key, value) -> addRowOfNobody(key, value, findings));
     fates.forEach(findings::setFigure);
     return findings.verdict(fates.size(), "acknowledged writes");
@@ -228,9 +226,8 @@ public final class TakeoverChecker {
   private static Optional<ObservedVersion> shown(Operation operation) {
     return operation
         .writtenVersion()
-        .or(
-            () ->
-                KeyHistory.values(operation).stream().findFirst().flatMap(VersionedValue::version));
+        .or(() ->
+            KeyHistory.values(operation).stream().findFirst().flatMap(VersionedValue::version));
   }
 
   private static Optional<String> shownValue(Operation operation) {
@@ -263,10 +260,8 @@ public final class TakeoverChecker {
     Optional<ObservedVersion> source =
         value
             .map(first::get)
-            .filter(
-                version ->
-                    shown(operation).stream()
-                        .anyMatch(own -> own.homeEpoch() > version.homeEpoch()));
+            .filter(version ->
+                shown(operation).stream().anyMatch(own -> own.homeEpoch() > version.homeEpoch()));
     if (source.isPresent() && operation.answer().orElse(null) instanceof Answer.ReadResult read) {
       Answer answer =
           new Answer.ReadResult(List.of(new VersionedValue(source, value)), read.stalenessNanos());

@@ -72,9 +72,8 @@ public record Operation(
   /** Returns the version of an acknowledged write, if the answer contained it. */
   public Optional<ObservedVersion> writtenVersion() {
     return answer()
-        .flatMap(
-            answer ->
-                answer instanceof Answer.Written written ? written.version() : Optional.empty());
+        .flatMap(answer ->
+            answer instanceof Answer.Written written ? written.version() : Optional.empty());
   }
 
   /** Returns the value to write; empty for reads and deletes. */

@@ -217,9 +217,8 @@ class AvailabilityCheckerTest {
       long instant = now;
       boolean isAnswered =
           operations.stream()
-              .anyMatch(
-                  operation ->
-                      operation.isAnswered() && operation.endedNanos().orElseThrow() == instant);
+              .anyMatch(operation ->
+                  operation.isAnswered() && operation.endedNanos().orElseThrow() == instant);
       lastAnswer = isAnswered ? now : lastAnswer;
     }
 

@@ -336,12 +336,11 @@ class LostWriteCheckerTest {
    */
   private static List<ReplicaDump.Row> rows(String text) {
     return parts(text, " ")
-        .map(
-            row -> {
-              String[] pair = row.split("=", 2);
-              return new ReplicaDump.Row(
-                  pair[0], parts(pair[1], "\\+").map(LostWriteCheckerTest::member).toList());
-            })
+        .map(row -> {
+          String[] pair = row.split("=", 2);
+          return new ReplicaDump.Row(
+              pair[0], parts(pair[1], "\\+").map(LostWriteCheckerTest::member).toList());
+        })
         .toList();
   }
 
@@ -355,10 +354,9 @@ class LostWriteCheckerTest {
   private static List<ConflictState.WrittenVersion> writtenVersions(String text) {
     return parts(text, ";")
         .map(written -> written.split(" "))
-        .map(
-            fields ->
-                new ConflictState.WrittenVersion(
-                    fields[0], TextHistory.version(fields[1]), TextHistory.versions(fields[3])))
+        .map(fields ->
+            new ConflictState.WrittenVersion(
+                fields[0], TextHistory.version(fields[1]), TextHistory.versions(fields[3])))
         .toList();
   }
 

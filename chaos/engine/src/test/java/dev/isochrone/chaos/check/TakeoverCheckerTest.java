@@ -180,10 +180,9 @@ class TakeoverCheckerTest {
         "end",
         Arrays.stream(rows)
             .map(row -> row.split("=", 2))
-            .map(
-                row ->
-                    new ReplicaDump.Row(
-                        row[0], new ReplicaDump.StoredVersion(version("v1"), Optional.of(row[1]))))
+            .map(row ->
+                new ReplicaDump.Row(
+                    row[0], new ReplicaDump.StoredVersion(version("v1"), Optional.of(row[1]))))
             .toList());
   }
 }

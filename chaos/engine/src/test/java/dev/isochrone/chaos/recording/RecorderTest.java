@@ -94,12 +94,11 @@ class RecorderTest {
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       Thread thread =
-          new Thread(
-              () -> {
-                for (int j = 0; j < 1_000; j++) {
-                  invoke(recorder).ok(WRITTEN);
-                }
-              });
+          new Thread(() -> {
+            for (int j = 0; j < 1_000; j++) {
+              invoke(recorder).ok(WRITTEN);
+            }
+          });
       thread.start();
       threads.add(thread);
     }

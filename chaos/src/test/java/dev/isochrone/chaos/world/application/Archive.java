@@ -36,7 +36,8 @@ public final class Archive implements Workload {
     session.run(
 """
 CREATE TABLE archive (id serial PRIMARY KEY, n int) WITH (home = '%s');
-CREATE INDEX ON archive (n)"""
+CREATE INDEX ON archive (n)\
+"""
             .formatted(Draws.oneOf(Shape.REGIONS)));
   }
 

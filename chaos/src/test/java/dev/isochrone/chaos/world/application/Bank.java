@@ -21,7 +21,8 @@ public final class Bank implements Workload {
         """
         CREATE TABLE accounts (id int PRIMARY KEY, balance int NOT NULL) WITH (locality = 'by-row');
         CREATE INDEX ON accounts (balance);
-        INSERT INTO accounts (id, balance, sql_home) SELECT id, %s, %s FROM generate_series(0, %s) id"""
+        INSERT INTO accounts (id, balance, sql_home) SELECT id, %s, %s FROM generate_series(0, %s) id\
+        """
             .formatted(BALANCE, Session.homeOf("id"), ACCOUNTS - 1));
   }
 

@@ -26,7 +26,8 @@ public final class Counter implements Workload {
     session.run(
         """
         CREATE TABLE counter (id int PRIMARY KEY, n int) WITH (home = '%s', survive = 'region');
-        INSERT INTO counter VALUES (1, 0)"""
+        INSERT INTO counter VALUES (1, 0)\
+        """
             .formatted(Draws.oneOf(Shape.REGIONS)));
   }
 

@@ -46,7 +46,8 @@ public final class Diary implements Workload {
         """
         CREATE TABLE authors (id int PRIMARY KEY) WITH (locality = 'by-row');
         CREATE TABLE notes (id serial PRIMARY KEY, author int NOT NULL REFERENCES authors) WITH (home_of = 'author');
-        INSERT INTO authors (id, sql_home) SELECT id, %s FROM generate_series(0, %s) id"""
+        INSERT INTO authors (id, sql_home) SELECT id, %s FROM generate_series(0, %s) id\
+        """
             .formatted(Session.homeOf("id"), AUTHORS - 1));
     try {
       var unused = WrappingKeys.createFile(Path.of("/backup.key"));
@@ -123,9 +124,8 @@ public final class Diary implements Workload {
     for (Moment moment : lasting) {
       session
           .runAsOf(notesAt(moment.time()))
-          .ifPresent(
-              notes ->
-                  assertThat(notes).as("the notes of %s", moment.time()).isEqualTo(moment.notes()));
+          .ifPresent(notes ->
+              assertThat(notes).as("the notes of %s", moment.time()).isEqualTo(moment.notes()));
     }
     backUp(session.region());
     if (lasting.isEmpty() || !tryRestore(session, Draws.oneOf(lasting))) {

@@ -30,7 +30,8 @@ public final class Erasures implements Workload {
         CREATE TABLE people (id serial PRIMARY KEY, name text) WITH (locality = 'by-row', survive = 'region');
         CREATE TABLE letters (id serial PRIMARY KEY, person int NOT NULL REFERENCES people ON DELETE CASCADE)
           WITH (locality = 'by-row');
-        CREATE INDEX ON letters (person)""");
+        CREATE INDEX ON letters (person)\
+        """);
   }
 
   @Override
@@ -56,7 +57,8 @@ public final class Erasures implements Workload {
             """
             WITH person AS (INSERT INTO people (name) VALUES ('Ada') RETURNING id),
               sent AS (INSERT INTO letters (person, sql_home) SELECT id, '%s' FROM person)
-            SELECT id FROM person"""
+            SELECT id FROM person\
+            """
                 .formatted(Draws.oneOf(Shape.REGIONS)));
     people.add(new Person(id, Instant.ofEpochMilli(Program.current().millis())));
   }

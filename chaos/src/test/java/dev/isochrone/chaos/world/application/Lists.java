@@ -41,7 +41,8 @@ public final class Lists implements Workload {
     session.run(
         """
         CREATE TABLE lists (id int PRIMARY KEY, elements text NOT NULL) WITH (locality = 'by-row', survive = 'region');
-        INSERT INTO lists (id, elements, sql_home) SELECT id, '', %s FROM generate_series(0, %s) id"""
+        INSERT INTO lists (id, elements, sql_home) SELECT id, '', %s FROM generate_series(0, %s) id\
+        """
             .formatted(Session.homeOf("id"), KEYS - 1));
   }
 

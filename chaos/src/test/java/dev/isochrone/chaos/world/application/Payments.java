@@ -57,7 +57,8 @@ public final class Payments implements Workload {
         """
         CREATE TABLE payments (id bigserial PRIMARY KEY, reference text NOT NULL) WITH (locality = 'by-row');
         CREATE TABLE shipments (id bigserial PRIMARY KEY, payment bigint NOT NULL) WITH (locality = 'by-row');
-        CREATE TABLE tills (region text PRIMARY KEY, last_payment text) WITH (locality = 'by-row')""");
+        CREATE TABLE tills (region text PRIMARY KEY, last_payment text) WITH (locality = 'by-row')\
+        """);
     for (Region region : Shape.REGIONS) {
       session.run("INSERT INTO tills (region, sql_home) VALUES ('%1$s', '%1$s')".formatted(region));
     }
@@ -86,9 +87,8 @@ public final class Payments implements Workload {
               rows.entrySet().stream()
                   .map(row -> statements.formatted(row.getKey(), row.getValue()))
                   .collect(Collectors.joining("; ")));
-      rows.forEach(
-          (reference, home) ->
-              acknowledged.put(reference, new Payment(home, Scheduler.current().nanos())));
+      rows.forEach((reference, home) ->
+          acknowledged.put(reference, new Payment(home, Scheduler.current().nanos())));
       latest.put(session.region(), id);
     } catch (SQLException e) {
       if (!Session.isDoubt(e)) {

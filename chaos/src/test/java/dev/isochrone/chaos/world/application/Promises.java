@@ -35,7 +35,8 @@ public final class Promises {
         INSERT INTO probes (id, n, sql_home) SELECT id, 0, %s FROM generate_series(0, 2) id;
         CREATE TABLE prices (id int PRIMARY KEY, price int) WITH (locality = 'global');
         INSERT INTO prices VALUES (1, 10);
-        NOTIFY probes"""
+        NOTIFY probes\
+        """
             .formatted(Session.homeOf("id")));
   }
 
@@ -80,7 +81,8 @@ public final class Promises {
           "a new child table",
           """
           CREATE TABLE IF NOT EXISTS children%1$s (id serial PRIMARY KEY, probe int REFERENCES probes) WITH (home_of = 'probe');
-          INSERT INTO children%1$s (probe) SELECT id FROM probes"""
+          INSERT INTO children%1$s (probe) SELECT id FROM probes\
+          """
               .formatted(count));
     }
   }

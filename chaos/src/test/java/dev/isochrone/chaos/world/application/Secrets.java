@@ -50,11 +50,10 @@ public final class Secrets implements Workload {
   public void create(Session unusedSession) throws SQLException {
     byte[] secret = SECRET.getBytes(StandardCharsets.UTF_8);
     for (Machine server : servers.of(outside)) {
-      server.setWiretap(
-          message ->
-              assertThat(Bytes.indexOf(message, secret))
-                  .as("a secret in a message to %s", server)
-                  .isNegative());
+      server.setWiretap(message ->
+          assertThat(Bytes.indexOf(message, secret))
+              .as("a secret in a message to %s", server)
+              .isNegative());
     }
     for (Machine server : servers.of(domain.get(1))) {
       server.setWiretap(message -> isSeenInside |= Bytes.indexOf(message, secret) >= 0);
@@ -67,9 +66,10 @@ public final class Secrets implements Workload {
           () ->
               inside.run(
                   """
-              CREATE TABLE secrets (id serial PRIMARY KEY, words text) WITH (locality = 'by-row', residency = 'inside');
-              CREATE INDEX ON secrets (words);
-              INSERT INTO secrets (words) VALUES ('a resident text')"""));
+                  CREATE TABLE secrets (id serial PRIMARY KEY, words text) WITH (locality = 'by-row', residency = 'inside');
+                  CREATE INDEX ON secrets (words);
+                  INSERT INTO secrets (words) VALUES ('a resident text')\
+                  """));
     }
   }
 

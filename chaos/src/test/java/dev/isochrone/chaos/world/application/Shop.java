@@ -30,7 +30,8 @@ public final class Shop implements Workload {
       CREATE FUNCTION add_line() RETURNS trigger LANGUAGE plpgsql
         AS 'BEGIN UPDATE orders SET total = total + NEW.amount WHERE id = NEW.order_id; RETURN NEW; END';
       CREATE TRIGGER add_line AFTER INSERT ON lines FOR EACH ROW EXECUTE FUNCTION add_line();
-      INSERT INTO products VALUES (0, 10), (1, 20), (2, 30)""";
+      INSERT INTO products VALUES (0, 10), (1, 20), (2, 30)\
+      """;
 
   /** Each works whichever of them have run before. */
   private static final List<String> MIGRATIONS =
@@ -167,10 +168,11 @@ public final class Shop implements Workload {
     assertThat(
             session.run(
                 """
-            SELECT 'total', o.id FROM orders o LEFT JOIN lines l ON l.order_id = o.id
-              GROUP BY o.id, o.total HAVING o.total <> coalesce(sum(l.amount), -1)
-            UNION ALL SELECT 'orphan', id FROM orders WHERE customer NOT IN (SELECT id FROM customers)
-            UNION ALL SELECT 'email', min(id) FROM customers GROUP BY email HAVING count(*) > 1"""))
+                SELECT 'total', o.id FROM orders o LEFT JOIN lines l ON l.order_id = o.id
+                  GROUP BY o.id, o.total HAVING o.total <> coalesce(sum(l.amount), -1)
+                UNION ALL SELECT 'orphan', id FROM orders WHERE customer NOT IN (SELECT id FROM customers)
+                UNION ALL SELECT 'email', min(id) FROM customers GROUP BY email HAVING count(*) > 1\
+                """))
         .as("rows that break a rule")
         .isEmpty();
   }

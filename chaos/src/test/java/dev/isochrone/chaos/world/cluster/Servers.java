@@ -94,9 +94,8 @@ public final class Servers {
   Machine addNode(Region region, Zone zone) {
     long earlier =
         zones.entrySet().stream()
-            .filter(
-                node ->
-                    node.getKey().region().equals(region.name()) && node.getValue().equals(zone))
+            .filter(node ->
+                node.getKey().region().equals(region.name()) && node.getValue().equals(zone))
             .count();
     Machine node =
         network.add(region + "-" + zone + (earlier == 0 ? "" : "-" + (earlier + 1)), region.name());
@@ -286,24 +285,23 @@ public final class Servers {
             new NodeId(machine.toString()),
             new Region(machine.region()),
             program.disk().path("/data"))
-        .with(
-            draft -> {
-              draft.sql = Optional.of(new Address(machine.host(), SQL_PORT));
-              draft.group =
-                  new GroupConfig(
-                      group.electionTimeoutMin(),
-                      group.electionTimeoutMax(),
-                      group.confirmTimeout(),
-                      group.entryBytesMax(),
-                      shape.keptEntriesMax());
-              draft.store =
-                  new StoreConfig(
-                      store.memtableBytesMax(),
-                      store.memoryBytesMax(),
-                      shape.flushInterval(),
-                      store.cacheBytesMax(),
-                      /* checkpointEveryBytes= */ 16 << 10);
-            });
+        .with(draft -> {
+          draft.sql = Optional.of(new Address(machine.host(), SQL_PORT));
+          draft.group =
+              new GroupConfig(
+                  group.electionTimeoutMin(),
+                  group.electionTimeoutMax(),
+                  group.confirmTimeout(),
+                  group.entryBytesMax(),
+                  shape.keptEntriesMax());
+          draft.store =
+              new StoreConfig(
+                  store.memtableBytesMax(),
+                  store.memoryBytesMax(),
+                  shape.flushInterval(),
+                  store.cacheBytesMax(),
+                  /* checkpointEveryBytes= */ 16 << 10);
+        });
   }
 
   private NodeEntry nodeEntry(NodeId id, Machine machine) {

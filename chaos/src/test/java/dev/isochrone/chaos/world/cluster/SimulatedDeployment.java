@@ -44,13 +44,12 @@ public final class SimulatedDeployment implements Deployment {
   @Override
   public List<Server> servers() {
     return servers.all().stream()
-        .map(
-            machine ->
-                new Server(
-                    machine.toString(),
-                    servers.isNode(machine) ? Kind.NODE : Kind.CONTROLLER,
-                    new Region(machine.region()),
-                    servers.addressOf(machine)))
+        .map(machine ->
+            new Server(
+                machine.toString(),
+                servers.isNode(machine) ? Kind.NODE : Kind.CONTROLLER,
+                new Region(machine.region()),
+                servers.addressOf(machine)))
         .toList();
   }
 

@@ -58,12 +58,11 @@ public final class Story {
       }
       Throwable cause =
           event.getThrowableProxy() instanceof ThrowableProxy proxy ? proxy.getThrowable() : null;
-      detail(
-          () ->
-              event.getLevel()
-                  + " "
-                  + event.getFormattedMessage()
-                  + (cause == null ? "" : "\n" + Throwables.getStackTraceAsString(cause)));
+      detail(() ->
+          event.getLevel()
+              + " "
+              + event.getFormattedMessage()
+              + (cause == null ? "" : "\n" + Throwables.getStackTraceAsString(cause)));
       if (isDefect(event, cause)) {
         scheduler.fail(
             new AssertionError(

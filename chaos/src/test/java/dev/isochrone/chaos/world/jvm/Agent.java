@@ -40,9 +40,8 @@ public final class Agent implements ClassFileTransformer {
     jvm.addTransformer(new Agent(), /* canRetransform= */ true);
     jvm.retransformClasses(
         Stream.of(jvm.getAllLoadedClasses())
-            .filter(
-                loaded ->
-                    jvm.isModifiableClass(loaded) && isRewritten(Type.getInternalName(loaded)))
+            .filter(loaded ->
+                jvm.isModifiableClass(loaded) && isRewritten(Type.getInternalName(loaded)))
             .toArray(Class<?>[]::new));
   }
 

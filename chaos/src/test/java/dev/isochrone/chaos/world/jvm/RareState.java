@@ -47,10 +47,8 @@ public enum RareState {
 
   static Optional<RareState> at(String className, String methodName) {
     return Stream.of(values())
-        .filter(
-            state ->
-                state.method.startsWith(className)
-                    && state.method.equals(className + "." + methodName))
+        .filter(state ->
+            state.method.startsWith(className) && state.method.equals(className + "." + methodName))
         .findAny();
   }
 

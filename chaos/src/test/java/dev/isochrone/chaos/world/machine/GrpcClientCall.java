@@ -90,11 +90,10 @@ final class GrpcClientCall<Q, A> extends ClientCall<Q, A> {
       tracers.newClientStreamTracer(info, headers).streamCreated(Attributes.EMPTY, headers);
     }
     Optional<Duration> timeout = timeout();
-    to.send(
-        () ->
-            server =
-                to.peerUser(GrpcPort.Caller.class)
-                    .start(this, method.getFullMethodName(), headers, timeout));
+    to.send(() ->
+        server =
+            to.peerUser(GrpcPort.Caller.class)
+                .start(this, method.getFullMethodName(), headers, timeout));
     unsent.forEach(to::send);
     unsent.clear();
     answers.onReady(
@@ -140,21 +139,19 @@ final class GrpcClientCall<Q, A> extends ClientCall<Q, A> {
   }
 
   void onReady() {
-    callbacks.execute(
-        () -> {
-          if (!hasEnded) {
-            listener.onReady();
-          }
-        });
+    callbacks.execute(() -> {
+      if (!hasEnded) {
+        listener.onReady();
+      }
+    });
   }
 
   void onHeaders(Metadata received) {
-    callbacks.execute(
-        () -> {
-          if (!hasEnded) {
-            listener.onHeaders(received);
-          }
-        });
+    callbacks.execute(() -> {
+      if (!hasEnded) {
+        listener.onHeaders(received);
+      }
+    });
   }
 
   private void onAnswer(byte[] answer) {
@@ -167,12 +164,11 @@ final class GrpcClientCall<Q, A> extends ClientCall<Q, A> {
 
   /** The server has ended the call. After a success, the client first gets all answers. */
   void onClose(Status status, Metadata trailers) {
-    answers.end(
-        () -> {
-          if (tryEnd()) {
-            listener.onClose(status, trailers);
-          }
-        });
+    answers.end(() -> {
+      if (tryEnd()) {
+        listener.onClose(status, trailers);
+      }
+    });
     if (!status.isOk()) {
       answers.request(Integer.MAX_VALUE);
     }

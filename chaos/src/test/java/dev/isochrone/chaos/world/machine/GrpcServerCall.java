@@ -39,10 +39,8 @@ final class GrpcServerCall<Q, A> extends ServerCall<Q, A> {
     this.caller = caller;
     this.context =
         timeout
-            .map(
-                left ->
-                    Context.ROOT.withDeadlineAfter(
-                        left.toNanos(), TimeUnit.NANOSECONDS, caller.loop()))
+            .map(left ->
+                Context.ROOT.withDeadlineAfter(left.toNanos(), TimeUnit.NANOSECONDS, caller.loop()))
             .orElseGet(Context.ROOT::withCancellation);
     this.callbacks = context.fixedContextExecutor(caller.loop());
   }
@@ -68,21 +66,19 @@ final class GrpcServerCall<Q, A> extends ServerCall<Q, A> {
   }
 
   void onReady() {
-    callbacks.execute(
-        () -> {
-          if (!hasEnded) {
-            listener.onReady();
-          }
-        });
+    callbacks.execute(() -> {
+      if (!hasEnded) {
+        listener.onReady();
+      }
+    });
   }
 
   /** The client has cancelled the call, or its connection has broken. */
   void onCancel() {
-    end(
-        () -> {
-          context.cancel(null);
-          listener.onCancel();
-        });
+    end(() -> {
+      context.cancel(null);
+      listener.onCancel();
+    });
   }
 
   private void onContextCancelled() {
@@ -128,11 +124,10 @@ final class GrpcServerCall<Q, A> extends ServerCall<Q, A> {
     if (!hasEnded) {
       caller.connection().send(() -> client.onClose(status.withCause(null), trailers));
     }
-    end(
-        () -> {
-          listener.onComplete();
-          context.cancel(null);
-        });
+    end(() -> {
+      listener.onComplete();
+      context.cancel(null);
+    });
   }
 
   @Override

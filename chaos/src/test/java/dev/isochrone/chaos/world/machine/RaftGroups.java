@@ -101,11 +101,10 @@ final class RaftGroups {
       Loop loop = seatOf(member).loop();
       CompletableFuture<Void> done = new CompletableFuture<>();
       Executor thread = loop.isCurrent() ? Runnable::run : loop;
-      thread.execute(
-          () -> {
-            action.run();
-            done.complete(null);
-          });
+      thread.execute(() -> {
+        action.run();
+        done.complete(null);
+      });
       return done;
     }
 
@@ -147,13 +146,12 @@ final class RaftGroups {
   Runnable backUp(Machine machine) {
     List<Runnable> steps = new ArrayList<>();
     for (Model model : groups.values()) {
-      model.seats.forEach(
-          (member, seat) -> {
-            if (seat.program().machine().equals(machine)) {
-              steps.add(model.group.backUp(member));
-              steps.add(() -> model.group.halt(member)); // Drops the entries that were not synced.
-            }
-          });
+      model.seats.forEach((member, seat) -> {
+        if (seat.program().machine().equals(machine)) {
+          steps.add(model.group.backUp(member));
+          steps.add(() -> model.group.halt(member)); // Drops the entries that were not synced.
+        }
+      });
     }
     return () -> steps.forEach(Runnable::run);
   }

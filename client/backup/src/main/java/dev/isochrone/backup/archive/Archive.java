@@ -58,11 +58,9 @@ public final class Archive {
     byte[] file =
         store
             .read(KEY)
-            .orElseThrow(
-                () ->
-                    new BackupException(
-                        "there is no backup in %s: the file '%s' is missing"
-                            .formatted(store, KEY)));
+            .orElseThrow(() ->
+                new BackupException(
+                    "there is no backup in %s: the file '%s' is missing".formatted(store, KEY)));
     try {
       return new Archive(
           store, DataKey.unwrap(1, FORMAT.decode(Bytes.wrap(file)).rest(), wrapping, KEY_OWNER));
@@ -141,11 +139,10 @@ public final class Archive {
 
   public Manifest manifest() throws IOException {
     return findManifest()
-        .orElseThrow(
-            () ->
-                new BackupException(
-                    "the backup in %s has no manifest: it has not begun, or the folder '%s' is missing"
-                        .formatted(store, MANIFESTS)));
+        .orElseThrow(() ->
+            new BackupException(
+                "the backup in %s has no manifest: it has not begun, or the folder '%s' is missing"
+                    .formatted(store, MANIFESTS)));
   }
 
   /** Makes a manifest the newest. Returns false if another process has used its number first. */

@@ -142,11 +142,10 @@ public record Backup(
   public static List<Range<Instant>> spans(RangeSet<HlcTimestamp> moments) {
     return moments.asRanges().stream()
         .filter(span -> span.upperEndpoint().millis() > span.lowerEndpoint().millis())
-        .map(
-            span ->
-                Range.closed(
-                    Instant.ofEpochMilli(span.lowerEndpoint().millis()),
-                    Instant.ofEpochMilli(span.upperEndpoint().millis() - 1)))
+        .map(span ->
+            Range.closed(
+                Instant.ofEpochMilli(span.lowerEndpoint().millis()),
+                Instant.ofEpochMilli(span.upperEndpoint().millis() - 1)))
         .toList();
   }
 }

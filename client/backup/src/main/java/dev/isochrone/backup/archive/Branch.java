@@ -35,17 +35,16 @@ public record Branch(int tableId, Set<Region> without, Chain chain) {
     Optional<Chain> joined =
         table
             .chainAt(chain.from())
-            .map(
-                trunk ->
-                    new Chain(
-                        chain.id(),
-                        chain.stage(),
-                        trunk.from(),
-                        chain.upTo(),
-                        chain.lastChange(),
-                        Bytes.EMPTY,
-                        Bytes.EMPTY,
-                        chain.files().after(trunk.fileNames())));
+            .map(trunk ->
+                new Chain(
+                    chain.id(),
+                    chain.stage(),
+                    trunk.from(),
+                    chain.upTo(),
+                    chain.lastChange(),
+                    Bytes.EMPTY,
+                    Bytes.EMPTY,
+                    chain.files().after(trunk.fileNames())));
     return table.with(Stream.concat(joined.stream(), table.chains().stream()).toList());
   }
 }

@@ -108,11 +108,10 @@ final class InferredChanges {
     int known =
         previous
             .table(table.id())
-            .or(
-                () ->
-                    previous.tables().values().stream()
-                        .filter(old -> old.firstId() == table.firstId())
-                        .min(Comparator.comparing(old -> old.versions().schema())))
+            .or(() ->
+                previous.tables().values().stream()
+                    .filter(old -> old.firstId() == table.firstId())
+                    .min(Comparator.comparing(old -> old.versions().schema())))
             .map(old -> old.versions().schema())
             .orElse(1);
     return table.attributes().hasDefinition() && table.versions().schema() != known;

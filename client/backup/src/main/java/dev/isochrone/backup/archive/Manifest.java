@@ -167,10 +167,8 @@ public record Manifest(
   /** Without what only moments before this time need. */
   public Manifest prunedTo(HlcTimestamp time) {
     SortedMap<Integer, SavedTable> kept = new TreeMap<>(tables);
-    kept.replaceAll(
-        (id, table) ->
-            table.with(
-                table.chains().stream().filter(chain -> isNeeded(table, chain, time)).toList()));
+    kept.replaceAll((id, table) ->
+        table.with(table.chains().stream().filter(chain -> isNeeded(table, chain, time)).toList()));
     kept.values().removeIf(table -> table.chains().isEmpty() && time.isAfter(table.until()));
     List<SavedCatalog> later = catalogs.subList(catalogs.indexOf(catalogAt(time)), catalogs.size());
     return new Manifest(
@@ -203,9 +201,8 @@ public record Manifest(
     Set<Integer> kept = pruned.chains().map(Chain::id).collect(Collectors.toSet());
     return withBranches(
             branches.stream()
-                .filter(
-                    branch ->
-                        branch.chain().id() > pruned.lastId || kept.contains(branch.chain().id()))
+                .filter(branch ->
+                    branch.chain().id() > pruned.lastId || kept.contains(branch.chain().id()))
                 .toList(),
             lastId)
         .prunedTo(pruned.floor);

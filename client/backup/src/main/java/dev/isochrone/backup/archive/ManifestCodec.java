@@ -31,9 +31,8 @@ final class ManifestCodec {
     out.varint(manifest.catalogs().size());
     manifest
         .catalogs()
-        .forEach(
-            catalog ->
-                out.hlc(catalog.unchangedUpTo()).hlc(catalog.since()).string(catalog.file()));
+        .forEach(catalog ->
+            out.hlc(catalog.unchangedUpTo()).hlc(catalog.since()).string(catalog.file()));
     out.varint(manifest.tables().size());
     for (SavedTable table : manifest.tables().values()) {
       out.bytes(CatalogWire.encode(table.spec())).hlc(table.since()).hlc(table.until());

@@ -59,19 +59,17 @@ final class DetachedRows {
                 .filter(other -> isAffected.test(other.parentColumns()))
                 .map(other -> other.key().name()),
             schema.referencesFrom(child).stream()
-                .filter(
-                    own ->
-                        own.key().isMatchFull()
-                            && isAffected.test(own.childColumns())
-                            && !columns.containsAll(own.childColumns()))
+                .filter(own ->
+                    own.key().isMatchFull()
+                        && isAffected.test(own.childColumns())
+                        && !columns.containsAll(own.childColumns()))
                 .map(own -> own.key().name()),
             indexesOn(reference)
-                .filter(
-                    index ->
-                        !index.isPlain()
-                            || index.isInverted()
-                            || index.entries().isByDomain()
-                            || (index.isUnique() && !isAffected.test(index.columns())))
+                .filter(index ->
+                    !index.isPlain()
+                        || index.isInverted()
+                        || index.entries().isByDomain()
+                        || (index.isUnique() && !isAffected.test(index.columns())))
                 .map(Index::name))
         .findFirst()
         .map(name -> name + " depends on their columns");
@@ -79,10 +77,9 @@ final class DetachedRows {
 
   private static Stream<Index> indexesOn(Reference reference) {
     return reference.child().allIndexes().stream()
-        .filter(
-            index ->
-                index.hasEntries()
-                    && !Collections.disjoint(index.inputs(), reference.nullableColumns()));
+        .filter(index ->
+            index.hasEntries()
+                && !Collections.disjoint(index.inputs(), reference.nullableColumns()));
   }
 
   void add(Reference reference, Set<Key> rows) {
@@ -118,11 +115,10 @@ final class DetachedRows {
                   key,
                   version
                       .document()
-                      .map(
-                          row ->
-                              table
-                                  .codec()
-                                  .decode(key, row.with(own.getOrDefault(key, Document.EMPTY))))
+                      .map(row ->
+                          table
+                              .codec()
+                              .decode(key, row.with(own.getOrDefault(key, Document.EMPTY))))
                       .flatMap(index::entry));
             }
           });
@@ -139,11 +135,10 @@ final class DetachedRows {
   void apply(Selection.Part part, String file, Map<Key, List<Document>> rows) {
     int id = part.table().spec().id();
     Map<Key, Document> own = nulls.getOrDefault(id, Map.of());
-    rows.replaceAll(
-        (key, documents) -> {
-          Document fields = own.get(key);
-          return fields == null ? documents : Lists.transform(documents, row -> row.with(fields));
-        });
+    rows.replaceAll((key, documents) -> {
+      Document fields = own.get(key);
+      return fields == null ? documents : Lists.transform(documents, row -> row.with(fields));
+    });
     Map<Key, List<Document>> added = entries.get(new IndexPart(id, part.domain()));
     if (added != null) {
       rows.keySet().removeIf(added::containsKey);

@@ -68,10 +68,9 @@ final class ErasedPrefixes {
             .map(KeyPart::of)
             .collect(Collectors.toSet());
     return (start == 1 && cascades())
-        ? Optional.of(
-            (row, time) ->
-                (own.isEmpty() || own.contains(row.parts().get(0)))
-                    && contains(HomeKeys.withoutHome(row), time))
+        ? Optional.of((row, time) ->
+            (own.isEmpty() || own.contains(row.parts().get(0)))
+                && contains(HomeKeys.withoutHome(row), time))
         : Optional.empty();
   }
 

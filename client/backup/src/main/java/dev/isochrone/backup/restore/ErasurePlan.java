@@ -165,11 +165,10 @@ final class ErasurePlan {
   /** A view may show rows that were deleted long before the moment, so any erasure counts. */
   private boolean showsErasedRows(Table table) {
     Traverser<Table> sources =
-        Traverser.forGraph(
-            each ->
-                each.materialization()
-                    .map(view -> schema.dependencies().sourcesOf(view.query()))
-                    .orElse(Set.of()));
+        Traverser.forGraph(each ->
+            each.materialization()
+                .map(view -> schema.dependencies().sourcesOf(view.query()))
+                .orElse(Set.of()));
     return Streams.stream(sources.breadthFirst(table))
         .anyMatch(source -> !erasedLater(source.spec()).isEmpty() || shortened.contains(source));
   }
@@ -329,16 +328,15 @@ final class ErasurePlan {
       if (found != null) {
         found
             .chainAt(moment)
-            .ifPresent(
-                chain ->
-                    saved.add(
-                        new Selection.Part(
-                            backup,
-                            found,
-                            chain,
-                            /* isCopy= */ true,
-                            table.name(),
-                            table.attributes())));
+            .ifPresent(chain ->
+                saved.add(
+                    new Selection.Part(
+                        backup,
+                        found,
+                        chain,
+                        /* isCopy= */ true,
+                        table.name(),
+                        table.attributes())));
       }
     }
     return saved;

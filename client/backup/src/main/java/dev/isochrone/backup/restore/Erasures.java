@@ -116,9 +116,8 @@ final class Erasures {
   List<ErasedPrefixes> of(TableSpec saved, HlcTimestamp moment, Consumer<String> notes) {
     List<ErasedPrefixes> all = new ArrayList<>(byName.of(saved, moment, notes));
     Maps.filterKeys(byScope, kind -> kind.scope.covers(source, saved))
-        .forEach(
-            (kind, prefixes) ->
-                all.add(kind.scope.isOf(source, saved) ? prefixes : prefixes.after(moment)));
+        .forEach((kind, prefixes) ->
+            all.add(kind.scope.isOf(source, saved) ? prefixes : prefixes.after(moment)));
     return all;
   }
 
@@ -127,8 +126,7 @@ final class Erasures {
     Ancestry ancestry = restored.attributes().ancestry();
     return byScope.keySet().stream()
         .map(Kind::scope)
-        .anyMatch(
-            scope ->
-                scope.root().equals(ancestry.root()) && scope.spared().contains(ancestry.copy()));
+        .anyMatch(scope ->
+            scope.root().equals(ancestry.root()) && scope.spared().contains(ancestry.copy()));
   }
 }

@@ -35,10 +35,9 @@ record LaterKey(Table table, List<ErasureScope.Field> fields) {
   boolean isDerivable() {
     Ancestry ancestry = table.spec().attributes().ancestry();
     return fields.stream()
-        .allMatch(
-            field ->
-                ancestry.versionOf(field.name()) == field.version()
-                    && (positionInKey(field) >= 0 || positionInRow(field) >= 0));
+        .allMatch(field ->
+            ancestry.versionOf(field.name()) == field.version()
+                && (positionInKey(field) >= 0 || positionInRow(field) >= 0));
   }
 
   /** Empty if the row has a null or another value that the rewrite would have refused. */
@@ -46,9 +45,8 @@ record LaterKey(Table table, List<ErasureScope.Field> fields) {
     @Nullable Object[] row = table.codec().decode(key, document);
     List<KeyPart> parts =
         fields.stream()
-            .flatMap(
-                field ->
-                    find(field, key, row).flatMap(part -> convert(part, field.type())).stream())
+            .flatMap(field ->
+                find(field, key, row).flatMap(part -> convert(part, field.type())).stream())
             .toList();
     return parts.size() == fields.size() ? Optional.of(new Key(parts)) : Optional.empty();
   }
@@ -85,12 +83,11 @@ record LaterKey(Table table, List<ErasureScope.Field> fields) {
     } else if (type == KeyType.UUID && part instanceof KeyPart.Text text) {
       return Optional.of(CharMatcher.anyOf("{-}").removeFrom(text.value()))
           .filter(UUID_DIGITS.asMatchPredicate())
-          .map(
-              hex ->
-                  KeyPart.of(
-                      new UUID(
-                          HexFormat.fromHexDigitsToLong(hex, 0, 16),
-                          HexFormat.fromHexDigitsToLong(hex, 16, 32))));
+          .map(hex ->
+              KeyPart.of(
+                  new UUID(
+                      HexFormat.fromHexDigitsToLong(hex, 0, 16),
+                      HexFormat.fromHexDigitsToLong(hex, 16, 32))));
     }
     return Optional.empty();
   }

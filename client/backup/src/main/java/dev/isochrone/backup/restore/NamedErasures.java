@@ -82,19 +82,17 @@ final class NamedErasures {
   /** Like {@link Erasures#of}. In doubt, an erasure applies. */
   List<ErasedPrefixes> of(TableSpec saved, HlcTimestamp moment, Consumer<String> notes) {
     Map<List<?>, ErasedPrefixes> byNameAndKey = new HashMap<>();
-    groups.forEach(
-        (group, times) -> {
-          for (TableSpec named : formsOf(saved, group, notes)) {
-            List<ErasureScope.Field> key = ErasureScope.Field.ofKey(named, group.components);
-            ErasedPrefixes prefixes =
-                byNameAndKey.computeIfAbsent(
-                    List.of(group.name, key),
-                    any ->
-                        new ErasedPrefixes(key, prefix -> ErasureRecord.keyOf(group.name, prefix)));
-            boolean isOwn = named.id() == saved.id() && !group.around.isEmpty();
-            Maps.filterValues(times, time -> isOwn || time.isAfter(moment)).forEach(prefixes::add);
-          }
-        });
+    groups.forEach((group, times) -> {
+      for (TableSpec named : formsOf(saved, group, notes)) {
+        List<ErasureScope.Field> key = ErasureScope.Field.ofKey(named, group.components);
+        ErasedPrefixes prefixes =
+            byNameAndKey.computeIfAbsent(
+                List.of(group.name, key),
+                any -> new ErasedPrefixes(key, prefix -> ErasureRecord.keyOf(group.name, prefix)));
+        boolean isOwn = named.id() == saved.id() && !group.around.isEmpty();
+        Maps.filterValues(times, time -> isOwn || time.isAfter(moment)).forEach(prefixes::add);
+      }
+    });
     return List.copyOf(byNameAndKey.values());
   }
 
@@ -109,12 +107,11 @@ final class NamedErasures {
     around.removeIf(directory -> directory.table(group.name).isEmpty());
     List<TableSpec> forms =
         around.stream()
-            .flatMap(
-                directory ->
-                    directory
-                        .table(group.name)
-                        .filter(named -> continues(named, saved, directory))
-                        .stream())
+            .flatMap(directory ->
+                directory
+                    .table(group.name)
+                    .filter(named -> continues(named, saved, directory))
+                    .stream())
             .toList();
     if (forms.isEmpty()) {
       // A table may have been restored, erased and dropped without appearing in any catalog.

@@ -92,9 +92,8 @@ record OlderRows(
               .complement());
     }
     return Manifest.newestOf(whole)
-        .orElseThrow(
-            () ->
-                new BackupException("the backup has no earlier moment with the rows of all homes"));
+        .orElseThrow(() ->
+            new BackupException("the backup has no earlier moment with the rows of all homes"));
   }
 
   private void check(Selection.Part part, HlcTimestamp later) throws BackupException {
@@ -141,10 +140,9 @@ record OlderRows(
   private boolean wasAway(Home home) {
     return away.contains(home.region())
         || directory.overrides().versions().cuts().stream()
-            .filter(
-                cut ->
-                    away.contains(cut.region())
-                        && cut.endedAt().orElse(HlcTimestamp.MAX).isAfter(moment))
+            .filter(cut ->
+                away.contains(cut.region())
+                    && cut.endedAt().orElse(HlcTimestamp.MAX).isAfter(moment))
             .anyMatch(cut -> cut.hasTaken(home.former()));
   }
 }

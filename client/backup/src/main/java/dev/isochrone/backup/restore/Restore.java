@@ -169,11 +169,9 @@ public final class Restore {
               .formatted(older.away(), Instant.ofEpochMilli(older.moment().millis())));
     } else if (order.moment().isEmpty()) {
       Selection.findOption(backups, order, Range.greaterThan(moment()))
-          .ifPresent(
-              option ->
-                  notes.add(
-                      "the backup has later rows of some homes; to get them, restore with "
-                          + option));
+          .ifPresent(option ->
+              notes.add(
+                  "the backup has later rows of some homes; to get them, restore with " + option));
     }
   }
 
@@ -236,10 +234,9 @@ public final class Restore {
             .flatMap(status -> status.toOptional().stream())
             .mapToInt(status -> status.around().formatLevel())
             .max()
-            .orElseThrow(
-                () ->
-                    new BackupException(
-                        "no node has told its format level; check that 'isochrone status' works for this user"));
+            .orElseThrow(() ->
+                new BackupException(
+                    "no node has told its format level; check that 'isochrone status' works for this user"));
     if (level < needed) {
       throw new BackupException(
           "the SQL definitions of the backup need format level %s, and the cluster has level %s; restore into a cluster with controllers, or upgrade all servers, then run 'isochrone upgrade finalize'"
@@ -449,9 +446,8 @@ public final class Restore {
     jobs.stream()
         .map(job -> job.part.name())
         .distinct()
-        .forEach(
-            name ->
-                live.object(name).flatMap(live.databaseOf(name)::noteWeaker).ifPresent(notes::add));
+        .forEach(name ->
+            live.object(name).flatMap(live.databaseOf(name)::noteWeaker).ifPresent(notes::add));
     gatherRows(jobs, live);
     List<Restored> restored = new ArrayList<>();
     for (Job job : Lists.reverse(jobs)) {
@@ -522,11 +518,10 @@ public final class Restore {
     List<TableName> untied =
         jobs.stream()
             .map(Job::part)
-            .filter(
-                part ->
-                    !part.isCopy()
-                        && hasValidHomeKey(saved, part.table().spec().name())
-                        && !hasValidHomeKey(live, part.name()))
+            .filter(part ->
+                !part.isCopy()
+                    && hasValidHomeKey(saved, part.table().spec().name())
+                    && !hasValidHomeKey(live, part.name()))
             .map(Selection.Part::name)
             .distinct()
             .toList();

@@ -206,9 +206,7 @@ final class SavedMoment {
 
   private Optional<SavedTable> find(Backup backup, TableSpec table) {
     return Optional.ofNullable(backup.manifest().tables().get(table.id()))
-        .filter(
-            saved ->
-                justDropped.contains(table.id())
-                    || backup.timeline().lifeOf(saved).contains(moment));
+        .filter(saved ->
+            justDropped.contains(table.id()) || backup.timeline().lifeOf(saved).contains(moment));
   }
 }

@@ -107,9 +107,8 @@ final class SavedSubjects {
               .toList();
       List<SubjectScope> scopes =
           wanted.stream()
-              .flatMap(
-                  scope ->
-                      translate(subject, scope, newIds.getOrDefault(scope.table(), 0)).stream())
+              .flatMap(scope ->
+                  translate(subject, scope, newIds.getOrDefault(scope.table(), 0)).stream())
               .toList();
       if (scopes.size() < wanted.size()) {
         notes.accept(

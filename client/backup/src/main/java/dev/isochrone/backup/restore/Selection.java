@@ -155,12 +155,11 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
           && BackupTables.isOfUsers(table)) {
         BackupTables.domainsOf(table).stream()
             .filter(domain -> !present.contains(domain))
-            .forEach(
-                domain ->
-                    notes.add(
-                        "not restored: "
-                            + table.label()
-                            + domain.map(name -> " in the domain " + name).orElse("")));
+            .forEach(domain ->
+                notes.add(
+                    "not restored: "
+                        + table.label()
+                        + domain.map(name -> " in the domain " + name).orElse("")));
       }
     }
     return notes;
@@ -189,11 +188,10 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
       for (Backup backup : backups) {
         TableNames.meaningsOf(name, backup)
             .asMapOfRanges()
-            .forEach(
-                (life, table) -> {
-                  lives.add(life);
-                  moments.removeAll(backup.moments(table).complement().subRangeSet(life));
-                });
+            .forEach((life, table) -> {
+              lives.add(life);
+              moments.removeAll(backup.moments(table).complement().subRangeSet(life));
+            });
       }
       if (lives.isEmpty()) {
         throw new BackupException(
@@ -207,10 +205,8 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
   private static Optional<HlcTimestamp> unfinished(
       List<Backup> backups, RestoreOrder order, List<RestoreMark> marks) {
     return marks.stream()
-        .filter(
-            mark ->
-                !mark.isDone()
-                    && backups.stream().anyMatch(backup -> isOrdered(mark, backup, order)))
+        .filter(mark ->
+            !mark.isDone() && backups.stream().anyMatch(backup -> isOrdered(mark, backup, order)))
         .map(mark -> new HlcTimestamp(mark.moment()))
         .findFirst();
   }
@@ -228,10 +224,9 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
     return order.isWhole()
         ? keepsName
         : order.tables().entrySet().stream()
-            .anyMatch(
-                names ->
-                    (names.getValue().equals(created)
-                            || (keepsName && names.getValue().equals(names.getKey())))
-                        && meansSource.test(names.getKey()));
+            .anyMatch(names ->
+                (names.getValue().equals(created)
+                        || (keepsName && names.getValue().equals(names.getKey())))
+                    && meansSource.test(names.getKey()));
   }
 }

@@ -60,22 +60,21 @@ record TableWriter(Table table, TableSpec spec) {
     KeyForm typed = new KeyForm.Typed(key);
     return table
         .getAsync(typed, Consistency.REGION_STRONG)
-        .thenCompose(
-            read -> {
-              if (documents.isEmpty()) {
-                return delete(typed, read);
-              } else if (!spec.placement().isMerging()) {
-                return putSiblings(typed, documents, read);
-              }
-              Document document = documents.get(0);
-              // Only a deletion removes a counter.
-              return document
-                      .fields()
-                      .keySet()
-                      .containsAll(read.document().orElse(Document.EMPTY).fields().keySet())
-                  ? merge(typed, document, read)
-                  : delete(typed, read).thenCompose(any -> mergeAgain(typed, document));
-            });
+        .thenCompose(read -> {
+          if (documents.isEmpty()) {
+            return delete(typed, read);
+          } else if (!spec.placement().isMerging()) {
+            return putSiblings(typed, documents, read);
+          }
+          Document document = documents.get(0);
+          // Only a deletion removes a counter.
+          return document
+                  .fields()
+                  .keySet()
+                  .containsAll(read.document().orElse(Document.EMPTY).fields().keySet())
+              ? merge(typed, document, read)
+              : delete(typed, read).thenCompose(any -> mergeAgain(typed, document));
+        });
   }
 
   private CompletableFuture<Void> delete(KeyForm key, ReadAnswer read) {
@@ -120,11 +119,10 @@ record TableWriter(Table table, TableSpec spec) {
     boolean isDone = isWhole;
     return table
         .writeAsync(List.of(RowWrite.put(key, new Document(others))))
-        .thenCompose(
-            put ->
-                patch.equals(Patch.EMPTY)
-                    ? completedFuture(put)
-                    : table.writeAsync(List.of(RowWrite.patch(key, patch))))
+        .thenCompose(put ->
+            patch.equals(Patch.EMPTY)
+                ? completedFuture(put)
+                : table.writeAsync(List.of(RowWrite.patch(key, patch))))
         .thenCompose(any -> isDone ? completedFuture(null) : mergeAgain(key, document));
   }
 

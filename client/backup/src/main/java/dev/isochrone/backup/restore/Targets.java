@@ -107,22 +107,20 @@ final class Targets {
     Arrivals arrivals = arrivalsFrom(saved);
     List<TableSpec> tables = new ArrayList<>(wanted.tables);
     if (wanted.isWhole) {
-      tables.removeIf(
-          table ->
-              saved
-                  .object(table.name())
-                  .filter(Targets::isShared)
-                  .filter(arrivals::isLive)
-                  .isPresent());
+      tables.removeIf(table ->
+          saved
+              .object(table.name())
+              .filter(Targets::isShared)
+              .filter(arrivals::isLive)
+              .isPresent());
     }
     List<SqlObject> roots = new ArrayList<>(objectsOf(saved, tables));
     copied()
         .flatMap(table -> saved.dependencies().of(table).stream())
         .map(Dependency::target)
-        .filter(
-            need ->
-                (need.definition().isType() || need.isAddOn() || UserFunction.of(need).isPresent())
-                    && !arrivals.isLive(need))
+        .filter(need ->
+            (need.definition().isType() || need.isAddOn() || UserFunction.of(need).isPresent())
+                && !arrivals.isLive(need))
         .forEach(roots::add);
     return Stream.concat(tables.stream(), arrivals.withNeeds(roots).stream().map(SqlObject::spec))
         .distinct()
@@ -194,12 +192,11 @@ final class Targets {
             .map(part -> part.table().spec().id())
             .collect(Collectors.toSet());
     return saved.objects().stream()
-        .filter(
-            object ->
-                ids.contains(object.spec().id())
-                    || (wanted.isWhole
-                        && !arrivals.isLive(object)
-                        && live.object(object.spec().visibleName()).isEmpty()))
+        .filter(object ->
+            ids.contains(object.spec().id())
+                || (wanted.isWhole
+                    && !arrivals.isLive(object)
+                    && live.object(object.spec().visibleName()).isEmpty()))
         .map(SqlObject::spec);
   }
 

@@ -35,10 +35,9 @@ final class AwayRegions {
       Set<Region> unreached = broken.getOrDefault(region, Set.of());
       if (others.size() >= (broken.containsKey(region) ? 2 : 1)
           && others.stream()
-              .allMatch(
-                  other ->
-                      unreached.contains(other)
-                          || broken.getOrDefault(other, Set.of()).contains(region))) {
+              .allMatch(other ->
+                  unreached.contains(other)
+                      || broken.getOrDefault(other, Set.of()).contains(region))) {
         away.add(region);
       }
     }

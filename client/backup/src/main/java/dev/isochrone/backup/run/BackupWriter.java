@@ -233,13 +233,12 @@ public final class BackupWriter {
           .directory()
           .table(branch.tableId())
           .filter(table -> branch.isOpen() && outage().hasHealthyHome(table))
-          .ifPresent(
-              table ->
-                  readers.add(
-                      new ChainReader(
-                          context.source.rowsOf(catalog, table, branch.without()),
-                          table,
-                          branch.chain())));
+          .ifPresent(table ->
+              readers.add(
+                  new ChainReader(
+                      context.source.rowsOf(catalog, table, branch.without()),
+                      table,
+                      branch.chain())));
     }
     readers.sort(Comparator.comparing(reader -> reader.chain().upTo().max(reader.chain().from())));
     return readers;

@@ -60,9 +60,8 @@ final class ChainPlan {
     arrivals.keySet().stream()
         .flatMap(id -> timeline.periodsOf(id).limit(1))
         .map(Timeline.Period::table)
-        .filter(
-            table ->
-                table.attributes().hasDefinition() || !catalog.directory().wasDropped(table.id()))
+        .filter(table ->
+            table.attributes().hasDefinition() || !catalog.directory().wasDropped(table.id()))
         .forEach(this::discover);
     tables.replaceAll((id, table) -> update(table));
     return manifest.with(tables, catalog.at().max(manifest.readAt()), lastId);
@@ -150,10 +149,9 @@ final class ChainPlan {
     Optional<Chain> newest = next.lastWithBase();
     boolean isCurrent =
         newest
-            .filter(
-                chain ->
-                    chain.stage() == Chain.Stage.FOLLOWING
-                        && !schedule.isDue(table, chain, catalog.at()))
+            .filter(chain ->
+                chain.stage() == Chain.Stage.FOLLOWING
+                    && !schedule.isDue(table, chain, catalog.at()))
             .isPresent();
     if (next.isCopying() || (isCurrent && !isBroken)) {
       return next;

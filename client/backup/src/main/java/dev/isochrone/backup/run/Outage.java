@@ -75,14 +75,9 @@ record Outage(
   }
 
   private Stream<Region> inDomain(TableSpec table, Stream<Region> regions) {
-    return regions.filter(
-        region ->
-            !table.placement().isResidentByHome()
-                || catalog
-                    .directory()
-                    .domain(table, region)
-                    .map(ResidencyDomain::name)
-                    .equals(domain));
+    return regions.filter(region ->
+        !table.placement().isResidentByHome()
+            || catalog.directory().domain(table, region).map(ResidencyDomain::name).equals(domain));
   }
 
   /**

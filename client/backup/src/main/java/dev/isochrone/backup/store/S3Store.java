@@ -71,13 +71,11 @@ final class S3Store implements ObjectStore {
         .region(Region.of(options.getOrDefault("region", "us-east-1")))
         .httpClientBuilder(
             UrlConnectionHttpClient.builder().connectionTimeout(TIMEOUT).socketTimeout(TIMEOUT))
-        .overrideConfiguration(
-            settings ->
-                settings
-                    .apiCallTimeout(CALL_TIMEOUT)
-                    // A conditional put has met another request for its file.
-                    .retryStrategy(
-                        retries -> retries.retryOnException(e -> hasStatus(e, CONFLICT))))
+        .overrideConfiguration(settings ->
+            settings
+                .apiCallTimeout(CALL_TIMEOUT)
+                // A conditional put has met another request for its file.
+                .retryStrategy(retries -> retries.retryOnException(e -> hasStatus(e, CONFLICT))))
         // Not all stores know the newer checksums, and each file has its own.
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);

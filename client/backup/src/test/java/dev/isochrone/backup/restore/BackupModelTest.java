@@ -206,13 +206,12 @@ class BackupModelTest {
           .as("%s at %s", names.keySet(), moment)
           .containsExactlyElementsOf(
               expected.stream()
-                  .map(
-                      table ->
-                          List.<Object>of(
-                              table.id(),
-                              table.name(),
-                              table.attributes(),
-                              cluster.rowsAt(table.id(), moment)))
+                  .map(table ->
+                      List.<Object>of(
+                          table.id(),
+                          table.name(),
+                          table.attributes(),
+                          cluster.rowsAt(table.id(), moment)))
                   .toList());
     }
 

@@ -165,9 +165,8 @@ public final class ModelCluster implements BackupSource {
     boolean isRename = random.nextInt(3) == 0;
     Optional<TableSpec> other =
         tables.values().stream()
-            .filter(
-                table ->
-                    isRename ? table.dropped().isEmpty() : table.undropped().name().equals(name))
+            .filter(table ->
+                isRename ? table.dropped().isEmpty() : table.undropped().name().equals(name))
             .filter(any -> random.nextBoolean())
             .findFirst();
     if (other.isPresent()) {

@@ -127,9 +127,8 @@ public final class TabularRowWriter implements RowWriter {
 
   private void requireListed(Key key, Document document) throws ConversionException {
     List<String> others = new ArrayList<>(document.fields().keySet());
-    others.removeIf(
-        name ->
-            listed.contains(name) || (isOfSql && document.fields().get(name) == Value.Null.NULL));
+    others.removeIf(name ->
+        listed.contains(name) || (isOfSql && document.fields().get(name) == Value.Null.NULL));
     if (!others.isEmpty()) {
       throw new ConversionException(
           "row "

@@ -97,12 +97,10 @@ public final class GrpcDepartureCalls implements DepartureCalls {
         .forEach(region -> request.putRegions(region.region().name(), region.origin().number()));
     return replicas(directory, partition)
         .callLeader(DeparturesGrpc.getFlushMethod(), request.build())
-        .thenApply(
-            outcome ->
-                outcome.fold(
-                    answer ->
-                        answer.getFlushed() ? Optional.empty() : Optional.of(answer.getReason()),
-                    refusal -> Optional.of("no leader answers: " + refusal.message())));
+        .thenApply(outcome ->
+            outcome.fold(
+                answer -> answer.getFlushed() ? Optional.empty() : Optional.of(answer.getReason()),
+                refusal -> Optional.of("no leader answers: " + refusal.message())));
   }
 
   @Override

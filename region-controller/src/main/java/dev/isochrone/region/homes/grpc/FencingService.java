@@ -73,9 +73,8 @@ public record FencingService(RegionFailovers failovers, Supplier<List<Endpoint>>
               DirectoriesGrpc.getReadableFormatsMethod(),
               ReadableFormatsRequest.getDefaultInstance())
           .values()
-          .forEach(
-              call ->
-                  calls.add(call.thenAccept(answer -> answer.map(any -> result.complete(true)))));
+          .forEach(call ->
+              calls.add(call.thenAccept(answer -> answer.map(any -> result.complete(true)))));
       var unused =
           CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
               .thenRun(() -> result.complete(false));

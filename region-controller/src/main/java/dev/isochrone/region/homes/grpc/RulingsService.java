@@ -51,12 +51,11 @@ public record RulingsService(ControlPlane controlPlane) {
     outcome
         .toOptional()
         .flatMap(Ruling.Answer::ruling)
-        .ifPresent(
-            ruling ->
-                LOG.info(
-                    "transaction {} was in doubt, and is {}",
-                    id,
-                    ruling.isCommit() ? "committed" : "aborted"));
+        .ifPresent(ruling ->
+            LOG.info(
+                "transaction {} was in doubt, and is {}",
+                id,
+                ruling.isCommit() ? "committed" : "aborted"));
     return outcome;
   }
 

@@ -75,12 +75,11 @@ public record GrpcLoadCalls(Channels channels) implements LoadCalls {
     CompletableFuture<Boolean> begun = CompletableFuture.completedFuture(false);
     for (NodeEntry node : nodes) {
       begun =
-          begun.thenCompose(
-              hasBegun ->
-                  hasBegun
-                      ? CompletableFuture.completedFuture(true)
-                      : call(node, LoadGrpc.getMoveTenantMethod(), request, Outcome::done)
-                          .thenApply(answer -> answer.toOptional().isPresent()));
+          begun.thenCompose(hasBegun ->
+              hasBegun
+                  ? CompletableFuture.completedFuture(true)
+                  : call(node, LoadGrpc.getMoveTenantMethod(), request, Outcome::done)
+                      .thenApply(answer -> answer.toOptional().isPresent()));
     }
     return begun;
   }
@@ -107,13 +106,11 @@ public record GrpcLoadCalls(Channels channels) implements LoadCalls {
     Map<NodeId, CompletableFuture<Outcome<V>>> pending = new TreeMap<>();
     nodes.forEach(node -> pending.put(node.id(), call.apply(node)));
     return CompletableFuture.allOf(pending.values().toArray(CompletableFuture[]::new))
-        .thenApply(
-            all -> {
-              Map<NodeId, V> answers = new TreeMap<>();
-              pending.forEach(
-                  (node, answer) ->
-                      answer.join().toOptional().ifPresent(it -> answers.put(node, it)));
-              return answers;
-            });
+        .thenApply(all -> {
+          Map<NodeId, V> answers = new TreeMap<>();
+          pending.forEach(
+              (node, answer) -> answer.join().toOptional().ifPresent(it -> answers.put(node, it)));
+          return answers;
+        });
   }
 }

@@ -87,12 +87,11 @@ public record CommitsService(
     }
     return driver
         .checkFence(state, id, Set.copyOf(request.getProbedList()))
-        .thenApply(
-            time ->
-                Outcome.done(
-                    time.fold(
-                        at -> answer.setFencedAtHlc(at.packed()),
-                        why -> answer.setWaitsFor(why.message()))));
+        .thenApply(time ->
+            Outcome.done(
+                time.fold(
+                    at -> answer.setFencedAtHlc(at.packed()),
+                    why -> answer.setWaitsFor(why.message()))));
   }
 
   private Optional<CommitCommand> read(StepCommitRequest request) throws RefusedException {
@@ -133,15 +132,14 @@ public record CommitsService(
     List<CommitCommand.Hidden> hidden =
         FieldPath.of("hidden").list(stage.getHiddenList(), CommitsService::hidden);
     return FieldPath.of("stage")
-        .construct(
-            () ->
-                new CommitCommand.Stage(
-                    request.getCommit(),
-                    request.getAfter(),
-                    stage.getStep(),
-                    stage.getClosedList(),
-                    stage.getReopenedList(),
-                    hidden));
+        .construct(() ->
+            new CommitCommand.Stage(
+                request.getCommit(),
+                request.getAfter(),
+                stage.getStep(),
+                stage.getClosedList(),
+                stage.getReopenedList(),
+                hidden));
   }
 
   private static CommitCommand.Hidden hidden(StepCommitRequest.Stage.Hidden hidden, FieldPath path)

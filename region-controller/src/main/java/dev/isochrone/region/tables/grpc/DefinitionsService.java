@@ -52,15 +52,14 @@ public record DefinitionsService(ControlPlane controlPlane, LoadDriver loads, Ph
     List<TableSpec> changed = tables("changed", request.getChangedList());
     HlcTimestamp at = FieldPath.of("hlc").hlc(request.getHlc());
     return FieldPath.of("request")
-        .construct(
-            () ->
-                new DefinitionCommand(
-                    request.getRequest(),
-                    request.getBasis(),
-                    created,
-                    changed,
-                    request.getDroppedList(),
-                    at));
+        .construct(() ->
+            new DefinitionCommand(
+                request.getRequest(),
+                request.getBasis(),
+                created,
+                changed,
+                request.getDroppedList(),
+                at));
   }
 
   public static ChangeTablesAnswer versions(GlobalDirectoryState state) {

@@ -56,10 +56,8 @@ public record GrpcFreezeSurvey(
     CompletableFuture<?>[] calls =
         regions.stream()
             .flatMap(region -> region.nodes().values().stream())
-            .map(
-                node ->
-                    new ControllerClient(
-                        channels, List.of(Address.of(node.internal())), ANSWER_MAX))
+            .map(node ->
+                new ControllerClient(channels, List.of(Address.of(node.internal())), ANSWER_MAX))
             .map(node -> node.callAny(method, request))
             .map(call -> call.thenAccept(answer -> answer.toOptional().ifPresent(onAnswer)))
             .toArray(CompletableFuture<?>[]::new);

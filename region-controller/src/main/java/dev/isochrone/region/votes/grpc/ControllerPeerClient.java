@@ -104,18 +104,16 @@ public record ControllerPeerClient(ControllerClient controllers) {
   public CompletableFuture<Outcome<ControllerReport>> describeSeats() {
     return controllers
         .callAny(VotersGrpc.getDescribeSeatsMethod(), DescribeSeatsRequest.getDefaultInstance())
-        .thenApply(
-            outcome ->
-                outcome.flatMap(answer -> FieldPath.toOutcome(() -> VotersWire.read(answer))));
+        .thenApply(outcome ->
+            outcome.flatMap(answer -> FieldPath.toOutcome(() -> VotersWire.read(answer))));
   }
 
   /** Sends an operator's order to the controller that restores the directory. */
   public CompletableFuture<Outcome<RestoreReport>> restore(RestoreOrder order) {
     return controllers
         .callLeader(VotersGrpc.getRestoreDirectoryMethod(), VotersWire.toProto(order))
-        .thenApply(
-            outcome ->
-                outcome.flatMap(answer -> FieldPath.toOutcome(() -> VotersWire.read(answer))));
+        .thenApply(outcome ->
+            outcome.flatMap(answer -> FieldPath.toOutcome(() -> VotersWire.read(answer))));
   }
 
   private static Outcome<Optional<GlobalDirectoryState>> decode(

@@ -49,10 +49,8 @@ public record NodeCopyReader(Channels channels) {
     return new ControllerClient(channels, List.of(Address.of(node)))
         .callAny(
             DirectoriesGrpc.getReadableFormatsMethod(), ReadableFormatsRequest.getDefaultInstance())
-        .thenApply(
-            answer ->
-                answer.fold(
-                    formats -> formats.getNewestFormatLevel() >= formatLevel, why -> false));
+        .thenApply(answer ->
+            answer.fold(formats -> formats.getNewestFormatLevel() >= formatLevel, why -> false));
   }
 
   /** Appends a step of a restore to a node's audit log, and returns whether it is on the disk. */

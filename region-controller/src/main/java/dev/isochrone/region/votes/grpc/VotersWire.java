@@ -101,14 +101,13 @@ final class VotersWire {
 
   static RestoreReport read(RestoreDirectoryAnswer answer) throws RefusedException {
     return FieldPath.of("answer")
-        .construct(
-            () ->
-                new RestoreReport(
-                    answer.getVersion(),
-                    nodes(answer.getNodeList()),
-                    nodes(answer.getMissingNodeList()),
-                    answer.getMissingRegionList().stream().map(Region::new).toList(),
-                    answer.getComplete()));
+        .construct(() ->
+            new RestoreReport(
+                answer.getVersion(),
+                nodes(answer.getNodeList()),
+                nodes(answer.getMissingNodeList()),
+                answer.getMissingRegionList().stream().map(Region::new).toList(),
+                answer.getComplete()));
   }
 
   private static List<String> names(List<NodeId> nodes) {

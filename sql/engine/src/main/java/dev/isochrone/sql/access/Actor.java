@@ -166,11 +166,8 @@ public final class Actor {
     return access.policy().isEnabled()
         && Roles.principal(name)
             .map(Identity::of)
-            .map(
-                plain ->
-                    access
-                        .policy()
-                        .rightsOf(new Identity(plain.principal(), plain.groups(), region)))
+            .map(plain ->
+                access.policy().rightsOf(new Identity(plain.principal(), plain.groups(), region)))
             .filter(own -> access.coverage(own, action, object.spec()) == Coverage.ALL)
             .isPresent();
   }
@@ -187,11 +184,8 @@ public final class Actor {
     } else if (object.kind() == Securable.SCHEMA || privilege == Privilege.CREATE) {
       Target any = Target.ofUnknown(object.stored());
       return rights.stream()
-          .anyMatch(
-              own ->
-                  privilege == Privilege.CREATE
-                      ? own.permits(Action.SCHEMA, any)
-                      : own.maySee(any));
+          .anyMatch(own ->
+              privilege == Privilege.CREATE ? own.permits(Action.SCHEMA, any) : own.maySee(any));
     }
     return (object.kind() == Securable.TABLE || object.kind() == Securable.SEQUENCE)
         && isGranted(object.holder().orElseThrow(), actionOf(object, privilege));

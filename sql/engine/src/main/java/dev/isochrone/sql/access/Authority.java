@@ -95,13 +95,12 @@ public final class Authority {
   /** Refuses a role that may not connect. Returns its settings. */
   public Map<String, String> logIn() {
     RoleDefinition role = roles().definition(login());
-    auditLogin(
-        () -> {
-          if (!role.has(RoleAttribute.LOGIN)) {
-            throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
-                "role \"%s\" is not permitted to log in", login());
-          }
-        });
+    auditLogin(() -> {
+      if (!role.has(RoleAttribute.LOGIN)) {
+        throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
+            "role \"%s\" is not permitted to log in", login());
+      }
+    });
     actor(login()).require(Guarded.of(schema.get(), schema.get().database()), Privilege.CONNECT);
     return role.settings();
   }
@@ -375,10 +374,9 @@ public final class Authority {
       table.definition().policies().forEach(policy -> texts.addAll(policy.texts()));
       now.dependencies()
           .of(table)
-          .forEach(
-              edge ->
-                  UserFunction.of(edge.target())
-                      .ifPresent(function -> texts.add(function.definition().source())));
+          .forEach(edge ->
+              UserFunction.of(edge.target())
+                  .ifPresent(function -> texts.add(function.definition().source())));
     }
     return String.join(" ", texts);
   }

@@ -67,10 +67,9 @@ public final class ClusterRoles {
     Traverser<String> memberships =
         Traverser.forGraph(role -> Roles.definitionIn(schema, role).memberships().keySet());
     return schema.roles().stream()
-        .flatMap(
-            role ->
-                Roles.principal(role.name()).stream()
-                    .flatMap(holder -> grantsOf(memberships.breadthFirst(role.name()), holder)))
+        .flatMap(role ->
+            Roles.principal(role.name()).stream()
+                .flatMap(holder -> grantsOf(memberships.breadthFirst(role.name()), holder)))
         .toList();
   }
 

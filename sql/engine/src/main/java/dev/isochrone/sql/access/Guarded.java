@@ -78,14 +78,9 @@ public record Guarded(
         .object()
         .or(() -> find(schema, stored, Securable.DATABASE))
         .map(Guarded::of)
-        .orElseGet(
-            () ->
-                new Guarded(
-                    Securable.DATABASE,
-                    database.name(),
-                    Protection.NONE,
-                    stored,
-                    Optional.empty()));
+        .orElseGet(() ->
+            new Guarded(
+                Securable.DATABASE, database.name(), Protection.NONE, stored, Optional.empty()));
   }
 
   public static Guarded ofDatabase(Schema schema, String name) {
@@ -137,11 +132,10 @@ public record Guarded(
   public Acl acl() {
     return protection
         .acl()
-        .orElseGet(
-            () ->
-                protection.has(Flag.OWNED)
-                    ? Acl.initial(kind, owner())
-                    : Acl.initial(kind, owner()).without(owner()));
+        .orElseGet(() ->
+            protection.has(Flag.OWNED)
+                ? Acl.initial(kind, owner())
+                : Acl.initial(kind, owner()).without(owner()));
   }
 
   /** As the catalog shows it, where a nominal owner looks like any other. */

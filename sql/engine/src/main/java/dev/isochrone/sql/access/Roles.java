@@ -97,12 +97,11 @@ public record Roles(Schema schema, StoreAccess access, String login) {
             .anyMatch(
                 each -> ((RoleDefinition) each.definition().body()).memberships().containsKey(role))
         || schema.objectsNaming(role).stream()
-            .anyMatch(
-                each ->
-                    !each.protection().owner().equals(role)
-                        || each.protection().has(Flag.OWNED)
-                        || Guarded.of(each).acl().items().stream()
-                            .anyMatch(item -> item.grantee().equals(role)));
+            .anyMatch(each ->
+                !each.protection().owner().equals(role)
+                    || each.protection().has(Flag.OWNED)
+                    || Guarded.of(each).acl().items().stream()
+                        .anyMatch(item -> item.grantee().equals(role)));
   }
 
   /** Certificates and tokens need no entry anywhere. */
@@ -194,10 +193,9 @@ public record Roles(Schema schema, StoreAccess access, String login) {
     }
     // The conditions of a grant would not limit a membership.
     access.policy().grants().stream()
-        .filter(
-            grant ->
-                access.policy().roles().contains(grant.role())
-                    && grant.toString().equals(grant.role() + " to " + role))
+        .filter(grant ->
+            access.policy().roles().contains(grant.role())
+                && grant.toString().equals(grant.role() + " to " + role))
         .forEach(grant -> parents.add(grant.role()));
     return parents;
   }

@@ -76,17 +76,16 @@ public final class CostModel {
     Map<Integer, Long> excess = new HashMap<>();
     workload
         .checks()
-        .forEach(
-            (key, count) -> {
-              if (leavesTree(key) && choice(key.parent()).hasHomesByRow()) {
-                excess.merge(rootOf(key.parent()), 2 * count, Long::sum);
-              }
-              if (leavesTree(key)
-                  && choice(key.child()).hasHomesByRow()
-                  && !isCatalog(key.parent(), count)) {
-                excess.merge(rootOf(key.child()), 2 * count, Long::sum);
-              }
-            });
+        .forEach((key, count) -> {
+          if (leavesTree(key) && choice(key.parent()).hasHomesByRow()) {
+            excess.merge(rootOf(key.parent()), 2 * count, Long::sum);
+          }
+          if (leavesTree(key)
+              && choice(key.child()).hasHomesByRow()
+              && !isCatalog(key.parent(), count)) {
+            excess.merge(rootOf(key.child()), 2 * count, Long::sum);
+          }
+        });
     if (!excess.isEmpty()) {
       layout.keySet().forEach(oid -> excess.merge(rootOf(oid), -workload.inserts(oid), Long::sum));
       sharedRoots.addAll(Maps.filterValues(excess, count -> count > 0).keySet());
@@ -204,9 +203,8 @@ public final class CostModel {
     Set<Integer> given = Set.of(Footprint.GIVEN);
     return !isKnown(read, choice(read.table()).column(), given)
         && workload.table(read.table()).uniques().stream()
-            .filter(
-                unique ->
-                    unique.columns().stream().allMatch(column -> isKnown(read, column, given)))
+            .filter(unique ->
+                unique.columns().stream().allMatch(column -> isKnown(read, column, given)))
             .noneMatch(unique -> hasNearArbiter(read.table(), unique));
   }
 
@@ -290,9 +288,8 @@ public final class CostModel {
         || (column != 0 && unique.columns().contains(column))
         || (unique.start() == Start.GIVEN_ID
             && workload.table(table).keys().stream()
-                .anyMatch(
-                    key ->
-                        key.columns().get(0).equals(unique.columns().get(0))
-                            && choice(key.parent()).hasHomesByRow()));
+                .anyMatch(key ->
+                    key.columns().get(0).equals(unique.columns().get(0))
+                        && choice(key.parent()).hasHomesByRow()));
   }
 }

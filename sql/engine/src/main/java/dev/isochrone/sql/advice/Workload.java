@@ -77,11 +77,10 @@ public final class Workload {
     return new Workload(
         List.copyOf(tables()),
         statements.stream()
-            .filter(
-                each ->
-                    each.footprint().writes().isEmpty()
-                        || each.footprint().writes().stream()
-                            .anyMatch(write -> writes(write.table()) > limit))
+            .filter(each ->
+                each.footprint().writes().isEmpty()
+                    || each.footprint().writes().stream()
+                        .anyMatch(write -> writes(write.table()) > limit))
             .toList(),
         tenants);
   }

@@ -75,13 +75,12 @@ public final class Batches implements Node.Cursor {
 
   public Batches project(List<ValueSlot> outputs, List<Scalar> scalars) {
     List<Kernel> kernels = Kernel.of(scalars, run);
-    return then(
-        batch -> {
-          Vector[] values = Kernel.evaluateAll(kernels, batch);
-          for (int i = 0; i < outputs.size(); i++) {
-            batch.put(outputs.get(i), values[i]);
-          }
-        });
+    return then(batch -> {
+      Vector[] values = Kernel.evaluateAll(kernels, batch);
+      for (int i = 0; i < outputs.size(); i++) {
+        batch.put(outputs.get(i), values[i]);
+      }
+    });
   }
 
   @Override

@@ -73,11 +73,9 @@ record Arguments(List<Expr> written) {
     return positions(
             parameters.stream().map(each -> spreads(each) ? "" : each.name()).toList(),
             Iterables.any(parameters, this::spreads))
-        .filter(
-            given ->
-                IntStream.range(0, parameters.size())
-                    .allMatch(
-                        i -> given.contains(i) || parameters.get(i).defaultText().isPresent()));
+        .filter(given ->
+            IntStream.range(0, parameters.size())
+                .allMatch(i -> given.contains(i) || parameters.get(i).defaultText().isPresent()));
   }
 
   private Optional<List<Integer>> positions(List<String> names, boolean spreadsLast) {

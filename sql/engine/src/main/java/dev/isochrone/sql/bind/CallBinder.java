@@ -201,10 +201,9 @@ record CallBinder(ExprBinder exprs) {
                 Set.of(Types.FLOAT4, Types.FLOAT8),
                 Set.of(Types.DATE, Types.TIMESTAMP, Types.TIMESTAMPTZ),
                 Set.of(Types.NAME, Types.TEXT))
-            .anyMatch(
-                family ->
-                    family.contains(first.type().withoutModifier())
-                        && family.contains(compared.type().withoutModifier()));
+            .anyMatch(family ->
+                family.contains(first.type().withoutModifier())
+                    && family.contains(compared.type().withoutModifier()));
     Scalar result = isKept ? first : compared;
     // A cast gives the null its modifier, so that the printed text binds to an equal scalar.
     Scalar none =
@@ -230,9 +229,8 @@ record CallBinder(ExprBinder exprs) {
       }
       resolved
           .operands()
-          .forEach(
-              argument ->
-                  order.add(new SortKey(exprs.coercions().ordered(argument), false, false)));
+          .forEach(argument ->
+              order.add(new SortKey(exprs.coercions().ordered(argument), false, false)));
     }
     AggregateCall bound =
         new AggregateCall(
@@ -254,10 +252,9 @@ record CallBinder(ExprBinder exprs) {
     return exprs
         .scope()
         .enclosing()
-        .filter(
-            outer ->
-                outer.scope().ownSlots().containsAll(slots)
-                    && call.scalars().stream().noneMatch(Scalars::hasSubquery))
+        .filter(outer ->
+            outer.scope().ownSlots().containsAll(slots)
+                && call.scalars().stream().noneMatch(Scalars::hasSubquery))
         .orElseThrow(
             () -> SqlException.notSupported("this aggregate of only the columns of outer queries"));
   }
@@ -287,12 +284,11 @@ record CallBinder(ExprBinder exprs) {
 
   static List<SortKey> sortKeys(List<Query.SortKey> keys, ExprBinder exprs) {
     return keys.stream()
-        .map(
-            key ->
-                new SortKey(
-                    exprs.bind(key.expr(), exprs.coercions()::ordered),
-                    key.isDescending(),
-                    key.areNullsFirst()))
+        .map(key ->
+            new SortKey(
+                exprs.bind(key.expr(), exprs.coercions()::ordered),
+                key.isDescending(),
+                key.areNullsFirst()))
         .toList();
   }
 }

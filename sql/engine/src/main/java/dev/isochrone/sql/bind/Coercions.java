@@ -171,31 +171,27 @@ public final class Coercions {
 
   Scalar implicit(Scalar value, Type type) {
     return find(value, type, Casts.Use.IMPLICIT)
-        .orElseThrow(
-            () ->
-                SqlState.CANNOT_COERCE.error(
-                    "could not convert type %s to %s", value.type(), type));
+        .orElseThrow(() ->
+            SqlState.CANNOT_COERCE.error("could not convert type %s to %s", value.type(), type));
   }
 
   /** Converts the value of a column. */
   public Scalar assigned(Scalar value, Type type, String column) {
     return find(value, type, Casts.Use.ASSIGNMENT)
-        .orElseThrow(
-            () ->
-                SqlState.DATATYPE_MISMATCH
-                    .error(
-                        "column \"%s\" is of type %s but expression is of type %s",
-                        column, type, value.type())
-                    .withHint("You will need to rewrite or cast the expression."));
+        .orElseThrow(() ->
+            SqlState.DATATYPE_MISMATCH
+                .error(
+                    "column \"%s\" is of type %s but expression is of type %s",
+                    column, type, value.type())
+                .withHint("You will need to rewrite or cast the expression."));
   }
 
   /** Converts the argument of a clause, such as {@code WHERE}. */
   Scalar argument(Scalar value, Type type, String clause) {
     return find(value, type, Casts.Use.ASSIGNMENT)
-        .orElseThrow(
-            () ->
-                SqlState.DATATYPE_MISMATCH.error(
-                    "argument of %s must be type %s, not type %s", clause, type, value.type()));
+        .orElseThrow(() ->
+            SqlState.DATATYPE_MISMATCH.error(
+                "argument of %s must be type %s, not type %s", clause, type, value.type()));
   }
 
   /** Makes a value without a type text. */

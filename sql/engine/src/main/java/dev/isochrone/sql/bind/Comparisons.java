@@ -120,21 +120,19 @@ record Comparisons(ExprBinder exprs) {
       return compare(left, "=", list.get(0));
     }
     return elementType(left, list)
-        .map(
-            type ->
-                each(
-                    left,
-                    "=",
-                    /* isAll= */ false,
-                    Form.ARRAY.of(type.array(), exprs.coercions().implicit(list, type))))
-        .orElseGet(
-            () ->
-                exprs.share(
-                    left,
-                    value ->
-                        Form.OR.of(
-                            Types.BOOL,
-                            list.stream().map(each -> compare(value, "=", each)).toList())));
+        .map(type ->
+            each(
+                left,
+                "=",
+                /* isAll= */ false,
+                Form.ARRAY.of(type.array(), exprs.coercions().implicit(list, type))))
+        .orElseGet(() ->
+            exprs.share(
+                left,
+                value ->
+                    Form.OR.of(
+                        Types.BOOL,
+                        list.stream().map(each -> compare(value, "=", each)).toList())));
   }
 
   private static Optional<Type> elementType(Scalar left, List<Scalar> list) {
@@ -155,10 +153,9 @@ record Comparisons(ExprBinder exprs) {
             : array
                 .type()
                 .element()
-                .orElseThrow(
-                    () ->
-                        SqlState.WRONG_OBJECT_TYPE.error(
-                            "op ANY/ALL (array) requires array on right side"));
+                .orElseThrow(() ->
+                    SqlState.WRONG_OBJECT_TYPE.error(
+                        "op ANY/ALL (array) requires array on right side"));
     Routine operator =
         CollationUses.withDefault(
             exprs.binding().routines().operator(symbol, List.of(left.type(), element)),

@@ -102,10 +102,8 @@ public record Composites(ExprBinder exprs) {
     return columns.stream()
         .limit(new FromBinder(exprs.binding(), exprs.scope()).width(owner, columns.size()))
         .filter(column -> !(owner instanceof Table table && table.isHidden(column)))
-        .map(
-            column ->
-                new NamedValue(
-                    column.name(), field(row, column.name()), owner.oid(), column.number()))
+        .map(column ->
+            new NamedValue(column.name(), field(row, column.name()), owner.oid(), column.number()))
         .toList();
   }
 
@@ -188,11 +186,9 @@ public record Composites(ExprBinder exprs) {
     return array
         .type()
         .element()
-        .orElseThrow(
-            () ->
-                SqlState.DATATYPE_MISMATCH.error(
-                    "cannot subscript type %s because it does not support subscripting",
-                    array.type()));
+        .orElseThrow(() ->
+            SqlState.DATATYPE_MISMATCH.error(
+                "cannot subscript type %s because it does not support subscripting", array.type()));
   }
 
   private Scalar bound(Optional<Expr> written, long otherwise) {

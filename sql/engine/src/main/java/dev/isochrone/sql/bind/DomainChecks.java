@@ -80,9 +80,8 @@ public final class DomainChecks implements Cast {
   /** Statements plan their snapshots, locks and regions without knowing of these checks. */
   public static void refuseTables(Schema schema, RowExpression check) {
     if (Scalars.parts(check.scalar())
-        .anyMatch(
-            part ->
-                part instanceof UserCall call && Programs.usesTables(schema, call.function()))) {
+        .anyMatch(part ->
+            part instanceof UserCall call && Programs.usesTables(schema, call.function()))) {
       throw SqlException.notSupported("a function that uses tables in the check of a domain")
           .withHint("Use a foreign key or a trigger.");
     }
@@ -94,10 +93,9 @@ public final class DomainChecks implements Cast {
         check,
         mention ->
             Optional.of(value)
-                .filter(
-                    any ->
-                        mention.kind() == Mention.Kind.COLUMN
-                            && mention.name().name().equals(Domain.VALUE)));
+                .filter(any ->
+                    mention.kind() == Mention.Kind.COLUMN
+                        && mention.name().name().equals(Domain.VALUE)));
   }
 
   @Override

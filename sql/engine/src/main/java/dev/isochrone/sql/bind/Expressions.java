@@ -102,18 +102,16 @@ public final class Expressions {
           .at(expr.at());
     }
     if (Scalars.parts(scalar)
-        .anyMatch(
-            part ->
-                part instanceof UserCall call && Temporary.has(call.function().object().spec()))) {
+        .anyMatch(part ->
+            part instanceof UserCall call && Temporary.has(call.function().object().spec()))) {
       throw SqlException.notSupported("a temporary function in " + clause).at(expr.at());
     } else if (binding.site().effect() != CallSite.Effect.NONE) {
       context.schema().tables().stream()
-          .filter(
-              table ->
-                  context
-                      .owner()
-                      .map(owner -> owner.oid() == table.oid())
-                      .orElse(table.name().equals(rows.get(0).name())))
+          .filter(table ->
+              context
+                  .owner()
+                  .map(owner -> owner.oid() == table.oid())
+                  .orElse(table.name().equals(rows.get(0).name())))
           .forEach(binding.site().targets()::add);
     }
     return new RowExpression(scalar, slots, binding.slotCount(), context);

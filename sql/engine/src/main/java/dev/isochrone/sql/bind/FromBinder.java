@@ -116,12 +116,11 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
             ? Optional.empty()
             : outer
                 .commonTable(name.name())
-                .or(
-                    () ->
-                        outer
-                            .variables()
-                            .table(name.name())
-                            .<Supplier<Rows>>map(call -> () -> VariableBinder.rows(binding, call)));
+                .or(() ->
+                    outer
+                        .variables()
+                        .table(name.name())
+                        .<Supplier<Rows>>map(call -> () -> VariableBinder.rows(binding, call)));
     if (common.isPresent()) {
       return derived(common.get().get(), alias);
     }
@@ -213,10 +212,9 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
         .flatMap(candidate -> schema.relation(candidate, name.name()).stream())
         .filter(found -> view.widths().containsKey(found.oid()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                SqlState.UNDEFINED_TABLE.error(
-                    "relation \"%s\" of view \"%s\" does not exist", name, view.name()));
+        .orElseThrow(() ->
+            SqlState.UNDEFINED_TABLE.error(
+                "relation \"%s\" of view \"%s\" does not exist", name, view.name()));
   }
 
   /** A view does not see the columns that were added after it. */

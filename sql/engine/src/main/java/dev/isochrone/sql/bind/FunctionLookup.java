@@ -20,12 +20,11 @@ public final class FunctionLookup {
     Optional<List<Type>> types =
         signature
             .parameters()
-            .map(
-                all ->
-                    all.stream()
-                        .filter(each -> each.mode().isInput())
-                        .map(each -> resolver.parameterType(each.type()))
-                        .toList());
+            .map(all ->
+                all.stream()
+                    .filter(each -> each.mode().isInput())
+                    .map(each -> resolver.parameterType(each.type()))
+                    .toList());
     List<UserFunction> found =
         resolver.functions(signature.name()).stream()
             .filter(each -> types.map(wanted -> takes(each, wanted)).orElse(true))

@@ -40,13 +40,12 @@ final class Grouping {
     this.binding = binding;
     this.input = input;
     this.inputs = Set.copyOf(input.outputs());
-    keyValues.forEach(
-        key ->
-            keys.put(
-                key,
-                key instanceof ValueSlot slot && inputs.contains(slot)
-                    ? slot
-                    : binding.slot(key.type(), "key")));
+    keyValues.forEach(key ->
+        keys.put(
+            key,
+            key instanceof ValueSlot slot && inputs.contains(slot)
+                ? slot
+                : binding.slot(key.type(), "key")));
     for (Range range : ranges) {
       range
           .scan()

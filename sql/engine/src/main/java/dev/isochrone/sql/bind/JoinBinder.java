@@ -30,11 +30,10 @@ record JoinBinder(FromBinder from) {
     List<Range> ranges = FromBinder.combine(left.ranges(), right.ranges());
     List<Scalar> conditions = new ArrayList<>();
     join.on()
-        .ifPresent(
-            on ->
-                conditions.addAll(
-                    new ExprBinder(from.binding(), from.outer().with(ranges), "JOIN/ON")
-                        .conditions(on)));
+        .ifPresent(on ->
+            conditions.addAll(
+                new ExprBinder(from.binding(), from.outer().with(ranges), "JOIN/ON")
+                    .conditions(on)));
     List<NamedValue> columns =
         columns(
             join, from.outer().with(left.ranges()), from.outer().with(right.ranges()), conditions);
@@ -121,11 +120,10 @@ record JoinBinder(FromBinder from) {
   private Scalar column(Scope side, String name, String sideName) {
     return side.ownColumn(name)
         .map(column -> from.binding().use(column, side))
-        .orElseThrow(
-            () ->
-                SqlState.UNDEFINED_COLUMN.error(
-                    "column \"%s\" specified in USING clause does not exist in %s table",
-                    name, sideName))
+        .orElseThrow(() ->
+            SqlState.UNDEFINED_COLUMN.error(
+                "column \"%s\" specified in USING clause does not exist in %s table",
+                name, sideName))
         .value();
   }
 }

@@ -123,10 +123,9 @@ public final class LockedItems {
 
   private Stream<Query.Locking> clausesOf(String alias) {
     return clauses.stream()
-        .filter(
-            clause ->
-                clause.tables().isEmpty()
-                    || clause.tables().stream().anyMatch(name -> name.name().equals(alias)))
+        .filter(clause ->
+            clause.tables().isEmpty()
+                || clause.tables().stream().anyMatch(name -> name.name().equals(alias)))
         .map(clause -> new Query.Locking(clause.mode(), clause.onLocked(), List.of()));
   }
 }

@@ -107,11 +107,10 @@ public final class Locks {
     return ranges.stream()
         .filter(range -> range.name().equals(name.name()))
         .findAny()
-        .orElseThrow(
-            () ->
-                SqlState.UNDEFINED_TABLE
-                    .error("relation \"%s\" in FOR UPDATE clause not found in FROM clause", name)
-                    .at(name.at()))
+        .orElseThrow(() ->
+            SqlState.UNDEFINED_TABLE
+                .error("relation \"%s\" in FOR UPDATE clause not found in FROM clause", name)
+                .at(name.at()))
         .scan()
         .orElseThrow(Locks::notTable);
   }

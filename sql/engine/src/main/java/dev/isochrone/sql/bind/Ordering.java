@@ -33,12 +33,11 @@ record Ordering(
       Query query, List<Expr> distinctOn, List<NamedValue> columns, ExprBinder exprs) {
     List<SortKey> keys =
         query.orderBy().stream()
-            .map(
-                key ->
-                    new SortKey(
-                        key(key.expr(), columns, exprs, "ORDER BY"),
-                        key.isDescending(),
-                        key.areNullsFirst()))
+            .map(key ->
+                new SortKey(
+                    key(key.expr(), columns, exprs, "ORDER BY"),
+                    key.isDescending(),
+                    key.areNullsFirst()))
             .toList();
     List<Scalar> distinct =
         distinctOn.stream().map(key -> key(key, columns, exprs, "DISTINCT ON")).toList();
@@ -82,9 +81,8 @@ record Ordering(
     }
     List<Scalar> named =
         columns.stream()
-            .filter(
-                column ->
-                    key instanceof Expr.Name name && name.parts().equals(List.of(column.name())))
+            .filter(column ->
+                key instanceof Expr.Name name && name.parts().equals(List.of(column.name())))
             .map(NamedValue::value)
             .distinct()
             .toList();
@@ -99,11 +97,9 @@ record Ordering(
   private static Scalar count(Optional<Expr> written, ExprBinder exprs) {
     Scalar count =
         written
-            .map(
-                expr ->
-                    exprs.bind(
-                        expr,
-                        value -> exprs.coercions().argument(value, Types.INT8, exprs.clause())))
+            .map(expr ->
+                exprs.bind(
+                    expr, value -> exprs.coercions().argument(value, Types.INT8, exprs.clause())))
             .orElse(new Scalar.Constant(Types.INT8, null));
     if (Scalars.readsAny(count, Scalars.slots(NamedValue.values(exprs.scope().ownColumns())))) {
       throw SqlState.INVALID_COLUMN_REFERENCE.error(
@@ -165,12 +161,11 @@ record Ordering(
             input,
             binding.coercions().sorted(map(once).keys),
             kept,
-            bounds.filter(
-                any ->
-                    distinctOn.isEmpty()
-                        && !willLock
-                        && Scalars.isFixed(any.limit())
-                        && Scalars.isFixed(any.offset())));
+            bounds.filter(any ->
+                distinctOn.isEmpty()
+                    && !willLock
+                    && Scalars.isFixed(any.limit())
+                    && Scalars.isFixed(any.offset())));
     return new Rows(sort, rows.columns()).withValues(values);
   }
 }

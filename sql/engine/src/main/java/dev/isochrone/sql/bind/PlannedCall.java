@@ -35,11 +35,10 @@ public record PlannedCall(
     UserCall call =
         new UserCallBinder(exprs, written)
             .bind(/* isProcedure= */ true)
-            .orElseThrow(
-                () ->
-                    SqlState.UNDEFINED_FUNCTION
-                        .error("procedure %s does not exist for these arguments", written.name())
-                        .at(written.at()));
+            .orElseThrow(() ->
+                SqlState.UNDEFINED_FUNCTION
+                    .error("procedure %s does not exist for these arguments", written.name())
+                    .at(written.at()));
     if (Scalars.hasSubquery(call)) {
       throw SqlState.FEATURE_NOT_SUPPORTED.error("cannot use subquery in CALL argument");
     }

@@ -185,11 +185,10 @@ public record QueryBinder(Binding binding, Scope outer) {
     }
     List<ValueSlot> slots =
         IntStream.range(0, width)
-            .mapToObj(
-                column ->
-                    binding.slot(
-                        Coercions.common("VALUES", Lists.transform(rows, row -> row.get(column))),
-                        "column" + (column + 1)))
+            .mapToObj(column ->
+                binding.slot(
+                    Coercions.common("VALUES", Lists.transform(rows, row -> row.get(column))),
+                    "column" + (column + 1)))
             .toList();
     List<Type> types = Lists.transform(slots, ValueSlot::type);
     return new Rows(

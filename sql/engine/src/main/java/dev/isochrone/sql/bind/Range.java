@@ -82,13 +82,12 @@ public record Range(
     }
     return table.columns().stream()
         .filter(table::isHidden)
-        .map(
-            column ->
-                new NamedValue(
-                    column.name(),
-                    scan.outputs().get(table.homePosition()),
-                    table.oid(),
-                    column.number()));
+        .map(column ->
+            new NamedValue(
+                column.name(),
+                scan.outputs().get(table.homePosition()),
+                table.oid(),
+                column.number()));
   }
 
   static Optional<NamedValue> only(String name, List<NamedValue> found) {

@@ -60,10 +60,9 @@ public final class Residency {
     if (ROW_FUNCTIONS.contains(call.routine().name())) {
       Scalar named = call.operands().get(0);
       binding.resolver().context().schema().tables().stream()
-          .filter(
-              table ->
-                  !(named instanceof Scalar.Constant oid)
-                      || Long.valueOf(table.oid()).equals(oid.value()))
+          .filter(table ->
+              !(named instanceof Scalar.Constant oid)
+                  || Long.valueOf(table.oid()).equals(oid.value()))
           .forEach(binding.reads()::add);
     }
   }

@@ -51,12 +51,11 @@ public record Resolver(Library library, Context context, List<String> searchPath
             .map(schema -> schema.equals(CATALOG) || schema.equals("information_schema"))
             .orElse(name.name().startsWith("pg_"));
     return find(name)
-        .orElseThrow(
-            () ->
-                (isOfCatalog
-                        ? SqlException.notSupported("this use of the catalog's " + name)
-                        : SqlState.UNDEFINED_TABLE.error("relation \"%s\" does not exist", name))
-                    .at(name.at()));
+        .orElseThrow(() ->
+            (isOfCatalog
+                    ? SqlException.notSupported("this use of the catalog's " + name)
+                    : SqlState.UNDEFINED_TABLE.error("relation \"%s\" does not exist", name))
+                .at(name.at()));
   }
 
   /**
@@ -91,11 +90,9 @@ public record Resolver(Library library, Context context, List<String> searchPath
       return call;
     }
     return search(name, schema -> context.schema().extensionWith(schema, name))
-        .filter(
-            any ->
-                functions(name).stream()
-                    .noneMatch(
-                        own -> own.definition().parameters().size() == call.arguments().size()))
+        .filter(any ->
+            functions(name).stream()
+                .noneMatch(own -> own.definition().parameters().size() == call.arguments().size()))
         .flatMap(found -> ((Extension) found.definition().body()).routine(name))
         .map(routine -> call.named(new QualifiedName(name.at(), Optional.empty(), routine)))
         .orElse(call);
@@ -154,12 +151,11 @@ public record Resolver(Library library, Context context, List<String> searchPath
                       schema.equals(CATALOG)
                           ? Types.named(name.name())
                           : context.schema().type(schema, name.name()))
-              .orElseThrow(
-                  () ->
-                      find(name).filter(Table.class::isInstance).isPresent()
-                          ? SqlException.notSupported(
-                              "the row type of a table that was not created in SQL")
-                          : SqlState.UNDEFINED_OBJECT.error("type \"%s\" does not exist", name));
+              .orElseThrow(() ->
+                  find(name).filter(Table.class::isInstance).isPresent()
+                      ? SqlException.notSupported(
+                          "the row type of a table that was not created in SQL")
+                      : SqlState.UNDEFINED_OBJECT.error("type \"%s\" does not exist", name));
       if (type.isComposite()
           && context
               .schema()

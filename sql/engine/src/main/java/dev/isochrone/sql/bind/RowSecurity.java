@@ -89,11 +89,10 @@ public final class RowSecurity {
     List<Scalar> tests =
         context
             .authority()
-            .unchecked(
-                () ->
-                    exprs.stream()
-                        .map(expr -> binding.security().bind(table, slots, Scope.EMPTY, expr))
-                        .toList());
+            .unchecked(() ->
+                exprs.stream()
+                    .map(expr -> binding.security().bind(table, slots, Scope.EMPTY, expr))
+                    .toList());
     if (!binding.coercions().parameterTypes().isEmpty() || binding.isLocking()) {
       throw SqlException.notSupported("parameters or FOR UPDATE in a policy");
     }
@@ -207,10 +206,9 @@ public final class RowSecurity {
           .map(forbidden::get)
           .filter(Objects::nonNull)
           .findAny()
-          .ifPresent(
-              refusal -> {
-                throw refusal.get();
-              });
+          .ifPresent(refusal -> {
+            throw refusal.get();
+          });
     }
   }
 
@@ -307,13 +305,12 @@ public final class RowSecurity {
     Map<Integer, Integer> widths = new HashMap<>();
     policy
         .sources()
-        .forEach(
-            source ->
-                context
-                    .schema()
-                    .dependencies()
-                    .meaningOf(table.object(), Mention.in(source).get(0))
-                    .ifPresent(used -> widths.put(used.oid(), Integer.MAX_VALUE)));
+        .forEach(source ->
+            context
+                .schema()
+                .dependencies()
+                .meaningOf(table.object(), Mention.in(source).get(0))
+                .ifPresent(used -> widths.put(used.oid(), Integer.MAX_VALUE)));
     for (Mention call :
         Iterables.filter(Mention.in(text), each -> each.kind() == Mention.Kind.FUNCTION)) {
       QualifiedName name = call.name();
@@ -349,13 +346,12 @@ public final class RowSecurity {
   private Scalar bind(Table table, List<ValueSlot> slots, Scope outer, Expr expr) {
     List<NamedValue> columns =
         table.visibleColumns().stream()
-            .map(
-                column ->
-                    new NamedValue(
-                        column.name(),
-                        slots.get(table.position(column.number())),
-                        table.oid(),
-                        column.number()))
+            .map(column ->
+                new NamedValue(
+                    column.name(),
+                    slots.get(table.position(column.number())),
+                    table.oid(),
+                    column.number()))
             .toList();
     Range row =
         new Range(table.name(), columns, Scalar.Constant.TRUE, Optional.empty(), /* isOpen= */ true)

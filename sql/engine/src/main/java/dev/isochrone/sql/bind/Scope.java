@@ -131,30 +131,25 @@ public record Scope(
                 || scan.table().schema().equals(qualifier.get(qualifier.size() - 2));
     return findRange(name)
         .filter(range -> range.scan().stream().allMatch(isInSchema))
-        .orElseThrow(
-            () ->
-                SqlState.UNDEFINED_TABLE.error("missing FROM-clause entry for table \"%s\"", name));
+        .orElseThrow(() ->
+            SqlState.UNDEFINED_TABLE.error("missing FROM-clause entry for table \"%s\"", name));
   }
 
   /** The range with a name that has this column. */
   Optional<Range> rangeOf(NamedValue column) {
-    return innermost(
-        scope ->
-            scope.ranges.stream()
-                .filter(range -> !range.name().isEmpty() && range.columns().contains(column))
-                .findFirst());
+    return innermost(scope ->
+        scope.ranges.stream()
+            .filter(range -> !range.name().isEmpty() && range.columns().contains(column))
+            .findFirst());
   }
 
   private Optional<Range> findRange(String name) {
-    return innermost(
-        scope ->
-            scope.ranges.stream()
-                .filter(range -> range.name().equals(name))
-                .reduce(
-                    (first, second) -> {
-                      throw SqlState.AMBIGUOUS_ALIAS.error(
-                          "table reference \"%s\" is ambiguous", name);
-                    }));
+    return innermost(scope ->
+        scope.ranges.stream()
+            .filter(range -> range.name().equals(name))
+            .reduce((first, second) -> {
+              throw SqlState.AMBIGUOUS_ALIAS.error("table reference \"%s\" is ambiguous", name);
+            }));
   }
 
   private <T> Optional<T> innermost(Function<Scope, Optional<T>> search) {

@@ -84,10 +84,9 @@ public record SelectCalls(
           .forEachOrdered(call -> needed.addAll(Scalars.slots(call)));
       List<Scalar> ready =
           generators.keySet().stream()
-              .filter(
-                  call ->
-                      needed.contains(generators.get(call))
-                          && !Scalars.readsAny(call, generators.values()))
+              .filter(call ->
+                  needed.contains(generators.get(call))
+                      && !Scalars.readsAny(call, generators.values()))
               .toList();
       if (ready.isEmpty()) {
         return node;

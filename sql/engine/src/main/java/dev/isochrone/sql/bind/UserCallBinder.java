@@ -76,11 +76,10 @@ record UserCallBinder(ExprBinder exprs, Expr.Call call) {
         .scope()
         .view()
         .map(view -> view.widths().containsKey(function.oid()))
-        .orElseGet(
-            () ->
-                call.name().schema().isPresent()
-                    || !Routines.isBuiltIn(function.name())
-                    || exprs.binding().resolver().context().owner().isEmpty());
+        .orElseGet(() ->
+            call.name().schema().isPresent()
+                || !Routines.isBuiltIn(function.name())
+                || exprs.binding().resolver().context().owner().isEmpty());
   }
 
   private UserCall complete(

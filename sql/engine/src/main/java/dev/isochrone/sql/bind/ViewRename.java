@@ -76,10 +76,9 @@ public record ViewRename(
       text.replace(
           star.at(),
           columns.stream()
-              .map(
-                  column ->
-                      spell(column, scope)
-                          + (isRenamed(column, scope) ? " AS " + Names.quote(column.name()) : ""))
+              .map(column ->
+                  spell(column, scope)
+                      + (isRenamed(column, scope) ? " AS " + Names.quote(column.name()) : ""))
               .collect(Collectors.joining(", ")));
     }
   }
@@ -117,11 +116,10 @@ public record ViewRename(
 
   private boolean comesFromRenamed(NamedValue column) {
     return renamed
-        .filter(
-            own ->
-                own.relation() == column.tableOid()
-                    && own.old().number() == column.columnNumber()
-                    && own.old().name().equals(column.name()))
+        .filter(own ->
+            own.relation() == column.tableOid()
+                && own.old().number() == column.columnNumber()
+                && own.old().name().equals(column.name()))
         .isPresent();
   }
 

@@ -50,18 +50,17 @@ public final class ViewText implements NameListener {
     this.schema = schema;
     this.isOnPath = isOnPath;
     view.widths()
-        .forEach(
-            (oid, width) -> {
-              Relation used = schema.relation(oid).orElse(null); // A view also uses functions.
-              List<SqlColumn> columns = used == null ? List.of() : columnsOf(used);
-              for (int i = 0; i < columns.size(); i++) {
-                if ((used instanceof Table table && table.isHidden(columns.get(i)))
-                    ? showsHome.test(table)
-                    : i >= width) {
-                  gained.put(oid, columns.get(i).name());
-                }
-              }
-            });
+        .forEach((oid, width) -> {
+          Relation used = schema.relation(oid).orElse(null); // A view also uses functions.
+          List<SqlColumn> columns = used == null ? List.of() : columnsOf(used);
+          for (int i = 0; i < columns.size(); i++) {
+            if ((used instanceof Table table && table.isHidden(columns.get(i)))
+                ? showsHome.test(table)
+                : i >= width) {
+              gained.put(oid, columns.get(i).name());
+            }
+          }
+        });
   }
 
   static List<SqlColumn> columnsOf(Relation relation) {
@@ -146,9 +145,8 @@ public final class ViewText implements NameListener {
 
   private Set<String> namesToday(Scope scope) {
     return scope.ownColumns().stream()
-        .flatMap(
-            column ->
-                Stream.concat(Stream.of(column.name()), gained.get(column.tableOid()).stream()))
+        .flatMap(column ->
+            Stream.concat(Stream.of(column.name()), gained.get(column.tableOid()).stream()))
         .collect(Collectors.toSet());
   }
 

@@ -78,15 +78,14 @@ record WindowBinder(ExprBinder exprs) {
   static Type resultType(WindowCall call) {
     return call.aggregate()
         .map(Routine::result)
-        .orElseGet(
-            () ->
-                switch (call.function().orElseThrow()) {
-                  case ROW_NUMBER, RANK, DENSE_RANK -> Types.INT8;
-                  case PERCENT_RANK, CUME_DIST -> Types.FLOAT8;
-                  case NTILE -> Types.INT4;
-                  case LAG, LEAD, FIRST_VALUE, LAST_VALUE, NTH_VALUE ->
-                      call.arguments().get(0).type().withoutModifier();
-                });
+        .orElseGet(() ->
+            switch (call.function().orElseThrow()) {
+              case ROW_NUMBER, RANK, DENSE_RANK -> Types.INT8;
+              case PERCENT_RANK, CUME_DIST -> Types.FLOAT8;
+              case NTILE -> Types.INT4;
+              case LAG, LEAD, FIRST_VALUE, LAST_VALUE, NTH_VALUE ->
+                  call.arguments().get(0).type().withoutModifier();
+            });
   }
 
   /** Converts the arguments, and adds those that have defaults. */

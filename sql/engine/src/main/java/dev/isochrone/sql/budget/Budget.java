@@ -161,12 +161,11 @@ public final class Budget implements AutoCloseable {
     if (!tryKeep(moreBytes)) {
       throw findExceeded(Limit.MEMORY, keptBytes() + moreBytes - share.bytes())
           .map(group -> Limit.MEMORY.exceededBy(group.description()))
-          .orElseGet(
-              () ->
-                  SqlState.OUT_OF_MEMORY
-                      .error("the session keeps more memory than this node has left for it")
-                      .withHint(
-                          "Close cursors, deallocate statements, end the transaction, or use another node."));
+          .orElseGet(() ->
+              SqlState.OUT_OF_MEMORY
+                  .error("the session keeps more memory than this node has left for it")
+                  .withHint(
+                      "Close cursors, deallocate statements, end the transaction, or use another node."));
     }
   }
 

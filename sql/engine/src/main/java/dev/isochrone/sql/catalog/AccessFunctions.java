@@ -81,16 +81,14 @@ final class AccessFunctions {
         call ->
             call.<SqlArray>get(0).elements().stream()
                 .map(text -> parse(String.valueOf(text)))
-                .flatMap(
-                    item ->
-                        item.privileges().stream()
-                            .map(
-                                each ->
-                                    List.<Object>of(
-                                        Roles.oidOf(item.grantor()),
-                                        Roles.oidOf(item.grantee()),
-                                        each.name(),
-                                        item.grantable().contains(each))))
+                .flatMap(item ->
+                    item.privileges().stream()
+                        .map(each ->
+                            List.<Object>of(
+                                Roles.oidOf(item.grantor()),
+                                Roles.oidOf(item.grantee()),
+                                each.name(),
+                                item.grantable().contains(each))))
                 .iterator());
   }
 
@@ -157,11 +155,10 @@ final class AccessFunctions {
     return Splitter.on(',')
         .trimResults()
         .splitToStream(call.text(call.size() - 1))
-        .anyMatch(
-            word ->
-                test.test(
-                    Ascii.toUpperCase(OPTION.matcher(word).replaceFirst("")),
-                    OPTION.matcher(word).find()));
+        .anyMatch(word ->
+            test.test(
+                Ascii.toUpperCase(OPTION.matcher(word).replaceFirst("")),
+                OPTION.matcher(word).find()));
   }
 
   private static boolean hasPrivilege(
@@ -178,11 +175,10 @@ final class AccessFunctions {
         (word, isOption) -> {
           Privilege privilege = Privilege.named(word).orElseThrow(() -> unknown(word));
           return object
-              .map(
-                  found ->
-                      isOption
-                          ? actor.grantorOf(found, ofColumns, privilege).isPresent()
-                          : (actor.permits(found, privilege) || actor.isIn(ofColumns, privilege)))
+              .map(found ->
+                  isOption
+                      ? actor.grantorOf(found, ofColumns, privilege).isPresent()
+                      : (actor.permits(found, privilege) || actor.isIn(ofColumns, privilege)))
               .orElse(
                   actor.isSuperuser()
                       || (!isOption
@@ -200,11 +196,10 @@ final class AccessFunctions {
     return new Acl(
         object.holder().stream()
             .flatMap(table -> table.definition().columns().stream())
-            .filter(
-                column ->
-                    position == call.size() - 1
-                        || wanted.equals(column.name())
-                        || wanted.equals((long) column.number()))
+            .filter(column ->
+                position == call.size() - 1
+                    || wanted.equals(column.name())
+                    || wanted.equals((long) column.number()))
             .flatMap(column -> object.protection().column(column.number()).items().stream())
             .toList());
   }

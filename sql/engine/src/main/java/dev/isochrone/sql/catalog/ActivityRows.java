@@ -127,22 +127,21 @@ final class ActivityRows {
         .activity()
         .node()
         .statements()
-        .forEach(
-            (statement, totals) -> {
-              if (canSee.test(statement.user())) {
-                rows.add()
-                    .set("usename", statement.user())
-                    .set("queryid", idOf(statement.shape()))
-                    .set("query", statement.shape())
-                    .set("calls", totals.calls())
-                    .set("errors", totals.errors())
-                    .set("rows", totals.rows())
-                    .set("total_exec_time", totals.nanos() / 1e6)
-                    .set("mean_exec_time", totals.nanos() / 1e6 / Math.max(1, totals.calls()))
-                    .set("max_exec_time", totals.longestNanos() / 1e6)
-                    .set("round_trips", totals.roundTrips());
-              }
-            });
+        .forEach((statement, totals) -> {
+          if (canSee.test(statement.user())) {
+            rows.add()
+                .set("usename", statement.user())
+                .set("queryid", idOf(statement.shape()))
+                .set("query", statement.shape())
+                .set("calls", totals.calls())
+                .set("errors", totals.errors())
+                .set("rows", totals.rows())
+                .set("total_exec_time", totals.nanos() / 1e6)
+                .set("mean_exec_time", totals.nanos() / 1e6 / Math.max(1, totals.calls()))
+                .set("max_exec_time", totals.longestNanos() / 1e6)
+                .set("round_trips", totals.roundTrips());
+          }
+        });
   }
 
   static Predicate<String> users(Context context) {

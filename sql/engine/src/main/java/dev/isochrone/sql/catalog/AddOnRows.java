@@ -25,13 +25,12 @@ final class AddOnRows {
   static int collationOf(Visible visible, Type type) {
     return type.asColumn()
         .collation()
-        .map(
-            own ->
-                visible
-                    .schema()
-                    .collationObject(own.schema(), own.name())
-                    .map(SqlObject::oid)
-                    .orElseGet(() -> builtInOid(Collations.all().indexOf(own))))
+        .map(own ->
+            visible
+                .schema()
+                .collationObject(own.schema(), own.name())
+                .map(SqlObject::oid)
+                .orElseGet(() -> builtInOid(Collations.all().indexOf(own))))
         .orElse(TypeRows.collation(type));
   }
 

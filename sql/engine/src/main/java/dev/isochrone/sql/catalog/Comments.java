@@ -86,13 +86,11 @@ final class Comments {
       each.object()
           .definition()
           .comments()
-          .forEach(
-              (subject, text) ->
-                  all.add(
-                      subject < 0
-                          ? new Comment("pg_constraint", oid - subject, 0, text)
-                          : new Comment(
-                              subject == 0 ? "pg_type" : "pg_class", oid, subject, text)));
+          .forEach((subject, text) ->
+              all.add(
+                  subject < 0
+                      ? new Comment("pg_constraint", oid - subject, 0, text)
+                      : new Comment(subject == 0 ? "pg_type" : "pg_class", oid, subject, text)));
     }
     add("pg_extension", AddOnRows.PLPGSQL_OID, 0, Optional.of(Extension.PLPGSQL.comment()));
     for (SqlObject each :
@@ -107,10 +105,9 @@ final class Comments {
           0,
           each.object()
               .flatMap(object -> object.comment(0))
-              .or(
-                  () ->
-                      Optional.of("standard public schema")
-                          .filter(any -> each.name().equals(Schema.PUBLIC))));
+              .or(() ->
+                  Optional.of("standard public schema")
+                      .filter(any -> each.name().equals(Schema.PUBLIC))));
     }
   }
 

@@ -227,16 +227,15 @@ final class DefinitionTexts {
                 : ObjectNames.qualified(table.schema(), table.name()),
             shape.method(),
             IntStream.range(0, index.columns().size())
-                .mapToObj(
-                    i ->
-                        keys.get(i)
-                            + shape
-                                .keys()
-                                .get(i)
-                                .operatorClass()
-                                .map(name -> " " + operatorClass(visible, name))
-                                .orElse("")
-                            + order(index.definition().orders().get(i)))
+                .mapToObj(i ->
+                    keys.get(i)
+                        + shape
+                            .keys()
+                            .get(i)
+                            .operatorClass()
+                            .map(name -> " " + operatorClass(visible, name))
+                            .orElse("")
+                        + order(index.definition().orders().get(i)))
                 .collect(joining(", ")),
             (shape.included().isEmpty() ? "" : " INCLUDE " + columns(table, shape.included()))
                 + (shape.areNullsEqual() ? " NULLS NOT DISTINCT" : "")
@@ -261,10 +260,9 @@ final class DefinitionTexts {
     return visible
         .schema()
         .extension(Extension.PG_TRGM)
-        .filter(
-            owner ->
-                OperatorClasses.isOfTrigrams(Optional.of(name))
-                    && !visible.path(/* withImplicit= */ true).contains(owner.schema()))
+        .filter(owner ->
+            OperatorClasses.isOfTrigrams(Optional.of(name))
+                && !visible.path(/* withImplicit= */ true).contains(owner.schema()))
         .map(owner -> ObjectNames.qualified(owner.schema(), name))
         .orElse(name);
   }
@@ -298,12 +296,11 @@ final class DefinitionTexts {
             : call.integer(0);
     return visible
         .relation(oid, View.class)
-        .or(
-            () ->
-                visible
-                    .relation(oid, Table.class)
-                    .flatMap(Table::materialization)
-                    .map(Materialization::query))
+        .or(() ->
+            visible
+                .relation(oid, Table.class)
+                .flatMap(Table::materialization)
+                .map(Materialization::query))
         .map(view -> view(visible, view))
         .orElse(null);
   }

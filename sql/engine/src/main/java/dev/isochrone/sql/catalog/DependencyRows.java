@@ -63,19 +63,16 @@ record DependencyRows(Visible visible, Rows rows) {
     Schema schema = visible.schema();
     if (visible
         .keys()
-        .filter(
-            oids ->
-                oids.stream()
-                    .allMatch(oid -> visible.relation((Long) oid, Relation.class).isPresent()))
+        .filter(oids ->
+            oids.stream().allMatch(oid -> visible.relation((Long) oid, Relation.class).isPresent()))
         .isEmpty()) {
       return schema.objects();
     }
     return visible.objects().stream()
-        .flatMap(
-            object ->
-                Stream.concat(
-                    Stream.of(object),
-                    schema.dependencies().on(object.oid()).stream().map(Dependency::dependent)))
+        .flatMap(object ->
+            Stream.concat(
+                Stream.of(object),
+                schema.dependencies().on(object.oid()).stream().map(Dependency::dependent)))
         .distinct()
         .toList();
   }
@@ -187,13 +184,12 @@ record DependencyRows(Visible visible, Rows rows) {
   private void addOwner(Sequence sequence) {
     visible
         .owner(sequence)
-        .ifPresent(
-            table ->
-                add(
-                    new Address(CLASS, sequence.oid()),
-                    new Address(
-                        CLASS, table.oid(), sequence.definition().owner().orElseThrow().column()),
-                    RelationRows.isIdentity(visible, sequence) ? 'i' : 'a'));
+        .ifPresent(table ->
+            add(
+                new Address(CLASS, sequence.oid()),
+                new Address(
+                    CLASS, table.oid(), sequence.definition().owner().orElseThrow().column()),
+                RelationRows.isIdentity(visible, sequence) ? 'i' : 'a'));
   }
 
   private void addColumns(Address dependent, Address target, List<Integer> columns, char kind) {

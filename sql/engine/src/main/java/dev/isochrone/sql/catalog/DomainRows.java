@@ -72,35 +72,32 @@ final class DomainRows {
         .flatMap(DomainRows::checksOf)
         .filter(check -> check.oid() == oid)
         .findAny()
-        .map(
-            check -> {
-              Domain domain =
-                  visible.type(check.domain().oid()).flatMap(Type::domain).orElseThrow();
-              String text =
-                  DomainChecks.bind(library, visible.context(), domain, check.part().text())
-                      .text(isPretty);
-              return "CHECK (%s)%s"
-                  .formatted(
-                      new ObjectNames(visible).respell(DomainChecks.respell(text, "VALUE")),
-                      check.part().isValid() ? "" : " NOT VALID");
-            });
+        .map(check -> {
+          Domain domain = visible.type(check.domain().oid()).flatMap(Type::domain).orElseThrow();
+          String text =
+              DomainChecks.bind(library, visible.context(), domain, check.part().text())
+                  .text(isPretty);
+          return "CHECK (%s)%s"
+              .formatted(
+                  new ObjectNames(visible).respell(DomainChecks.respell(text, "VALUE")),
+                  check.part().isValid() ? "" : " NOT VALID");
+        });
   }
 
   static void domains(Visible visible, Rows rows) {
     for (Schema.UserType each : visible.schema().userTypes()) {
       each.type()
           .domain()
-          .ifPresent(
-              domain ->
-                  StandardRows.setType(
-                      visible,
-                      rows.add()
-                          .set("domain_schema", each.object().schema())
-                          .set("domain_name", domain.name())
-                          .set("domain_default", domain.defaultText())
-                          .set("dtd_identifier", 1),
-                      "udt",
-                      domain.base()));
+          .ifPresent(domain ->
+              StandardRows.setType(
+                  visible,
+                  rows.add()
+                      .set("domain_schema", each.object().schema())
+                      .set("domain_name", domain.name())
+                      .set("domain_default", domain.defaultText())
+                      .set("dtd_identifier", 1),
+                  "udt",
+                  domain.base()));
     }
   }
 

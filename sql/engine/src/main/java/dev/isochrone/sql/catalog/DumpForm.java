@@ -85,11 +85,10 @@ record DumpForm(Visible visible) {
     return entry
         .as(Table.class)
         .filter(this::showsHome)
-        .map(
-            table ->
-                Lists.transform(
-                    table.columns(),
-                    column -> table.isHidden(column) ? column.withNotNull(false) : column))
+        .map(table ->
+            Lists.transform(
+                table.columns(),
+                column -> table.isHidden(column) ? column.withNotNull(false) : column))
         .orElse(entry.columns());
   }
 
@@ -118,10 +117,9 @@ record DumpForm(Visible visible) {
     if (!history.equals(TableAttributes.DEFAULT.history())) {
       options.add("history=" + history.toSeconds() + "s");
     }
-    options.removeIf(
-        option ->
-            option.startsWith("home_of=")
-                || (option.startsWith("partition_key=") && table.codec().hasHiddenKey()));
+    options.removeIf(option ->
+        option.startsWith("home_of=")
+            || (option.startsWith("partition_key=") && table.codec().hasHiddenKey()));
     return print(options);
   }
 
@@ -154,9 +152,8 @@ record DumpForm(Visible visible) {
     boolean namesRegions = visible.context().store().possibleHomes(ANYWHERE).size() > 1;
     return PlacementComment.print(
         options.stream()
-            .filter(
-                option ->
-                    namesRegions || !(option.startsWith("home=") || option.startsWith("arbiter=")))
+            .filter(option ->
+                namesRegions || !(option.startsWith("home=") || option.startsWith("arbiter=")))
             .toList());
   }
 }

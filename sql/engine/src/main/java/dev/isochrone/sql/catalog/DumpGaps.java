@@ -77,9 +77,8 @@ record DumpGaps(Visible visible) {
           .ifPresent(type -> lost.add("the merge type of " + Names.quote(column.name())));
       if (column.type().is(Types.JSONB)
           && spec.columns().stream()
-              .noneMatch(
-                  stored ->
-                      stored.name().equals(column.field()) && stored.type() == ValueType.STRING)) {
+              .noneMatch(stored ->
+                  stored.name().equals(column.field()) && stored.type() == ValueType.STRING)) {
         lost.add("the types within " + Names.quote(column.name()) + ", which becomes JSON");
       }
     }

@@ -42,12 +42,10 @@ record FunctionTexts(ObjectNames names, UserFunction function) {
             "pg_get_function_result(oid) text",
                 texts -> texts.function().definition().isProcedure() ? null : texts.result(),
             "pg_function_is_visible(oid) bool", FunctionTexts::isOnPath);
-    all.forEach(
-        (signature, body) ->
-            functions.scalar(
-                signature,
-                call ->
-                    of(new ObjectNames(Visible.of(call)), call.integer(0)).map(body).orElse(null)));
+    all.forEach((signature, body) ->
+        functions.scalar(
+            signature,
+            call -> of(new ObjectNames(Visible.of(call)), call.integer(0)).map(body).orElse(null)));
     for (String type : List.of("regproc", "regprocedure")) {
       functions.scalar("to_%s(text) %s".formatted(type, type), FunctionTexts::find);
     }
@@ -162,17 +160,16 @@ record FunctionTexts(ObjectNames names, UserFunction function) {
         .reduce((a, b) -> a + " " + b)
         .ifPresent(text::add);
     own.settings()
-        .forEach(
-            (name, value) ->
-                text.add(
-                    "SET "
-                        + Names.quote(name)
-                        + " TO "
-                        + String.join(
-                            ", ",
-                            Lists.transform(
-                                name.equals("search_path") ? function.fixedPath() : List.of(value),
-                                Names::literal))));
+        .forEach((name, value) ->
+            text.add(
+                "SET "
+                    + Names.quote(name)
+                    + " TO "
+                    + String.join(
+                        ", ",
+                        Lists.transform(
+                            name.equals("search_path") ? function.fixedPath() : List.of(value),
+                            Names::literal))));
     StringBuilder quote = new StringBuilder("$" + kind);
     while (own.source().contains(quote)) {
       quote.append('x');

@@ -42,11 +42,10 @@ final class LocalityForecast {
     LocalityForecast forecast = new LocalityForecast(model, visible.context()::checkCancelled);
     Multimaps.index(model.statements(), ObservedStatement::shape)
         .asMap()
-        .forEach(
-            (shape, all) ->
-                forecast.fill(
-                    rows.add().set("query", shape),
-                    all.stream().flatMap(LocalityModel::callsOf).toList()));
+        .forEach((shape, all) ->
+            forecast.fill(
+                rows.add().set("query", shape),
+                all.stream().flatMap(LocalityModel::callsOf).toList()));
   }
 
   private void fill(Rows.Row row, List<Workload.Calls> all) {
@@ -101,9 +100,8 @@ final class LocalityForecast {
         Stream.concat(
                 footprint.reads().stream().map(Footprint.Read::table),
                 footprint.writes().stream().map(Footprint.Write::table))
-            .flatMap(
-                table ->
-                    Stream.iterate(table, oid -> oid != 0, oid -> changed.choice(oid).parent()))
+            .flatMap(table ->
+                Stream.iterate(table, oid -> oid != 0, oid -> changed.choice(oid).parent()))
             .filter(oid -> workload.table(oid).lacksKeyFor(changed.choice(oid)))
             .map(this::newKeyOf);
     return Stream.concat(keys, withNewKeys.needs(calls).stream().flatMap(this::remedyOf));
@@ -119,16 +117,15 @@ final class LocalityForecast {
     int table = need.table();
     return workload.table(table).uniques().stream()
         .filter(unique -> unique.name().equals(need.constraint()))
-        .map(
-            unique ->
-                unique.columns().size() == 1
-                    ? "Let a sequence or gen_random_uuid() make %s of %s, as its default."
-                        .formatted(columnOf(table, unique.columns().get(0)), nameOf(table))
-                    : "Add %s to the unique index %s of %s."
-                        .formatted(
-                            columnOf(table, changed.choice(table).column()),
-                            Names.quote(unique.name()),
-                            nameOf(table)));
+        .map(unique ->
+            unique.columns().size() == 1
+                ? "Let a sequence or gen_random_uuid() make %s of %s, as its default."
+                    .formatted(columnOf(table, unique.columns().get(0)), nameOf(table))
+                : "Add %s to the unique index %s of %s."
+                    .formatted(
+                        columnOf(table, changed.choice(table).column()),
+                        Names.quote(unique.name()),
+                        nameOf(table)));
   }
 
   private String nameOf(int table) {

@@ -44,11 +44,10 @@ final class LocalityGuess {
             .map(key -> key.child().oid())
             .collect(Collectors.toSet());
     return TENANTS.stream()
-        .flatMap(
-            name ->
-                keys.stream()
-                    .map(Reference::parent)
-                    .filter(table -> table.name().matches("(?i)(.*_)?" + name)))
+        .flatMap(name ->
+            keys.stream()
+                .map(Reference::parent)
+                .filter(table -> table.name().matches("(?i)(.*_)?" + name)))
         .filter(table -> !table.isGlobal() && !owned.contains(table.oid()))
         .findFirst()
         .map(Table::oid)

@@ -52,11 +52,10 @@ final class LocalityModel {
     tables =
         Maps.uniqueIndex(
             visible.relations(Table.class).stream()
-                .filter(
-                    table ->
-                        table.locality().isPresent()
-                            || (hasOneHome(table.spec())
-                                && table.spec().attributes().isTransactional()))
+                .filter(table ->
+                    table.locality().isPresent()
+                        || (hasOneHome(table.spec())
+                            && table.spec().attributes().isTransactional()))
                 .toList(),
             Table::oid);
     tenants = namedTenants();
@@ -66,11 +65,10 @@ final class LocalityModel {
             ? List.of()
             : observed;
     Map<Integer, Long> writes = new HashMap<>();
-    observed.forEach(
-        each ->
-            each.footprint()
-                .writes()
-                .forEach(write -> writes.merge(write.table(), each.calls(), Long::sum)));
+    observed.forEach(each ->
+        each.footprint()
+            .writes()
+            .forEach(write -> writes.merge(write.table(), each.calls(), Long::sum)));
     List<Table> spread = tables().stream().filter(this::canSpread).toList();
     guess =
         new LocalityGuess(
@@ -107,14 +105,13 @@ final class LocalityModel {
     Predicate<String> canSee = ActivityRows.users(context);
     return observed.statements().stream()
         .filter(each -> canSee.test(each.user()))
-        .map(
-            each ->
-                new ObservedStatement(
-                    each.user(),
-                    each.shape(),
-                    each.calls(),
-                    each.emptyCalls(),
-                    confine(each.footprint())))
+        .map(each ->
+            new ObservedStatement(
+                each.user(),
+                each.shape(),
+                each.calls(),
+                each.emptyCalls(),
+                confine(each.footprint())))
         .filter(each -> !each.footprint().equals(Footprint.NONE))
         .toList();
   }
@@ -180,24 +177,22 @@ final class LocalityModel {
         fixed.orElse(guess.of(table)),
         fixed.map(List::of).orElse(List.copyOf(options)),
         keysOf(table)
-            .map(
-                key ->
-                    new TableFacts.ForeignKey(
-                        key.key().name(),
-                        table.oid(),
-                        key.key().columns(),
-                        key.parent().oid(),
-                        TableTrees.cascades(key)))
+            .map(key ->
+                new TableFacts.ForeignKey(
+                    key.key().name(),
+                    table.oid(),
+                    key.key().columns(),
+                    key.parent().oid(),
+                    TableTrees.cascades(key)))
             .toList(),
         table.allIndexes().stream()
             .filter(index -> index.isUnique() && !index.keys().isEmpty())
-            .map(
-                index ->
-                    new TableFacts.Unique(
-                        index.name(),
-                        index.shape().keys().stream().map(IndexShape.Term::column).toList(),
-                        startOf(index),
-                        mayChangeSchema))
+            .map(index ->
+                new TableFacts.Unique(
+                    index.name(),
+                    index.shape().keys().stream().map(IndexShape.Term::column).toList(),
+                    startOf(index),
+                    mayChangeSchema))
             .toList());
   }
 

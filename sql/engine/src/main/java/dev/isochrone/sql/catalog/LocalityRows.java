@@ -40,21 +40,17 @@ final class LocalityRows {
         visible.relations(Table.class).stream()
             .filter(table -> table.locality().isPresent())
             .sorted(
-                Comparator.comparing(
-                    table ->
-                        table.isGlobal()
-                            ? 0
-                            : Reference.homeLineage(visible.schema(), table).size()))
+                Comparator.comparing(table ->
+                    table.isGlobal() ? 0 : Reference.homeLineage(visible.schema(), table).size()))
             .toList();
     int step = 0;
     for (Table table : tables) {
       List<String> missing =
           visible.context().store().possibleHomes(table.spec()).stream()
               .map(Region::name)
-              .filter(
-                  region ->
-                      !table.homes().contains(region)
-                          && HomeKeys.ofRegion(table.spec(), table.homes(), region).isEmpty())
+              .filter(region ->
+                  !table.homes().contains(region)
+                      && HomeKeys.ofRegion(table.spec(), table.homes(), region).isEmpty())
               .toList();
       if (!missing.isEmpty()) {
         rows.add()
@@ -81,22 +77,21 @@ final class LocalityRows {
 
   static void remoteStatements(Visible visible, Rows rows) {
     observed(visible)
-        .forEach(
-            (source, seen) -> {
-              List<String> reasons = seen.reasons();
-              if (!reasons.isEmpty() || seen.roundTrips() > 0) {
-                rows.add()
-                    .set("usename", source.user())
-                    .set("query", source.shape())
-                    .set("calls", seen.calls())
-                    .set("round_trips", seen.roundTrips())
-                    .set(
-                        "reason",
-                        reasons.isEmpty()
-                            ? "some calls, or their transactions, needed rows that are not in this region"
-                            : String.join("; ", reasons));
-              }
-            });
+        .forEach((source, seen) -> {
+          List<String> reasons = seen.reasons();
+          if (!reasons.isEmpty() || seen.roundTrips() > 0) {
+            rows.add()
+                .set("usename", source.user())
+                .set("query", source.shape())
+                .set("calls", seen.calls())
+                .set("round_trips", seen.roundTrips())
+                .set(
+                    "reason",
+                    reasons.isEmpty()
+                        ? "some calls, or their transactions, needed rows that are not in this region"
+                        : String.join("; ", reasons));
+          }
+        });
   }
 
   private static Map<Source, Observation> observed(Visible visible) {

@@ -43,27 +43,23 @@ final class MissingKeys {
     MissingKeys keys = new MissingKeys(tables);
     statements.forEach(each -> keys.add(each.footprint().reads()));
     Multimap<Integer, Choice> found = LinkedHashMultimap.create();
-    keys.searched.forEach(
-        (column, joined) ->
-            keys.parentOf(column, joined)
-                .ifPresent(
-                    parent ->
-                        found.put(column.table(), Choice.homeOf(column.number(), parent.oid()))));
+    keys.searched.forEach((column, joined) ->
+        keys.parentOf(column, joined)
+            .ifPresent(
+                parent -> found.put(column.table(), Choice.homeOf(column.number(), parent.oid()))));
     return found;
   }
 
   private void add(List<Footprint.Read> reads) {
     for (Footprint.Read read : reads) {
       new TreeMap<>(read.groups())
-          .forEach(
-              (number, group) -> {
-                Set<Integer> joined =
-                    searched.computeIfAbsent(
-                        new Column(read.table(), number), any -> new TreeSet<>());
-                reads.stream()
-                    .filter(other -> group != Footprint.GIVEN && group.equals(groupOfKey(other)))
-                    .forEach(other -> joined.add(other.table()));
-              });
+          .forEach((number, group) -> {
+            Set<Integer> joined =
+                searched.computeIfAbsent(new Column(read.table(), number), any -> new TreeSet<>());
+            reads.stream()
+                .filter(other -> group != Footprint.GIVEN && group.equals(groupOfKey(other)))
+                .forEach(other -> joined.add(other.table()));
+          });
     }
   }
 
@@ -93,11 +89,8 @@ final class MissingKeys {
             : table -> joined.contains(table.oid());
     return tables.values().stream()
         .filter(isParent)
-        .filter(
-            table ->
-                idOf(table)
-                    .filter(id -> Reference.canCompare(column.type(), id.type()))
-                    .isPresent())
+        .filter(table ->
+            idOf(table).filter(id -> Reference.canCompare(column.type(), id.type())).isPresent())
         .min(Comparator.comparingInt(table -> table.name().length()))
         .filter(table -> table.oid() != child.oid());
   }

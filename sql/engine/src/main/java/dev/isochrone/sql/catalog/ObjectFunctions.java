@@ -103,9 +103,8 @@ final class ObjectFunctions {
         "oidvectortypes(oidvector) text",
         call ->
             call.<SqlArray>get(0).elements().stream()
-                .map(
-                    oid ->
-                        names(call).nameOf(Types.REGTYPE.oid(), (Long) Objects.requireNonNull(oid)))
+                .map(oid ->
+                    names(call).nameOf(Types.REGTYPE.oid(), (Long) Objects.requireNonNull(oid)))
                 .collect(Collectors.joining(", ")));
     defineLookups(functions);
     defineComments(functions);
@@ -184,11 +183,9 @@ final class ObjectFunctions {
     SqlColumn column =
         table
             .column(call.text(1))
-            .orElseThrow(
-                () ->
-                    SqlState.UNDEFINED_COLUMN.error(
-                        "column \"%s\" of relation \"%s\" does not exist",
-                        call.text(1), table.name()));
+            .orElseThrow(() ->
+                SqlState.UNDEFINED_COLUMN.error(
+                    "column \"%s\" of relation \"%s\" does not exist", call.text(1), table.name()));
     return visible
         .sequence(table, column)
         .map(sequence -> ObjectNames.qualified(sequence.schema(), sequence.name()))

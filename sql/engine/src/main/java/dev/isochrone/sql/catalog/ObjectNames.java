@@ -59,13 +59,12 @@ record ObjectNames(Visible visible) {
     } else {
       name =
           keyOf(TypeRows.INPUT_FUNCTIONS, oid)
-              .or(
-                  () ->
-                      FunctionTexts.of(this, oid)
-                          .map(
-                              regTypeOid == Types.REGPROC.oid()
-                                  ? FunctionTexts::name
-                                  : FunctionTexts::signature));
+              .or(() ->
+                  FunctionTexts.of(this, oid)
+                      .map(
+                          regTypeOid == Types.REGPROC.oid()
+                              ? FunctionTexts::name
+                              : FunctionTexts::signature));
     }
     return name.orElse(oid == 0 ? "-" : Long.toString(oid));
   }
@@ -130,15 +129,13 @@ record ObjectNames(Visible visible) {
               mention.kind() == Mention.Kind.RELATION || mention.kind() == Mention.Kind.REGTYPE;
           return graph
               .schemaOf(mention, writtenWith)
-              .filter(
-                  schema ->
-                      mention.name().schema().isEmpty()
-                          && !graph.schemaOf(mention, path).equals(Optional.of(schema)))
-              .map(
-                  schema ->
-                      isString
-                          ? "'" + qualified(schema, mention.name().name()).replace("'", "''") + "'"
-                          : Names.quote(schema) + "." + written);
+              .filter(schema ->
+                  mention.name().schema().isEmpty()
+                      && !graph.schemaOf(mention, path).equals(Optional.of(schema)))
+              .map(schema ->
+                  isString
+                      ? "'" + qualified(schema, mention.name().name()).replace("'", "''") + "'"
+                      : Names.quote(schema) + "." + written);
         });
   }
 

@@ -92,11 +92,10 @@ final class PartRows {
         trigger
             .shape()
             .constraint()
-            .ifPresent(
-                any ->
-                    add(visible, rows, table, trigger)
-                        .set("contype", 't')
-                        .set("conkey", Optional.empty()));
+            .ifPresent(any ->
+                add(visible, rows, table, trigger)
+                    .set("contype", 't')
+                    .set("conkey", Optional.empty()));
       }
       for (Part.Check check : table.parts(Part.Check.class)) {
         add(visible, rows, table, check)

@@ -34,13 +34,12 @@ final class PartitionRows {
   static void inherits(Visible visible, Rows rows) {
     for (Relation relation : visible.relations(Relation.class)) {
       parentOf(visible, relation)
-          .ifPresent(
-              parent ->
-                  rows.add()
-                      .set("inhrelid", relation.oid())
-                      .set("inhparent", parent.oid())
-                      .set("inhseqno", 1)
-                      .set("inhdetachpending", false));
+          .ifPresent(parent ->
+              rows.add()
+                  .set("inhrelid", relation.oid())
+                  .set("inhparent", parent.oid())
+                  .set("inhseqno", 1)
+                  .set("inhdetachpending", false));
     }
   }
 
@@ -150,13 +149,12 @@ final class PartitionRows {
             Stream.of(top),
             childrenOf(top).stream()
                 .flatMap(each -> visible.relation(each.oid(), Relation.class).stream()))
-        .map(
-            each ->
-                Arrays.<@Nullable Object>asList(
-                    (long) each.oid(),
-                    parentOf(visible, each).map(parent -> (long) parent.oid()).orElse(null),
-                    !isPartitioned(each),
-                    each.equals(top) ? 0L : 1L));
+        .map(each ->
+            Arrays.<@Nullable Object>asList(
+                (long) each.oid(),
+                parentOf(visible, each).map(parent -> (long) parent.oid()).orElse(null),
+                !isPartitioned(each),
+                each.equals(top) ? 0L : 1L));
   }
 
   private static String keyOf(Table parent) {

@@ -58,11 +58,9 @@ final class PlacementOptions {
     }
     placement
         .chosenReads()
-        .ifPresent(
-            level ->
-                options.add(
-                    "consistency="
-                        + Ascii.toLowerCase(level.consistency().name()).replace('_', '-')));
+        .ifPresent(level ->
+            options.add(
+                "consistency=" + Ascii.toLowerCase(level.consistency().name()).replace('_', '-')));
     placement
         .reads()
         .stalenessMax()

@@ -92,15 +92,14 @@ final class RelationRows {
     entry
         .as(Table.class)
         .map(table -> Hints.of(table.object().definition(), column.number()))
-        .ifPresent(
-            hints -> {
-              hints
-                  .get(Tune.STATISTICS)
-                  .ifPresent(target -> row.set("attstattarget", Integer.valueOf(target)));
-              hints.get(Tune.STORAGE).ifPresent(code -> row.set("attstorage", code));
-              hints.get(Tune.COMPRESSION).ifPresent(code -> row.set("attcompression", code));
-              row.set("attoptions", orNull(hints.options()));
-            });
+        .ifPresent(hints -> {
+          hints
+              .get(Tune.STATISTICS)
+              .ifPresent(target -> row.set("attstattarget", Integer.valueOf(target)));
+          hints.get(Tune.STORAGE).ifPresent(code -> row.set("attstorage", code));
+          hints.get(Tune.COMPRESSION).ifPresent(code -> row.set("attcompression", code));
+          row.set("attoptions", orNull(hints.options()));
+        });
   }
 
   /** PostgreSQL enforces foreign keys by triggers, so clients only look for them if this holds. */
@@ -174,13 +173,12 @@ final class RelationRows {
     for (Table table : visible.relations(Table.class)) {
       for (SqlColumn column : table.columns()) {
         defaultOf(column)
-            .ifPresent(
-                text ->
-                    rows.add()
-                        .set("oid", memberOid(table.oid(), column.number()))
-                        .set("adrelid", table.oid())
-                        .set("adnum", column.number())
-                        .set("adbin", text));
+            .ifPresent(text ->
+                rows.add()
+                    .set("oid", memberOid(table.oid(), column.number()))
+                    .set("adrelid", table.oid())
+                    .set("adnum", column.number())
+                    .set("adbin", text));
       }
     }
   }
@@ -237,14 +235,13 @@ final class RelationRows {
     for (Table table : visible.relations(Table.class)) {
       table
           .materialization()
-          .ifPresent(
-              view ->
-                  rows.add()
-                      .set("schemaname", table.schema())
-                      .set("matviewname", table.name())
-                      .set("hasindexes", !table.allIndexes().isEmpty())
-                      .set("ispopulated", view.definition().isPopulated())
-                      .set("definition", DefinitionTexts.view(view.query())));
+          .ifPresent(view ->
+              rows.add()
+                  .set("schemaname", table.schema())
+                  .set("matviewname", table.name())
+                  .set("hasindexes", !table.allIndexes().isEmpty())
+                  .set("ispopulated", view.definition().isPopulated())
+                  .set("definition", DefinitionTexts.view(view.query())));
     }
   }
 }

@@ -119,9 +119,8 @@ final class RightsReport {
       add(
           object,
           item.privileges().stream()
-              .map(
-                  each ->
-                      each + column + (item.grantable().contains(each) ? " WITH GRANT OPTION" : ""))
+              .map(each ->
+                  each + column + (item.grantable().contains(each) ? " WITH GRANT OPTION" : ""))
               .collect(Collectors.joining(", ")),
           "granted to %s by %s".formatted(item.grantee(), item.grantor()));
     }

@@ -91,12 +91,11 @@ final class RoleRows {
   static void settings(Visible visible, Rows rows) {
     for (SqlObject role : visible.schema().roles()) {
       settingsOf((RoleDefinition) role.definition().body())
-          .ifPresent(
-              all ->
-                  rows.add()
-                      .set("setdatabase", 0)
-                      .set("setrole", Roles.oidOf(role.name()))
-                      .set("setconfig", all));
+          .ifPresent(all ->
+              rows.add()
+                  .set("setdatabase", 0)
+                  .set("setrole", Roles.oidOf(role.name()))
+                  .set("setconfig", all));
     }
   }
 
@@ -107,13 +106,12 @@ final class RoleRows {
       Maps.filterKeys(
               own.memberships(),
               role -> !(role.equals(ClusterRoles.ADMIN) && own.has(RoleAttribute.SUPERUSER)))
-          .forEach(
-              (role, isAdmin) ->
-                  rows.add()
-                      .set("roleid", Roles.oidOf(role))
-                      .set("member", Roles.oidOf(member.name()))
-                      .set("grantor", Roles.oidOf(Protection.NONE.owner()))
-                      .set("admin_option", isAdmin));
+          .forEach((role, isAdmin) ->
+              rows.add()
+                  .set("roleid", Roles.oidOf(role))
+                  .set("member", Roles.oidOf(member.name()))
+                  .set("grantor", Roles.oidOf(Protection.NONE.owner()))
+                  .set("admin_option", isAdmin));
     }
   }
 
@@ -121,19 +119,17 @@ final class RoleRows {
     Schema schema = visible.schema();
     Map<Integer, Guarded> places = new TreeMap<>(Map.of(0, Guarded.of(schema, schema.database())));
     schema.namespaces().forEach(each -> places.put(each.oid(), Guarded.of(schema, each)));
-    places.forEach(
-        (oid, place) ->
-            place
-                .protection()
-                .defaults()
-                .forEach(
-                    each ->
-                        rows.add()
-                            .set("oid", SqlObject.FIRST_OID + rows.all().size())
-                            .set("defaclrole", Roles.oidOf(each.role()))
-                            .set("defaclnamespace", oid)
-                            .set("defaclobjtype", each.kind().letter())
-                            .set("defaclacl", AccessFunctions.print(each.acl()))));
+    places.forEach((oid, place) ->
+        place
+            .protection()
+            .defaults()
+            .forEach(each ->
+                rows.add()
+                    .set("oid", SqlObject.FIRST_OID + rows.all().size())
+                    .set("defaclrole", Roles.oidOf(each.role()))
+                    .set("defaclnamespace", oid)
+                    .set("defaclobjtype", each.kind().letter())
+                    .set("defaclacl", AccessFunctions.print(each.acl()))));
   }
 
   static void policies(Visible visible, Rows rows) {

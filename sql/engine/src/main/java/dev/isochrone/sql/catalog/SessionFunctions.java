@@ -91,10 +91,8 @@ final class SessionFunctions {
   private static String setting(FunctionCall call, String name) {
     return context(call)
         .setting(name)
-        .orElseThrow(
-            () ->
-                SqlState.UNDEFINED_OBJECT.error(
-                    "unrecognized configuration parameter \"%s\"", name));
+        .orElseThrow(() ->
+            SqlState.UNDEFINED_OBJECT.error("unrecognized configuration parameter \"%s\"", name));
   }
 
   private static String set(FunctionCall call) {

@@ -45,9 +45,8 @@ final class Sizes {
     Visible visible = Visible.of(call);
     return visible
         .entry(call.integer(0))
-        .map(
-            entry ->
-                entry.relation().map(relation -> size.applyAsLong(visible, relation)).orElse(0L))
+        .map(entry ->
+            entry.relation().map(relation -> size.applyAsLong(visible, relation)).orElse(0L))
         .orElse(null);
   }
 
@@ -61,14 +60,13 @@ final class Sizes {
     return visible
         .context()
         .sample(table)
-        .map(
-            sample ->
-                Math.round(
-                    sample.rowCount()
-                        * sample.rows().stream()
-                            .mapToLong(row -> ofRow(visible, table, row))
-                            .average()
-                            .orElse(0)))
+        .map(sample ->
+            Math.round(
+                sample.rowCount()
+                    * sample.rows().stream()
+                        .mapToLong(row -> ofRow(visible, table, row))
+                        .average()
+                        .orElse(0)))
         .orElse(0L);
   }
 

@@ -58,9 +58,8 @@ final class StandardConstraintRows {
           .forEach(check -> add.accept(check.name(), "(" + check.text() + ")"));
       table.visibleColumns().stream()
           .filter(SqlColumn::isNotNull)
-          .forEach(
-              column ->
-                  add.accept(notNullName(visible, table, column), column.name() + " IS NOT NULL"));
+          .forEach(column ->
+              add.accept(notNullName(visible, table, column), column.name() + " IS NOT NULL"));
     }
   }
 

@@ -93,13 +93,12 @@ final class StandardRows {
   }
 
   private static boolean shows(Visible visible, Relation relation, SqlColumn column) {
-    return visible.shows(
-        actor -> {
-          Guarded table = Guarded.of(visible.schema(), relation);
-          return actor.owns(table)
-              || Privilege.OF_COLUMNS.stream()
-                  .anyMatch(each -> actor.permits(table, column.number(), each));
-        });
+    return visible.shows(actor -> {
+      Guarded table = Guarded.of(visible.schema(), relation);
+      return actor.owns(table)
+          || Privilege.OF_COLUMNS.stream()
+              .anyMatch(each -> actor.permits(table, column.number(), each));
+    });
   }
 
   private static void setColumn(
@@ -124,24 +123,22 @@ final class StandardRows {
         .set("identity_cycle", false);
     setType(visible, row, "udt", type.domain().map(Domain::base).orElse(type));
     type.domain()
-        .ifPresent(
-            domain ->
-                row.set("domain_catalog", visible.schema().database().name())
-                    .set("domain_schema", visible.schemaOf(type))
-                    .set("domain_name", domain.name()));
+        .ifPresent(domain ->
+            row.set("domain_catalog", visible.schema().database().name())
+                .set("domain_schema", visible.schemaOf(type))
+                .set("domain_name", domain.name()));
     if (isIdentity) {
       row.set("identity_generation", column.isGeneratedAlways() ? "ALWAYS" : "BY DEFAULT");
       entry
           .as(Table.class)
           .flatMap(table -> visible.sequence(table, column))
           .map(Sequence::definition)
-          .ifPresent(
-              sequence ->
-                  row.set("identity_start", sequence.start())
-                      .set("identity_increment", sequence.increment())
-                      .set("identity_minimum", sequence.min())
-                      .set("identity_maximum", sequence.max())
-                      .set("identity_cycle", sequence.isCycle()));
+          .ifPresent(sequence ->
+              row.set("identity_start", sequence.start())
+                  .set("identity_increment", sequence.increment())
+                  .set("identity_minimum", sequence.min())
+                  .set("identity_maximum", sequence.max())
+                  .set("identity_cycle", sequence.isCycle()));
     }
   }
 

@@ -157,16 +157,14 @@ final class TriggerRows {
         visible
             .schema()
             .object(trigger.function())
-            .map(
-                found ->
-                    visible.path(/* withImplicit= */ false).stream()
-                            .filter(
-                                schema ->
-                                    !visible.schema().functions(schema, found.name()).isEmpty())
-                            .limit(1)
-                            .anyMatch(found.schema()::equals)
-                        ? Names.quote(found.name())
-                        : ObjectNames.qualified(found.schema(), found.name()))
+            .map(found ->
+                visible.path(/* withImplicit= */ false).stream()
+                        .filter(
+                            schema -> !visible.schema().functions(schema, found.name()).isEmpty())
+                        .limit(1)
+                        .anyMatch(found.schema()::equals)
+                    ? Names.quote(found.name())
+                    : ObjectNames.qualified(found.schema(), found.name()))
             .or(trigger::builtIn)
             .orElse("-");
     return "EXECUTE FUNCTION "

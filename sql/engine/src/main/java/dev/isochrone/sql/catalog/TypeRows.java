@@ -167,10 +167,8 @@ final class TypeRows {
     long stored = (method.isInverted() ? method : IndexMethod.BTREE).oid();
     return Declaration.named("pg_opclass").constants().stream()
         .filter(row -> wanted.equals(row.get("opcname")))
-        .filter(
-            row ->
-                Objects.equals(
-                    row.getOrDefault("opcmethod", (long) IndexMethod.BTREE.oid()), stored))
+        .filter(row ->
+            Objects.equals(row.getOrDefault("opcmethod", (long) IndexMethod.BTREE.oid()), stored))
         .map(row -> requireNonNull(row.get("oid")))
         .findFirst()
         .orElse(0L);

@@ -68,11 +68,10 @@ record Visible(Context context, Optional<Set<Object>> keys, boolean isStandard) 
 
   private Stream<Relation> find(Set<Object> wanted) {
     return wanted.stream()
-        .flatMap(
-            key ->
-                key instanceof Long oid
-                    ? schema().relationsAround(oid.intValue())
-                    : schema().relationsAround(key.toString()))
+        .flatMap(key ->
+            key instanceof Long oid
+                ? schema().relationsAround(oid.intValue())
+                : schema().relationsAround(key.toString()))
         .distinct()
         .sorted(Comparator.comparingInt(Relation::oid));
   }
@@ -141,14 +140,12 @@ record Visible(Context context, Optional<Set<Object>> keys, boolean isStandard) 
   /** Any type. Only a row type needs a right: one to its relation. */
   Optional<Type> type(long oid) {
     return Types.withOid((int) oid)
-        .or(
-            () ->
-                schema()
-                    .type((int) oid)
-                    .filter(
-                        any ->
-                            schema().relation(SqlObject.oidOfOwner((int) oid)).stream()
-                                .allMatch(this::canSee)));
+        .or(() ->
+            schema()
+                .type((int) oid)
+                .filter(any ->
+                    schema().relation(SqlObject.oidOfOwner((int) oid)).stream()
+                        .allMatch(this::canSee)));
   }
 
   String schemaOf(Type type) {

@@ -34,11 +34,9 @@ final class AddOns {
     String name = create.name().name();
     Extension extension =
         Extension.named(name)
-            .orElseThrow(
-                () ->
-                    SqlException.notSupported("the extension \"" + name + "\"")
-                        .withHint(
-                            "The view pg_available_extensions lists those that are built in."));
+            .orElseThrow(() ->
+                SqlException.notSupported("the extension \"" + name + "\"")
+                    .withHint("The view pg_available_extensions lists those that are built in."));
     if (extension == Extension.PLPGSQL || edit.schema().extension(extension).isPresent()) {
       edit.skipIf(
           create.ifNotExists(),
@@ -61,11 +59,10 @@ final class AddOns {
     Collation rules =
         create
             .from()
-            .map(
-                from ->
-                    edit.resolver()
-                        .collation(from)
-                        .orElseThrow(() -> Resolver.undefinedCollation(from)))
+            .map(from ->
+                edit.resolver()
+                    .collation(from)
+                    .orElseThrow(() -> Resolver.undefinedCollation(from)))
             .orElseGet(() -> rules(edit, create.options()));
     if (rules.isDefault()) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error("collation \"default\" cannot be copied");

@@ -47,10 +47,9 @@ final class Alterations {
     if (alter.actions().stream().allMatch(Alterations::isTuning)) {
       return Editor.Mode.BESIDE_WRITERS;
     } else if (alter.actions().stream()
-        .allMatch(
-            action ->
-                action instanceof Alteration.ValidateConstraint
-                    || (action instanceof Alteration.AddConstraint add && !add.isValid()))) {
+        .allMatch(action ->
+            action instanceof Alteration.ValidateConstraint
+                || (action instanceof Alteration.AddConstraint add && !add.isValid()))) {
       return Editor.Mode.GENTLY;
     }
     return alter.actions().stream()
@@ -148,10 +147,9 @@ final class Alterations {
 
   private static boolean setsPlacement(Editor editor, Definition.Alter alter) {
     return alter.actions().stream()
-        .anyMatch(
-            action ->
-                action instanceof Alteration.SetOptions set
-                    && TableOptions.ofTable(set.options(), editor.context()).hasPlacement());
+        .anyMatch(action ->
+            action instanceof Alteration.SetOptions set
+                && TableOptions.ofTable(set.options(), editor.context()).hasPlacement());
   }
 
   /** Empty for an index, which always has the owner of its table. */
@@ -330,26 +328,23 @@ final class Alterations {
       return List.of(step((edit, current) -> Indexes.addExclusion(edit, current, exclusion)));
     } else if (constraint instanceof Constraint.ForeignKey key) {
       return List.of(
-          step(
-              (edit, current) ->
-                  Constraints.noteRemoteParents(
-                      edit, Constraints.addForeignKey(edit, current, key, isValid))));
+          step((edit, current) ->
+              Constraints.noteRemoteParents(
+                  edit, Constraints.addForeignKey(edit, current, key, isValid))));
     }
     Constraint.Key key = (Constraint.Key) constraint;
     List<Consumer<Edit>> steps = new ArrayList<>();
     for (String column : key.isPrimary() ? key.columns() : List.<String>of()) {
       steps.add(
-          step(
-              (edit, current) -> {
-                if (!Layouts.canBeKey(current, Indexes.columnsOf(current, key))) {
-                  Columns.setNotNull(edit, current, column);
-                }
-              }));
+          step((edit, current) -> {
+            if (!Layouts.canBeKey(current, Indexes.columnsOf(current, key))) {
+              Columns.setNotNull(edit, current, column);
+            }
+          }));
     }
     steps.add(
-        step(
-            (edit, current) ->
-                Indexes.addKey(edit, current, key, 0, /* allowsPlainKeys= */ false)));
+        step((edit, current) ->
+            Indexes.addKey(edit, current, key, 0, /* allowsPlainKeys= */ false)));
     return steps;
   }
 
@@ -400,15 +395,13 @@ final class Alterations {
     List<Consumer<Edit>> steps = new ArrayList<>();
     if (now.primary().definition().columns().contains(column.get().number())) {
       steps.add(
-          step(
-              (edit, current) ->
-                  new Removal(edit, drop.isCascade()).dropDependents(current, drop.column())));
+          step((edit, current) ->
+              new Removal(edit, drop.isCascade()).dropDependents(current, drop.column())));
       steps.add(step(Alterations::dropKey));
     }
     steps.add(
-        step(
-            (edit, current) ->
-                new Removal(edit, drop.isCascade()).dropColumn(current, drop.column())));
+        step((edit, current) ->
+            new Removal(edit, drop.isCascade()).dropColumn(current, drop.column())));
     return steps;
   }
 
@@ -420,14 +413,13 @@ final class Alterations {
       return List.of();
     }
     Consumer<Edit> remove =
-        step(
-            (edit, current) ->
-                new Removal(edit, drop.isCascade())
-                    .dropConstraint(
-                        current,
-                        current
-                            .constraint(drop.name())
-                            .orElseThrow(() -> Constraints.undefined(current, drop.name()))));
+        step((edit, current) ->
+            new Removal(edit, drop.isCascade())
+                .dropConstraint(
+                    current,
+                    current
+                        .constraint(drop.name())
+                        .orElseThrow(() -> Constraints.undefined(current, drop.name()))));
     return part.get().equals(now.primary().definition())
         ? List.of(remove, step(Alterations::dropKey))
         : List.of(remove);

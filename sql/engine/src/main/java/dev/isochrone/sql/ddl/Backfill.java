@@ -51,10 +51,9 @@ public record Backfill(Library library, Store store, Function<SqlTransaction, Co
     return Schema.of(store.tables(), IndexFormulas::bind).tables().stream()
         .filter(each -> each.spec().id() == tableId)
         .findAny()
-        .orElseThrow(
-            () ->
-                SqlState.UNDEFINED_TABLE.error(
-                    "this is no table, or it was dropped or replaced meanwhile"));
+        .orElseThrow(() ->
+            SqlState.UNDEFINED_TABLE.error(
+                "this is no table, or it was dropped or replaced meanwhile"));
   }
 
   /** The same, if an undrop can write it. */

@@ -146,10 +146,8 @@ public final class ColumnUndrop {
     bringNotNull().ifPresent(cause -> notes.add("it lacks NOT NULL: " + cause));
     dropped
         .lostParts()
-        .forEach(
-            part ->
-                notes.add(
-                    "the index or constraint %s stays dropped; create it again".formatted(part)));
+        .forEach(part ->
+            notes.add("the index or constraint %s stays dropped; create it again".formatted(part)));
     return notes;
   }
 
@@ -205,10 +203,8 @@ public final class ColumnUndrop {
     Optional<String> text =
         dropped
             .defaultText()
-            .filter(
-                each ->
-                    Mention.in(each).stream()
-                        .noneMatch(name -> name.kind() == Mention.Kind.RELATION));
+            .filter(each ->
+                Mention.in(each).stream().noneMatch(name -> name.kind() == Mention.Kind.RELATION));
     try {
       if (text.isPresent()) {
         var unused = Defaults.bind(edit.library(), edit.context(), table, dropped);
@@ -227,23 +223,21 @@ public final class ColumnUndrop {
     int at = table.position(successor.number());
     RowChecks checks = RowChecks.of(backfill.library(), view.context(), table);
     new PastRows(backfill.store(), table.spec(), presentMoment(backfill.store(), table.spec()))
-        .forEachBatch(
-            rows -> {
-              List<Key> keys = new ArrayList<>();
-              for (Row row : rows) {
-                Object value = table.codec().decode(row.key(), row.document())[at];
-                if (value != null) {
-                  checks.checkType(at, value, view.context());
-                }
-                if (mayLackValue(value) && HomeKeys.isFirstReplica(table, row.key())) {
-                  keys.add(row.key());
-                }
-              }
-              hasNulls |=
-                  backfill.write(
-                          view.schema(), keys, (context, some) -> fill(context, table, at, some))
-                      > 0;
-            });
+        .forEachBatch(rows -> {
+          List<Key> keys = new ArrayList<>();
+          for (Row row : rows) {
+            Object value = table.codec().decode(row.key(), row.document())[at];
+            if (value != null) {
+              checks.checkType(at, value, view.context());
+            }
+            if (mayLackValue(value) && HomeKeys.isFirstReplica(table, row.key())) {
+              keys.add(row.key());
+            }
+          }
+          hasNulls |=
+              backfill.write(view.schema(), keys, (context, some) -> fill(context, table, at, some))
+                  > 0;
+        });
     past.checkNotErased();
     return successor;
   }

@@ -381,10 +381,8 @@ final class Columns {
       SequenceSettings.checkType(type, "identity column");
     }
     if (table.parts(Part.Indexed.class).stream()
-        .anyMatch(
-            index ->
-                !index.shape().method().isInverted()
-                    && index.shape().plainKeys().contains(number))) {
+        .anyMatch(index ->
+            !index.shape().method().isInverted() && index.shape().plainKeys().contains(number))) {
       Indexes.checkIndexable(edit, type);
     }
   }

@@ -156,15 +156,12 @@ final class Constraints {
 
   private static List<Integer> numbers(Table table, List<String> names) {
     return names.stream()
-        .map(
-            name ->
-                table
-                    .column(name)
-                    .orElseThrow(
-                        () ->
-                            SqlState.UNDEFINED_COLUMN.error(
-                                "column \"%s\" referenced in foreign key constraint does not exist",
-                                name)))
+        .map(name ->
+            table
+                .column(name)
+                .orElseThrow(() ->
+                    SqlState.UNDEFINED_COLUMN.error(
+                        "column \"%s\" referenced in foreign key constraint does not exist", name)))
         .map(SqlColumn::number)
         .toList();
   }
@@ -175,18 +172,16 @@ final class Constraints {
             ? parent
                 .definition()
                 .primaryKey()
-                .orElseThrow(
-                    () ->
-                        SqlState.UNDEFINED_OBJECT.error(
-                            "there is no primary key for referenced table \"%s\"", parent.name()))
+                .orElseThrow(() ->
+                    SqlState.UNDEFINED_OBJECT.error(
+                        "there is no primary key for referenced table \"%s\"", parent.name()))
                 .columns()
             : numbers(parent, written.parentColumns());
     if (Set.copyOf(numbers).size() < numbers.size() || parent.uniqueIndex(numbers).isEmpty()) {
       if (parent.indexes().stream()
-          .anyMatch(
-              index ->
-                  index.isDeferrable()
-                      && Set.copyOf(index.definition().columns()).equals(Set.copyOf(numbers)))) {
+          .anyMatch(index ->
+              index.isDeferrable()
+                  && Set.copyOf(index.definition().columns()).equals(Set.copyOf(numbers)))) {
         throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
             "cannot use a deferrable unique constraint for referenced table \"%s\"", parent.name());
       }

@@ -78,14 +78,12 @@ public final class Databases {
       databases.create(DatabaseOptions.ofNew(create.options(), context));
       create.options().stream()
           .filter(option -> option.name().equals("owner"))
-          .forEach(
-              owner ->
-                  databases.editor.run(
-                      edit ->
-                          Owners.set(
-                              edit,
-                              Guarded.ofDatabase(edit.schema(), create.name()),
-                              new RoleSpec(owner.value(), /* isKeyword= */ false))));
+          .forEach(owner ->
+              databases.editor.run(edit ->
+                  Owners.set(
+                      edit,
+                      Guarded.ofDatabase(edit.schema(), create.name()),
+                      new RoleSpec(owner.value(), /* isKeyword= */ false))));
       return "CREATE DATABASE";
     } else if (statement instanceof Definition.DropDatabase drop) {
       checkAlone.accept("DROP DATABASE");
@@ -128,16 +126,15 @@ public final class Databases {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "the new collation is incompatible with that of the template database");
     }
-    editor.run(
-        edit -> {
-          checkFree(edit.schema(), prefix);
-          edit.schema()
-              .database(name)
-              .flatMap(Database::object)
-              .ifPresent(dropped -> edit.draft().drop(dropped.spec()));
-          SqlObject object = store(edit, prefix, options.state());
-          edit.put(object.spec(), object.definition().withCollation(collation));
-        });
+    editor.run(edit -> {
+      checkFree(edit.schema(), prefix);
+      edit.schema()
+          .database(name)
+          .flatMap(Database::object)
+          .ifPresent(dropped -> edit.draft().drop(dropped.spec()));
+      SqlObject object = store(edit, prefix, options.state());
+      edit.put(object.spec(), object.definition().withCollation(collation));
+    });
     if (options.template().isPresent()) {
       Database template = get(options.template().get());
       awaitUnused(template, /* isForced= */ false);
@@ -229,10 +226,8 @@ public final class Databases {
     while (true) {
       List<Backend> others =
           backends.sessionsIn(database.oid()).stream()
-              .filter(
-                  each ->
-                      each.pid() != context.activity().pid()
-                          || !each.node().equals(backends.node()))
+              .filter(each ->
+                  each.pid() != context.activity().pid() || !each.node().equals(backends.node()))
               .toList();
       if (others.isEmpty()) {
         return;

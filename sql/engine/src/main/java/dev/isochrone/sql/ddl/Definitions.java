@@ -177,10 +177,8 @@ public final class Definitions {
           namespace
               .object()
               .or(() -> edit.schema().object(name))
-              .orElseGet(
-                  () ->
-                      edit.createWithoutRows(
-                          name, namespace.name(), new ObjectDefinition.Namespace()));
+              .orElseGet(() ->
+                  edit.createWithoutRows(name, namespace.name(), new ObjectDefinition.Namespace()));
     } else if (comment.kind() == Kind.TYPE
         && UserTypes.find(edit, comment.name()).isEmpty()
         && edit.resolver()

@@ -71,11 +71,9 @@ public final class DomainTasks {
     List<List<?>> values = new ArrayList<>();
     rewrite
         .values()
-        .forEach(
-            (at, each) ->
-                values.add(
-                    List.of(
-                        (long) at, each.value().text(/* isPretty= */ false), each.isForNulls())));
+        .forEach((at, each) ->
+            values.add(
+                List.of((long) at, each.value().text(/* isPretty= */ false), each.isForNulls())));
     return List.of(
         sessionOf(context, rewrite.before()),
         new Task(Kind.REWRITE, rewrite.before().oid(), List.of(values)));
@@ -116,10 +114,9 @@ public final class DomainTasks {
             .schema()
             .table(key.parent())
             .filter(Table::isGlobal)
-            .filter(
-                parent ->
-                    workspace.domainLog().isWritten(parent)
-                        || parent.specs().stream().anyMatch(workspace::hasAllRows))
+            .filter(parent ->
+                workspace.domainLog().isWritten(parent)
+                    || parent.specs().stream().anyMatch(workspace::hasAllRows))
             .isPresent();
   }
 

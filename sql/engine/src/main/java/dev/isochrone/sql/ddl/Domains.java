@@ -52,10 +52,9 @@ final class Domains {
     String name =
         check
             .name()
-            .orElseGet(
-                () ->
-                    DefaultNames.choose(
-                        domain, List.of(), "check", each -> find(shape, each).isPresent()));
+            .orElseGet(() ->
+                DefaultNames.choose(
+                    domain, List.of(), "check", each -> find(shape, each).isPresent()));
     checkFree(domain, shape, name);
     List<Type.Field> value = List.of(new Type.Field(Domain.VALUE, shape.columns().get(0).type()));
     RowExpression condition =
@@ -68,12 +67,11 @@ final class Domains {
 
   /** The change and the check of the existing rows commit together. */
   static void alter(Editor editor, Definition.AlterDomain alter) {
-    editor.run(
-        edit -> {
-          SqlObject domain = UserTypes.get(edit, Definition.Kind.DOMAIN, alter.name()).object();
-          edit.put(domain.spec(), altered(edit, domain, alter.action()));
-          UserTypes.reviseTables(edit, domain);
-        });
+    editor.run(edit -> {
+      SqlObject domain = UserTypes.get(edit, Definition.Kind.DOMAIN, alter.name()).object();
+      edit.put(domain.spec(), altered(edit, domain, alter.action()));
+      UserTypes.reviseTables(edit, domain);
+    });
     SqlObject domain = UserTypes.get(editor.view(), alter.name()).object();
     if (alter.action() instanceof Alteration.SetNotNull set && set.isNotNull()) {
       validate(editor, domain, "(ROW(value) IS NOT NULL)", SqlState.NOT_NULL_VIOLATION);

@@ -125,10 +125,8 @@ final class Edit {
     return (Table)
         schema()
             .relation(table.oid())
-            .orElseThrow(
-                () ->
-                    SqlState.UNDEFINED_TABLE.error(
-                        "table \"%s\" was dropped meanwhile", table.name()));
+            .orElseThrow(() ->
+                SqlState.UNDEFINED_TABLE.error("table \"%s\" was dropped meanwhile", table.name()));
   }
 
   Schema.Namespace namespace(String name) {
@@ -146,16 +144,13 @@ final class Edit {
     }
     String chosen =
         name.schema()
-            .or(
-                () ->
-                    editor.context().explicitSearchPath().stream()
-                        .filter(
-                            each ->
-                                schema().hasSchema(each) || each.equals(QualifiedName.TEMPORARY))
-                        .findFirst())
-            .orElseThrow(
-                () ->
-                    SqlState.INVALID_SCHEMA_NAME.error("no schema has been selected to create in"));
+            .or(() ->
+                editor.context().explicitSearchPath().stream()
+                    .filter(
+                        each -> schema().hasSchema(each) || each.equals(QualifiedName.TEMPORARY))
+                    .findFirst())
+            .orElseThrow(() ->
+                SqlState.INVALID_SCHEMA_NAME.error("no schema has been selected to create in"));
     return chosen.equals(QualifiedName.TEMPORARY)
         ? TemporaryObjects.namespace(this)
         : namespace(chosen);

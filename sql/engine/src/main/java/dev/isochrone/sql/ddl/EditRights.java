@@ -51,12 +51,9 @@ record EditRights(Edit edit, Actor actor, Schema before) {
     if (!unowned.isEmpty()
         && actor.isPlainCaller()
         && all.stream()
-            .noneMatch(
-                object ->
-                    object.protection().has(Flag.OWNED)
-                        || edit.store()
-                            .access()
-                            .isVouchedFor(subject(edit.schema(), object).spec()))) {
+            .noneMatch(object ->
+                object.protection().has(Flag.OWNED)
+                    || edit.store().access().isVouchedFor(subject(edit.schema(), object).spec()))) {
       return;
     }
     unowned.forEach(object -> requireGrant(edit, object));
@@ -94,13 +91,12 @@ record EditRights(Edit edit, Actor actor, Schema before) {
   private static boolean isReserved(Actor actor, Schema schema, SqlObject object) {
     // A view runs with the rights of the views and policies that read it.
     return Iterables.any(
-        Traverser.<SqlObject>forGraph(
-                each ->
-                    each.definition().body() instanceof ObjectDefinition.Query
-                        ? Lists.transform(
-                            schema.dependencies().on(each.oid()),
-                            edge -> subject(schema, edge.dependent()))
-                        : List.of())
+        Traverser.<SqlObject>forGraph(each ->
+                each.definition().body() instanceof ObjectDefinition.Query
+                    ? Lists.transform(
+                        schema.dependencies().on(each.oid()),
+                        edge -> subject(schema, edge.dependent()))
+                    : List.of())
             .breadthFirst(object),
         each ->
             each.protection().has(Flag.ROW_SECURITY)
@@ -137,10 +133,9 @@ record EditRights(Edit edit, Actor actor, Schema before) {
     for (SqlObject result : edit.draft().results()) {
       if (before
           .objectWithOid(result.oid())
-          .filter(
-              old ->
-                  old.schema().equals(result.schema())
-                      && old.definition().owner().equals(result.definition().owner()))
+          .filter(old ->
+              old.schema().equals(result.schema())
+                  && old.definition().owner().equals(result.definition().owner()))
           .isPresent()) {
         continue;
       }
@@ -202,11 +197,10 @@ record EditRights(Edit edit, Actor actor, Schema before) {
       return actor.owns(parent); // It is the copy of a template.
     }
     return Guarded.schemaOf(before, name)
-        .map(
-            schema ->
-                body instanceof ObjectDefinition.Namespace
-                    ? actor.owns(schema)
-                    : actor.holds(schema, Privilege.CREATE))
+        .map(schema ->
+            body instanceof ObjectDefinition.Namespace
+                ? actor.owns(schema)
+                : actor.holds(schema, Privilege.CREATE))
         .orElseGet(() -> actor.holds(parent, Privilege.CREATE));
   }
 }

@@ -262,11 +262,10 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
     draft
         .basis()
         .table(spec.name())
-        .filter(
-            table ->
-                !(draft.schema().relation(table.oid()).orElse(null) instanceof Table next
-                    && next.columns().equals(table.columns())
-                    && table.definition().parts().containsAll(next.definition().parts())))
+        .filter(table ->
+            !(draft.schema().relation(table.oid()).orElse(null) instanceof Table next
+                && next.columns().equals(table.columns())
+                && table.definition().parts().containsAll(next.definition().parts())))
         .ifPresent(
             table -> transaction.checks().ifPresent(all -> all.checkNoneFor(table, "change")));
   }

@@ -40,16 +40,15 @@ final class FunctionDeclarations {
               type,
               written
                   .defaultValue()
-                  .map(
-                      value ->
-                          StoredTexts.bind(
-                                  edit,
-                                  "",
-                                  List.of(),
-                                  value,
-                                  Types.POLYMORPHIC.contains(type) ? Types.UNKNOWN : type,
-                                  "DEFAULT")
-                              .text(/* isPretty= */ false)));
+                  .map(value ->
+                      StoredTexts.bind(
+                              edit,
+                              "",
+                              List.of(),
+                              value,
+                              Types.POLYMORPHIC.contains(type) ? Types.UNKNOWN : type,
+                              "DEFAULT")
+                          .text(/* isPretty= */ false)));
       check(parameter, parameters);
       parameters.add(parameter);
     }

@@ -41,13 +41,10 @@ final class GeneratedColumns {
   static List<SqlColumn> using(TableDefinition table, SqlColumn column) {
     return table.columns().stream()
         .filter(SqlColumn::isGenerated)
-        .filter(
-            each ->
-                Mention.in(each.defaultText().orElseThrow()).stream()
-                    .anyMatch(
-                        used ->
-                            used.kind() == Mention.Kind.COLUMN
-                                && used.name().name().equals(column.name())))
+        .filter(each ->
+            Mention.in(each.defaultText().orElseThrow()).stream()
+                .anyMatch(used ->
+                    used.kind() == Mention.Kind.COLUMN && used.name().name().equals(column.name())))
         .toList();
   }
 
@@ -74,11 +71,10 @@ final class GeneratedColumns {
         throw SqlException.notSupported(
             "a generated column that reads the home column of a locality");
       } else if (table.parts().stream()
-          .anyMatch(
-              part ->
-                  part instanceof Part.ForeignKey key
-                      && key.columns().contains(column.number())
-                      && setsValues(key))) {
+          .anyMatch(part ->
+              part instanceof Part.ForeignKey key
+                  && key.columns().contains(column.number())
+                  && setsValues(key))) {
         throw SqlState.SYNTAX_ERROR.error(
             "invalid action for foreign key constraint containing generated column");
       }

@@ -43,12 +43,9 @@ record Grants(Edit edit, AclChange change) {
 
     for (String schema : statement.inSchemas()) {
       edit.schema().objectsIn(edit.namespace(schema)).stream()
-          .filter(
-              object ->
-                  !(object.definition().body() instanceof FunctionDefinition function)
-                      || !statement
-                          .word()
-                          .equals(function.isProcedure() ? "function" : "procedure"))
+          .filter(object ->
+              !(object.definition().body() instanceof FunctionDefinition function)
+                  || !statement.word().equals(function.isProcedure() ? "function" : "procedure"))
           .map(Guarded::of)
           .filter(object -> object.kind() == change.kind())
           .forEach(this::apply);
@@ -73,11 +70,10 @@ record Grants(Edit edit, AclChange change) {
     Actor actor = edit.authority().current();
     if (!actor.owns(object)
         && object.kind().privileges().stream()
-            .noneMatch(
-                each ->
-                    actor.holds(object, each)
-                        || actor.holdsOnAnyColumn(object, each)
-                        || actor.grantorOf(object, Acl.EMPTY, each).isPresent())) {
+            .noneMatch(each ->
+                actor.holds(object, each)
+                    || actor.holdsOnAnyColumn(object, each)
+                    || actor.grantorOf(object, Acl.EMPTY, each).isPresent())) {
       throw actor.refuse(object, Action.ADMIN, "permission denied for");
     }
     Acl acl = object.acl();
@@ -210,9 +206,8 @@ record Grants(Edit edit, AclChange change) {
       }
       statement
           .schemas()
-          .forEach(
-              name ->
-                  setDefault(Guarded.of(edit.schema(), edit.namespace(name)), creator, Acl.EMPTY));
+          .forEach(name ->
+              setDefault(Guarded.of(edit.schema(), edit.namespace(name)), creator, Acl.EMPTY));
     }
   }
 

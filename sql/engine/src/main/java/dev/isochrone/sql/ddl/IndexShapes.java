@@ -165,13 +165,11 @@ final class IndexShapes {
         expression,
         // GiST has no default for addresses, unless btree_gist gives it another one.
         key.operatorClass()
-            .filter(
-                name ->
-                    !OperatorClasses.withoutEffect(method, bound.type()).equals(Optional.of(name)))
-            .filter(
-                name ->
-                    !name.equals(OperatorClasses.defaultOf(bound.type()))
-                        || (method == IndexMethod.GIST && name.equals("inet_ops"))));
+            .filter(name ->
+                !OperatorClasses.withoutEffect(method, bound.type()).equals(Optional.of(name)))
+            .filter(name ->
+                !name.equals(OperatorClasses.defaultOf(bound.type()))
+                    || (method == IndexMethod.GIST && name.equals("inet_ops"))));
   }
 
   private static String predicate(Edit edit, Table table, Expr expr) {
@@ -210,9 +208,8 @@ final class IndexShapes {
           .withHint(
               "If a function depends only on its arguments, run ALTER FUNCTION ... IMMUTABLE.");
     } else if (Scalars.parts(bound.scalar())
-        .anyMatch(
-            part ->
-                part instanceof UserCall call && call.site().effect() != CallSite.Effect.NONE)) {
+        .anyMatch(part ->
+            part instanceof UserCall call && call.site().effect() != CallSite.Effect.NONE)) {
       throw SqlException.notSupported("a function that reads tables in an index");
     }
     return bound.text(/* isPretty= */ false);
@@ -220,11 +217,10 @@ final class IndexShapes {
 
   static boolean isImmutable(RowExpression bound) {
     return Scalars.parts(bound.scalar())
-        .allMatch(
-            part ->
-                part instanceof UserCall call
-                    ? call.function().definition().isImmutable()
-                    : (Portable.isByItself(part) && isImmutable(part)));
+        .allMatch(part ->
+            part instanceof UserCall call
+                ? call.function().definition().isImmutable()
+                : (Portable.isByItself(part) && isImmutable(part)));
   }
 
   private static boolean isImmutable(Scalar part) {

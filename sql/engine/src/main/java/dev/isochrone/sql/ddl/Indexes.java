@@ -61,17 +61,15 @@ final class Indexes {
     checkWidth(shape.keys().size() + shape.included().size());
     List<String> names = ColumnNames.ofIndex(table, shape);
     String name =
-        givenName.orElseGet(
-            () ->
-                DefaultNames.ofRelation(
-                    edit.schema(), table, names, kind == Index.Kind.EXCLUSION ? "excl" : "idx"));
+        givenName.orElseGet(() ->
+            DefaultNames.ofRelation(
+                edit.schema(), table, names, kind == Index.Kind.EXCLUSION ? "excl" : "idx"));
     if (edit.isFreeAmongRelations(table.schema(), name, create.ifNotExists())) {
       List<Integer> orders =
           create.keys().stream()
-              .map(
-                  each ->
-                      (each.isDescending() ? Part.Indexed.DESCENDING : 0)
-                          | (each.areNullsFirst() ? Part.Indexed.NULLS_FIRST : 0))
+              .map(each ->
+                  (each.isDescending() ? Part.Indexed.DESCENDING : 0)
+                      | (each.areNullsFirst() ? Part.Indexed.NULLS_FIRST : 0))
               .toList();
       Part.Indexed part =
           part(table, name, IndexShapes.columnsOf(edit, table, shape), kind, orders)
@@ -151,11 +149,10 @@ final class Indexes {
     }
     String name =
         key.name()
-            .orElseGet(
-                () ->
-                    key.isPrimary()
-                        ? DefaultNames.ofKey(edit.schema(), table, List.of(), "pkey")
-                        : DefaultNames.ofKey(edit.schema(), table, key.columns(), "key"));
+            .orElseGet(() ->
+                key.isPrimary()
+                    ? DefaultNames.ofKey(edit.schema(), table, List.of(), "pkey")
+                    : DefaultNames.ofKey(edit.schema(), table, key.columns(), "key"));
     edit.checkFreeAmongRelations(table.schema(), name);
     Constraints.checkFree(table, name);
     Index.Kind kind = key.isPrimary() ? Index.Kind.PRIMARY : Index.Kind.UNIQUE_CONSTRAINT;

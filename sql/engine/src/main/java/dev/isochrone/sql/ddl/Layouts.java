@@ -133,25 +133,22 @@ final class Layouts {
     Map<Integer, SqlColumn> columns = new LinkedHashMap<>();
     definition
         .columns()
-        .forEach(
-            column ->
-                columns.put(
-                    column.number(),
-                    table.spec().mergeTypeOf(column.field()).isPresent()
-                        ? column
-                        : column.withMissing(Value.Null.NULL)));
+        .forEach(column ->
+            columns.put(
+                column.number(),
+                table.spec().mergeTypeOf(column.field()).isPresent()
+                    ? column
+                    : column.withMissing(Value.Null.NULL)));
     List<KeyColumn> key = new ArrayList<>();
     definition
         .primaryKey()
-        .filter(
-            part ->
-                part.isKey()
-                    || (definition.locality().isPresent()
-                        && canBeKey(definition, placement, part.columns())))
-        .ifPresent(
-            part ->
-                part.columns()
-                    .forEach(number -> key.add(keyColumn(requireNonNull(columns.get(number))))));
+        .filter(part ->
+            part.isKey()
+                || (definition.locality().isPresent()
+                    && canBeKey(definition, placement, part.columns())))
+        .ifPresent(part ->
+            part.columns()
+                .forEach(number -> key.add(keyColumn(requireNonNull(columns.get(number))))));
     int partition = Math.max(1, partitionKeyColumns);
     if (key.isEmpty()) {
       key.addAll(placement.rule().columns());
@@ -189,12 +186,10 @@ final class Layouts {
     return new KeyColumn(
         column.field(),
         StoredValues.keyType(column.type())
-            .orElseThrow(
-                () ->
-                    SqlException.notSupported(
-                            "changing a column of the primary key to type " + column.type())
-                        .withHint(
-                            "Drop the primary key, change the type, and add the key again.")));
+            .orElseThrow(() ->
+                SqlException.notSupported(
+                        "changing a column of the primary key to type " + column.type())
+                    .withHint("Drop the primary key, change the type, and add the key again.")));
   }
 
   /** A list or map that was declared outside SQL stays one. */

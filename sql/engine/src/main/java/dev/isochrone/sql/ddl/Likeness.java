@@ -59,15 +59,14 @@ record Likeness(Edit edit, Definition.Like like, SqlObject source, List<SqlColum
   Stream<Constraint.Key> keys() {
     return indexes()
         .filter(Index::isStandardKey)
-        .map(
-            index ->
-                new Constraint.Key(
-                    like.source().at(),
-                    Optional.empty(),
-                    index.kind() == Index.Kind.PRIMARY,
-                    names(index.definition()),
-                    index.definition().deferral(),
-                    index.shape().areNullsEqual()));
+        .map(index ->
+            new Constraint.Key(
+                like.source().at(),
+                Optional.empty(),
+                index.kind() == Index.Kind.PRIMARY,
+                names(index.definition()),
+                index.definition().deferral(),
+                index.shape().areNullsEqual()));
   }
 
   private List<String> names(Part part) {

@@ -37,10 +37,9 @@ record Localities(TableOptions options) {
             && (options.has("home") || options.has("home_column") || options.has("partition_key")))
         || options
             .homeColumn(table)
-            .filter(
-                home ->
-                    !table.codec().hasHiddenKey()
-                        && !table.primary().definition().columns().contains(home.number()))
+            .filter(home ->
+                !table.codec().hasHiddenKey()
+                    && !table.primary().definition().columns().contains(home.number()))
             .isPresent();
   }
 
@@ -64,10 +63,9 @@ record Localities(TableOptions options) {
             ? edit -> pin(edit, edit.current(table))
             : edit -> spread(edit, edit.adopt(edit.current(table)), name, needsHidden));
     if (!needsHidden && hidden.isPresent()) {
-      steps.add(
-          edit ->
-              new Removal(edit, /* isCascade= */ false)
-                  .dropColumn(edit.current(table), hidden.get().name()));
+      steps.add(edit ->
+          new Removal(edit, /* isCascade= */ false)
+              .dropColumn(edit.current(table), hidden.get().name()));
     }
     return steps;
   }
@@ -115,13 +113,12 @@ record Localities(TableOptions options) {
     return table
         .locality()
         .map(Locality::anchor)
-        .orElseGet(
-            () ->
-                Layouts.anchor(table.spec().placement(), edit.store().region())
-                    .rule()
-                    .homes()
-                    .first()
-                    .name());
+        .orElseGet(() ->
+            Layouts.anchor(table.spec().placement(), edit.store().region())
+                .rule()
+                .homes()
+                .first()
+                .name());
   }
 
   /** The existing rows stay in the table's region. */
@@ -206,12 +203,11 @@ record Localities(TableOptions options) {
         .or(() -> Reference.homeKey(edit.schema(), table).filter(first -> first.key().isValid()))
         .map(Reference::parent)
         .filter(parent -> parent.oid() != table.oid())
-        .orElseThrow(
-            () ->
-                SqlState.INVALID_TABLE_DEFINITION
-                    .error(
-                        "home_of must name the only column of a valid foreign key to another table with homes by row")
-                    .withHint("Give the parent table locality = 'by-row', or home_of, first."));
+        .orElseThrow(() ->
+            SqlState.INVALID_TABLE_DEFINITION
+                .error(
+                    "home_of must name the only column of a valid foreign key to another table with homes by row")
+                .withHint("Give the parent table locality = 'by-row', or home_of, first."));
   }
 
   /** A rewrite gives rows other homes without taking their children along. */
@@ -230,17 +226,14 @@ record Localities(TableOptions options) {
   static TableDefinition fitKey(Edit edit, Table table, TableDefinition next, Placement placement) {
     Optional<Part.Indexed> key = next.primaryKey();
     Optional<Part.Indexed> stored =
-        key.filter(
-            part ->
-                !Layouts.canBeKey(next, placement, part.columns())
-                    || next.locality().filter(own -> own.needsClaims(next, part)).isPresent());
+        key.filter(part ->
+            !Layouts.canBeKey(next, placement, part.columns())
+                || next.locality().filter(own -> own.needsClaims(next, part)).isPresent());
     if (stored.isPresent()) {
       return stored
           .filter(Part.Indexed::isKey)
-          .map(
-              part ->
-                  next.with(
-                      Indexes.withEntries(edit, table, part, placement, /* isFilled= */ true)))
+          .map(part ->
+              next.with(Indexes.withEntries(edit, table, part, placement, /* isFilled= */ true)))
           .orElse(next);
     }
     table

@@ -113,10 +113,9 @@ final class NewTables {
         Constraints.addCheck(edit, edit.current(table), check, /* isValid= */ true);
       }
     }
-    keys.forEach(
-        each ->
-            Indexes.addKey(
-                edit, edit.current(table), each, partitionKeyColumns, options.allowsPlainKeys()));
+    keys.forEach(each ->
+        Indexes.addKey(
+            edit, edit.current(table), each, partitionKeyColumns, options.allowsPlainKeys()));
     Iterables.filter(create.constraints(), Constraint.Exclusion.class)
         .forEach(each -> Indexes.addExclusion(edit, edit.current(table), each));
     likes.forEach(like -> like.addParts(table));
@@ -218,17 +217,16 @@ final class NewTables {
       before.notices().forEach(session::notice);
       return "CREATE TABLE AS";
     }
-    editor.run(
-        edit -> {
-          edit.checkFree(schema, create.name().name());
-          TableOptions options = TableOptions.ofTable(create.options(), session);
-          Table empty = begin(edit, schema, create.name().name(), fields, options);
-          MultiMasterTables.declare(edit, empty, options);
-          Residency.requireKept(ImmutableList.copyOf(query.site().tables()), empty);
-          session.functions().checkTarget(empty);
-          query.site().targets().add(empty);
-          session.workspace().temporary().setAction(empty, create.onCommit());
-        });
+    editor.run(edit -> {
+      edit.checkFree(schema, create.name().name());
+      TableOptions options = TableOptions.ofTable(create.options(), session);
+      Table empty = begin(edit, schema, create.name().name(), fields, options);
+      MultiMasterTables.declare(edit, empty, options);
+      Residency.requireKept(ImmutableList.copyOf(query.site().tables()), empty);
+      session.functions().checkTarget(empty);
+      query.site().targets().add(empty);
+      session.workspace().temporary().setAction(empty, create.onCommit());
+    });
     setLaterOptions(editor, create.name(), create.options());
     if (!create.hasData()) {
       return "CREATE TABLE AS";

@@ -116,10 +116,9 @@ final class OnlineRewrites {
     }
     List<Table> family =
         stored.tables().stream()
-            .filter(
-                each ->
-                    Reference.homeLineage(stored, each).stream()
-                        .anyMatch(own -> own.oid() == table.oid()))
+            .filter(each ->
+                Reference.homeLineage(stored, each).stream()
+                    .anyMatch(own -> own.oid() == table.oid()))
             .toList();
     return Stream.concat(
                 family.stream(), stored.referencesFrom(table).stream().map(Reference::parent))

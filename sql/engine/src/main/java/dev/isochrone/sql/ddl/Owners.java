@@ -63,12 +63,11 @@ final class Owners {
     boolean isOwned =
         ofTable
             .map(table -> table.has(Flag.OWNED))
-            .orElseGet(
-                () ->
-                    Temporary.has(spec)
-                        || (actor.isSuperuser()
-                            ? edit.authority().roles().definition(owner).isDeclared()
-                            : new EditRights(edit, actor, before).canCreate(spec.name(), body)));
+            .orElseGet(() ->
+                Temporary.has(spec)
+                    || (actor.isSuperuser()
+                        ? edit.authority().roles().definition(owner).isDeclared()
+                        : new EditRights(edit, actor, before).canCreate(spec.name(), body)));
     Acl initial = Acl.initial(kind, owner);
     Acl acl =
         Guarded.of(before, before.database())
@@ -98,14 +97,13 @@ final class Owners {
   static SqlObject holderOf(Edit edit, Guarded object) {
     return object
         .holder()
-        .orElseGet(
-            () ->
-                edit.createWithoutRows(
-                    object.stored(),
-                    object.name(),
-                    object.kind() == Securable.SCHEMA
-                        ? new ObjectDefinition.Namespace()
-                        : Database.DEFAULT.state()));
+        .orElseGet(() ->
+            edit.createWithoutRows(
+                object.stored(),
+                object.name(),
+                object.kind() == Securable.SCHEMA
+                    ? new ObjectDefinition.Namespace()
+                    : Database.DEFAULT.state()));
   }
 
   /**
@@ -173,10 +171,8 @@ final class Owners {
       }
       List<SqlObject> owned =
           reachable(edit, role).stream()
-              .filter(
-                  object ->
-                      object.protection().owner().equals(role)
-                          && object.definition().owner().isEmpty())
+              .filter(object ->
+                  object.protection().owner().equals(role) && object.definition().owner().isEmpty())
               .toList();
       if (statement.successor().isPresent()) {
         owned.forEach(object -> set(edit, Guarded.of(object), statement.successor().get()));
@@ -192,12 +188,10 @@ final class Owners {
   private static List<SqlObject> reachable(Edit edit, String role) {
     Schema schema = edit.schema();
     return schema.objectsNaming(role).stream()
-        .filter(
-            object ->
-                !Temporary.has(object.spec())
-                    && (isDatabase(object)
-                        || schema.databaseOf(object.spec().name()).oid()
-                            == schema.database().oid()))
+        .filter(object ->
+            !Temporary.has(object.spec())
+                && (isDatabase(object)
+                    || schema.databaseOf(object.spec().name()).oid() == schema.database().oid()))
         .toList();
   }
 

@@ -53,10 +53,8 @@ record PartitionParts(Editor editor, Table parent, Table partition) {
           add(part);
         }
       } else if (part instanceof Part.Trigger trigger && !part.equals(was)) {
-        editor.run(
-            edit ->
-                edit.change(
-                    partition, each -> each.with(((Part.Trigger) own).with(trigger.mode()))));
+        editor.run(edit ->
+            edit.change(partition, each -> each.with(((Part.Trigger) own).with(trigger.mode()))));
       } else {
         validate(part, own);
       }
@@ -109,19 +107,18 @@ record PartitionParts(Editor editor, Table parent, Table partition) {
     } else if (part instanceof Part.Trigger trigger) {
       editor.run(edit -> addTrigger(edit, edit.current(partition), trigger));
     } else if (part instanceof Part.Check check) {
-      editor.run(
-          edit -> {
-            Table table = edit.current(partition);
-            Constraints.checkFree(table, check.name());
-            edit.add(
-                table,
-                new Part.Check(
-                    table.definition().freePartNumber(),
-                    check.name(),
-                    numbers(check.columns()),
-                    check.isValid(),
-                    check.text()));
-          });
+      editor.run(edit -> {
+        Table table = edit.current(partition);
+        Constraints.checkFree(table, check.name());
+        edit.add(
+            table,
+            new Part.Check(
+                table.definition().freePartNumber(),
+                check.name(),
+                numbers(check.columns()),
+                check.isValid(),
+                check.text()));
+      });
     }
   }
 
@@ -139,14 +136,13 @@ record PartitionParts(Editor editor, Table parent, Table partition) {
           editor, partition, List.of(new Alteration.AddConstraint(key, /* isValid= */ true)));
       return;
     }
-    editor.run(
-        edit -> {
-          Index original = (Index) edit.schema().relation(parent.oid(index)).orElseThrow();
-          var create =
-              (Definition.CreateIndex)
-                  Parser.parse(Catalog.definitionOf(edit.context(), original)).get(0);
-          Indexes.create(edit, edit.current(partition), Optional.empty(), create, index.kind());
-        });
+    editor.run(edit -> {
+      Index original = (Index) edit.schema().relation(parent.oid(index)).orElseThrow();
+      var create =
+          (Definition.CreateIndex)
+              Parser.parse(Catalog.definitionOf(edit.context(), original)).get(0);
+      Indexes.create(edit, edit.current(partition), Optional.empty(), create, index.kind());
+    });
   }
 
   private void addForeignKey(Edit edit, Table table, Part.ForeignKey key) {

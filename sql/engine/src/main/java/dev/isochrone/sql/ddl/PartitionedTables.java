@@ -52,11 +52,10 @@ final class PartitionedTables {
     SqlColumn key =
         table
             .column(by.column())
-            .orElseThrow(
-                () ->
-                    SqlState.UNDEFINED_COLUMN
-                        .error("column \"%s\" named in partition key does not exist", by.column())
-                        .at(by.at()));
+            .orElseThrow(() ->
+                SqlState.UNDEFINED_COLUMN
+                    .error("column \"%s\" named in partition key does not exist", by.column())
+                    .at(by.at()));
     if (key.isGenerated()) {
       throw SqlState.INVALID_OBJECT_DEFINITION
           .error("cannot use generated column in partition key")
@@ -138,9 +137,8 @@ final class PartitionedTables {
   private static List<Table> tablesOf(Edit view, List<QualifiedName> names) {
     return names.stream()
         .flatMap(name -> view.resolver().find(name).stream())
-        .flatMap(
-            found ->
-                view.schema().object(found.spec().name()).flatMap(view.schema()::asTable).stream())
+        .flatMap(found ->
+            view.schema().object(found.spec().name()).flatMap(view.schema()::asTable).stream())
         .distinct()
         .toList();
   }
@@ -155,13 +153,11 @@ final class PartitionedTables {
             ? Optional.of(table)
             : table.partitionParent().filter(any -> !(statement instanceof Definition.CreateIndex));
     parent
-        .filter(
-            found ->
-                editor.transaction().isPresent()
-                    && editor.context().workspace().isLockable(found.spec()))
-        .ifPresent(
-            found ->
-                editor.context().locks().lockTable(found.spec(), LockMode.SHARE_UPDATE_EXCLUSIVE));
+        .filter(found ->
+            editor.transaction().isPresent()
+                && editor.context().workspace().isLockable(found.spec()))
+        .ifPresent(found ->
+            editor.context().locks().lockTable(found.spec(), LockMode.SHARE_UPDATE_EXCLUSIVE));
   }
 
   private static void checkAllowed(Table table, Definition statement) {
@@ -207,17 +203,15 @@ final class PartitionedTables {
   private static void repeatInPartitions(Editor editor, Table parent, Definition.Alter alter) {
     List<Alteration> actions =
         alter.actions().stream()
-            .filter(
-                action ->
-                    changesColumns(action)
-                        || action instanceof Alteration.SetDefault
-                        || action instanceof Alteration.SetNotNull
-                        || action instanceof Alteration.DropExpression)
-            .map(
-                action ->
-                    action instanceof Alteration.AddColumn add
-                        ? new Alteration.AddColumn(add.column(), List.of(), add.ifNotExists())
-                        : action)
+            .filter(action ->
+                changesColumns(action)
+                    || action instanceof Alteration.SetDefault
+                    || action instanceof Alteration.SetNotNull
+                    || action instanceof Alteration.DropExpression)
+            .map(action ->
+                action instanceof Alteration.AddColumn add
+                    ? new Alteration.AddColumn(add.column(), List.of(), add.ifNotExists())
+                    : action)
             .toList();
     for (Table partition :
         actions.isEmpty() ? List.<Table>of() : editor.view().current(parent).partitions()) {

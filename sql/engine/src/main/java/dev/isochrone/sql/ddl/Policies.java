@@ -153,24 +153,21 @@ final class Policies {
     RowSecurity.usesOf(
             edit.library(), edit.context(), table, List.of(Parser.expression(source.text())))
         .relations()
-        .forEach(
-            (name, relation) -> {
-              if (name.schema().isEmpty()) {
-                schemas.put(name.at(), relation.schema());
-              }
-            });
+        .forEach((name, relation) -> {
+          if (name.schema().isEmpty()) {
+            schemas.put(name.at(), relation.schema());
+          }
+        });
     for (Mention mention : Mention.in(source.text())) {
       int at = mention.name().at() + (source.text().charAt(mention.name().at()) == '\'' ? 1 : 0);
       edit.schema()
           .dependencies()
           .schemaOf(mention, edit.context().searchPath())
-          .or(
-              () ->
-                  Optional.of("pg_catalog")
-                      .filter(
-                          any ->
-                              mention.kind() == Mention.Kind.FUNCTION
-                                  && Routines.isYielding(mention.name().name())))
+          .or(() ->
+              Optional.of("pg_catalog")
+                  .filter(any ->
+                      mention.kind() == Mention.Kind.FUNCTION
+                          && Routines.isYielding(mention.name().name())))
           .filter(any -> mention.name().schema().isEmpty())
           .ifPresent(schema -> schemas.put(at, schema));
     }
@@ -253,21 +250,17 @@ final class Policies {
       UserFunction.of(object).ifPresent(function -> checkOverload(edit, function));
       if (before
           .objectWithOid(object.oid())
-          .filter(
-              old ->
-                  !old.spec().name().equals(object.spec().name())
-                      || !old.definition().columns().equals(object.definition().columns()))
+          .filter(old ->
+              !old.spec().name().equals(object.spec().name())
+                  || !old.definition().columns().equals(object.definition().columns()))
           .isPresent()) {
         Stream.concat(
                 Stream.of(object),
                 before.dependencies().on(object.oid()).stream().map(Dependency::dependent))
             .flatMap(user -> before.asTable(user).stream())
             .distinct()
-            .forEach(
-                table ->
-                    table
-                        .parts(Part.Policy.class)
-                        .forEach(policy -> checkIntact(edit, table, policy)));
+            .forEach(table ->
+                table.parts(Part.Policy.class).forEach(policy -> checkIntact(edit, table, policy)));
       }
     }
   }

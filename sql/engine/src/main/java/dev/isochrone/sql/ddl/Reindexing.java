@@ -47,11 +47,10 @@ final class Reindexing {
   private static void rebuild(Editor editor, Index index) {
     Table table = index.table();
     if (index.isPerCopy()) {
-      editor.run(
-          edit -> {
-            checkUnchanged(edit.current(table), index.definition());
-            Indexes.putPerCopy(edit, table, index.definition());
-          });
+      editor.run(edit -> {
+        checkUnchanged(edit.current(table), index.definition());
+        Indexes.putPerCopy(edit, table, index.definition());
+      });
       return;
     }
     Part twin =

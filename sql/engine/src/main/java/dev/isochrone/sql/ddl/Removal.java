@@ -226,11 +226,10 @@ final class Removal {
       table
           .definition()
           .column(edge.number())
-          .ifPresent(
-              column -> {
-                cascade("column " + column.name() + " of " + describe(table), cause);
-                dropColumn(table, column.name());
-              });
+          .ifPresent(column -> {
+            cascade("column " + column.name() + " of " + describe(table), cause);
+            dropColumn(table, column.name());
+          });
     } else if (edge.kind() == Dependency.Kind.DEFAULT) {
       table
           .definition()
@@ -453,11 +452,10 @@ final class Removal {
     if (edge.kind() == Dependency.Kind.CHECK) {
       type.shape()
           .part(edge.number())
-          .ifPresent(
-              check -> {
-                cascade("constraint " + check.name(), cause);
-                edit.put(user.spec(), Domains.without(user, check));
-              });
+          .ifPresent(check -> {
+            cascade("constraint " + check.name(), cause);
+            edit.put(user.spec(), Domains.without(user, check));
+          });
       return;
     }
     cascade("type " + user.name(), cause);

@@ -116,13 +116,12 @@ final class Renames {
           .withHint("Move its objects with SET SCHEMA.");
     }
     String stored = StoredNames.namespace(newName, edit.schema());
-    members.forEach(
-        each ->
-            move(
-                edit,
-                each,
-                new TableName(stored, each.spec().name().table()),
-                each.oid() == old.oid() ? newName : each.name()));
+    members.forEach(each ->
+        move(
+            edit,
+            each,
+            new TableName(stored, each.spec().name().table()),
+            each.oid() == old.oid() ? newName : each.name()));
     follow(edit, members, each -> each.equals(old.name()) ? newName : each);
   }
 
@@ -153,10 +152,8 @@ final class Renames {
         columns.stream()
             .filter(each -> each.name().equals(rename.column()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    SqlState.UNDEFINED_COLUMN.error(
-                        "column \"%s\" does not exist", rename.column()));
+            .orElseThrow(() ->
+                SqlState.UNDEFINED_COLUMN.error("column \"%s\" does not exist", rename.column()));
     if (columns.stream().anyMatch(each -> each.name().equals(rename.newName()))) {
       throw Columns.exists(relation, rename.newName());
     }

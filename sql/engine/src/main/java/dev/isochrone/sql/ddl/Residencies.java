@@ -219,17 +219,15 @@ final class Residencies {
       }
     }
     schema.tables().stream()
-        .filter(
-            view ->
-                view.materialization().isPresent()
-                    && view.spec().attributes().links().parents().contains(table.spec().name()))
+        .filter(view ->
+            view.materialization().isPresent()
+                && view.spec().attributes().links().parents().contains(table.spec().name()))
         .findAny()
-        .ifPresent(
-            view -> {
-              throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST
-                  .error("materialized view \"%s\" has rows of \"%s\"", view.name(), table.name())
-                  .withHint("Drop the view, and create it again afterwards, with a residency.");
-            });
+        .ifPresent(view -> {
+          throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST
+              .error("materialized view \"%s\" has rows of \"%s\"", view.name(), table.name())
+              .withHint("Drop the view, and create it again afterwards, with a residency.");
+        });
   }
 
   static void check(Reference reference) {

@@ -87,11 +87,10 @@ record RoleChanges(
     return edit.authority().current().is(RoleAttribute.CREATEROLE)
         && (!roles.exists(role)
             || roles.memberships(role).stream()
-                .allMatch(
-                    each ->
-                        !roles.isSuperuser(each)
-                            && (roles.definition(each).isDeclared()
-                                || each.equals(Roles.DATABASE_OWNER))));
+                .allMatch(each ->
+                    !roles.isSuperuser(each)
+                        && (roles.definition(each).isDeclared()
+                            || each.equals(Roles.DATABASE_OWNER))));
   }
 
   private void define(DefineRole statement) {
@@ -133,9 +132,8 @@ record RoleChanges(
     }
     statement
         .connectionLimit()
-        .ifPresent(
-            count ->
-                configure(name, settings -> Limit.CONNECTIONS.set(settings, Long.toString(count))));
+        .ifPresent(count ->
+            configure(name, settings -> Limit.CONNECTIONS.set(settings, Long.toString(count))));
     statement.memberships().forEach(this::change);
     statement.password().ifPresent(password -> setPassword(name, password));
   }

@@ -114,10 +114,9 @@ public final class RowUndrop {
 
   private static List<String> insertAll(Backfill backfill, Options options, List<Table> tables) {
     Editor editor = backfill.editor();
-    editor.run(
-        edit ->
-            foreignKeys(edit, tables)
-                .forEach(key -> edit.change(key.table(), each -> each.with(key.part()))));
+    editor.run(edit ->
+        foreignKeys(edit, tables)
+            .forEach(key -> edit.change(key.table(), each -> each.with(key.part()))));
     Edit after = editor.view();
     List<String> notes = new ArrayList<>();
     tables.stream() // A parent comes first if it gives its children their homes.
@@ -138,12 +137,11 @@ public final class RowUndrop {
   private static List<Validation> foreignKeys(Edit edit, List<Table> tables) {
     return tables.stream()
         .flatMap(table -> edit.schema().referencesFrom(edit.current(table)).stream())
-        .map(
-            each ->
-                new Validation(
-                    each.child(),
-                    each.key().with(each.key().name(), /* isValid= */ false),
-                    Optional.empty()))
+        .map(each ->
+            new Validation(
+                each.child(),
+                each.key().with(each.key().name(), /* isValid= */ false),
+                Optional.empty()))
         .toList();
   }
 
@@ -160,24 +158,22 @@ public final class RowUndrop {
   /** The first pass. Returns {@link #lastValues}. */
   private Map<Integer, Long> check() {
     RowWriter.checkWritable(schema, table);
-    forEachBatch(
-        batch -> {
-          try (var transaction =
-              SqlTransaction.beginBounded(backfill.store(), WriteConcern.HOME, () -> {})) {
-            Context context = backfill.contextOf(transaction, schema);
-            var unused = missing(context, batch, Guard.NONE);
-            // Also those of skipped rows, or a later row would get their children.
-            noteSequenceValues(batch.stream().map(row -> convert(row, at -> null)).toList());
-          }
-        });
+    forEachBatch(batch -> {
+      try (var transaction =
+          SqlTransaction.beginBounded(backfill.store(), WriteConcern.HOME, () -> {})) {
+        Context context = backfill.contextOf(transaction, schema);
+        var unused = missing(context, batch, Guard.NONE);
+        // Also those of skipped rows, or a later row would get their children.
+        noteSequenceValues(batch.stream().map(row -> convert(row, at -> null)).toList());
+      }
+    });
     return lastValues;
   }
 
   private void forEachBatch(Consumer<List<Row>> action) {
-    past.forEachBatch(
-        batch ->
-            action.accept(
-                batch.stream().filter(row -> HomeKeys.isFirstReplica(former, row.key())).toList()));
+    past.forEachBatch(batch ->
+        action.accept(
+            batch.stream().filter(row -> HomeKeys.isFirstReplica(former, row.key())).toList()));
   }
 
   private void noteSequenceValues(List<@Nullable Object[]> rows) {
@@ -196,11 +192,10 @@ public final class RowUndrop {
 
   /** The second pass. Returns a note. */
   private String insert() {
-    forEachBatch(
-        batch -> {
-          seen += batch.size();
-          inserted += backfill.write(schema, Lists.transform(batch, Row::key), this::insert);
-        });
+    forEachBatch(batch -> {
+      seen += batch.size();
+      inserted += backfill.write(schema, Lists.transform(batch, Row::key), this::insert);
+    });
     past.checkNotErased();
     return "%s: inserted %s of the %s rows of that moment".formatted(table.name(), inserted, seen);
   }
@@ -273,11 +268,10 @@ public final class RowUndrop {
         .entry(row)
         .map(Row::key)
         .filter(EntryCodec::isUnique)
-        .map(
-            key ->
-                StraySiblings.appliesTo(index)
-                    ? HomeKeys.underEach(table.homes(), HomeKeys.withoutHome(key))
-                    : List.of(key))
+        .map(key ->
+            StraySiblings.appliesTo(index)
+                ? HomeKeys.underEach(table.homes(), HomeKeys.withoutHome(key))
+                : List.of(key))
         .orElse(List.of());
   }
 

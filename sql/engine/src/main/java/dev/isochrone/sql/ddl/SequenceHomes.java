@@ -44,10 +44,9 @@ final class SequenceHomes {
             ? Optional.empty()
             : ownerOf(view, sequence)
                 .flatMap(table -> homesOf(view, table))
-                .or(
-                    () ->
-                        Optional.of(
-                            possibleHomes(view, Layouts.ofCounters(sequence.spec(), placement))));
+                .or(() ->
+                    Optional.of(
+                        possibleHomes(view, Layouts.ofCounters(sequence.spec(), placement))));
     move(editor, sequence, placement, homes);
   }
 
@@ -139,13 +138,12 @@ final class SequenceHomes {
       owner
           .map(table -> table.spec().placement())
           .filter(rows -> rows.rule() instanceof HomeRule.Pinned)
-          .ifPresent(
-              rows ->
-                  move(
-                      editor,
-                      sequence,
-                      Layouts.anchor(rows, editor.context().store().region()),
-                      homes));
+          .ifPresent(rows ->
+              move(
+                  editor,
+                  sequence,
+                  Layouts.anchor(rows, editor.context().store().region()),
+                  homes));
     }
   }
 
@@ -174,16 +172,14 @@ final class SequenceHomes {
       return;
     }
     Edit done =
-        editor.run(
-            edit -> {
-              Sequence old = SequenceSettings.get(edit.schema(), sequence.oid());
-              SequenceDefinition next = withHomes(old, homes);
-              if (!next.suitsHomes()) {
-                throw unsuitable(old);
-              }
-              edit.put(
-                  Layouts.ofCounters(old.spec(), placement), old.object().definition().with(next));
-            });
+        editor.run(edit -> {
+          Sequence old = SequenceSettings.get(edit.schema(), sequence.oid());
+          SequenceDefinition next = withHomes(old, homes);
+          if (!next.suitsHomes()) {
+            throw unsuitable(old);
+          }
+          edit.put(Layouts.ofCounters(old.spec(), placement), old.object().definition().with(next));
+        });
     Sequence replaced = SequenceSettings.get(done.draft().basis(), sequence.oid());
     SequenceSettings.carryOver(editor, replaced);
     editor.context().workspace().clear(replaced);

@@ -117,13 +117,12 @@ final class SequenceSettings {
   static void carryOver(Editor editor, Sequence old) {
     long mark = Setbacks.markOf(editor.context().store());
     Restart position = Sequences.close(editor.context(), old);
-    editor.run(
-        edit -> {
-          Sequence next = get(edit.schema(), old.oid());
-          edit.put(
-              next.object(),
-              next.definition().restartedAt(position.value(), position.isCalled(), mark));
-        });
+    editor.run(edit -> {
+      Sequence next = get(edit.schema(), old.oid());
+      edit.put(
+          next.object(),
+          next.definition().restartedAt(position.value(), position.isCalled(), mark));
+    });
   }
 
   static Sequence get(Schema schema, int oid) {
@@ -229,10 +228,9 @@ final class SequenceSettings {
             cache(edit, options, old));
     return options
         .restart()
-        .map(
-            value ->
-                definition.restartedAt(
-                    within("RESTART", value.orElse(start), min, max), /* isCalled= */ false, mark))
+        .map(value ->
+            definition.restartedAt(
+                within("RESTART", value.orElse(start), min, max), /* isCalled= */ false, mark))
         .orElse(definition);
   }
 

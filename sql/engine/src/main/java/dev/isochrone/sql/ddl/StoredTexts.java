@@ -141,10 +141,8 @@ final class StoredTexts {
                           .map(SqlObject::oid)
                           .filter(oids::contains)
                           .flatMap(edit.schema()::objectWithOid)
-                          .map(
-                              target ->
-                                  SqlObject.textOf(
-                                      mention.kind(), target.schema(), target.name()))));
+                          .map(target ->
+                              SqlObject.textOf(mention.kind(), target.schema(), target.name()))));
     }
   }
 

@@ -273,11 +273,10 @@ final class TableOptions {
         read("policy", text -> multiMaster(table.spec().placement(), text))
             .orElse(table.spec().placement());
     TableLocality locality =
-        rule.map(
-                each ->
-                    each instanceof HomeRule.Pinned
-                        ? TableLocality.REGIONAL_BY_TABLE
-                        : TableLocality.REGIONAL_BY_ROW)
+        rule.map(each ->
+                each instanceof HomeRule.Pinned
+                    ? TableLocality.REGIONAL_BY_TABLE
+                    : TableLocality.REGIONAL_BY_ROW)
             .orElse(old.locality());
     Placement placement =
         new Placement(
@@ -354,10 +353,8 @@ final class TableOptions {
     Consistency consistency =
         Enums.getIfPresent(Consistency.class, text.toUpperCase(Locale.ROOT).replace('-', '_'))
             .toJavaUtil()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "use strong, leased, bounded-staleness or eventual"));
+            .orElseThrow(() ->
+                new IllegalArgumentException("use strong, leased, bounded-staleness or eventual"));
     return new ReadLevel(consistency, read("max_staleness", this::duration));
   }
 

@@ -86,10 +86,9 @@ final class TemplateCopy {
 
   private List<SqlObject> originals(Edit edit) {
     return edit.draft().basis().in(template).objects().stream()
-        .filter(
-            each ->
-                !(each.definition().body() instanceof ObjectDefinition.DatabaseState)
-                    && !Temporary.has(each.spec()))
+        .filter(each ->
+            !(each.definition().body() instanceof ObjectDefinition.DatabaseState)
+                && !Temporary.has(each.spec()))
         .toList();
   }
 

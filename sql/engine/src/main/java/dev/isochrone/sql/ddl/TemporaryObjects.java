@@ -41,10 +41,9 @@ public final class TemporaryObjects {
           new ObjectDefinition.Namespace());
     }
     return Temporary.namespaceIn(edit.schema())
-        .orElseThrow(
-            () ->
-                SqlState.DUPLICATE_SCHEMA.error(
-                    "temporary objects need the schema pg_temp, which has permanent tables"));
+        .orElseThrow(() ->
+            SqlState.DUPLICATE_SCHEMA.error(
+                "temporary objects need the schema pg_temp, which has permanent tables"));
   }
 
   /** Drops all temporary objects. Their schema stays. */
@@ -72,10 +71,9 @@ public final class TemporaryObjects {
       workspace.clear(table);
     }
     for (Table table : workspace.temporary().withAction(OnCommit.DROP, schema)) {
-      workspace.edit(
-          draft ->
-              new Removal(new Edit(editor(library, context), draft), /* isCascade= */ true)
-                  .dropRelation(table.oid()));
+      workspace.edit(draft ->
+          new Removal(new Edit(editor(library, context), draft), /* isCascade= */ true)
+              .dropRelation(table.oid()));
     }
   }
 

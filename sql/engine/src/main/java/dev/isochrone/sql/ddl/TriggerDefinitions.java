@@ -41,22 +41,20 @@ final class TriggerDefinitions {
       editor.run(edit -> drop(edit, drop));
       return "DROP TRIGGER";
     }
-    editor.run(
-        edit -> {
-          Table table = edit.table(statement.table());
-          Part trigger =
-              find(table, statement.name())
-                  .orElseThrow(() -> undefined(table.name(), statement.name()));
-          if (statement instanceof Definition.RenameTrigger rename) {
-            checkFree(table, rename.newName());
-            edit.change(
-                table, each -> each.with(trigger.with(rename.newName(), /* isValid= */ true)));
-          } else if (statement instanceof Definition.CommentOnTrigger comment) {
-            edit.put(
-                table.spec(),
-                table.object().definition().withComment(-trigger.number(), comment.text()));
-          }
-        });
+    editor.run(edit -> {
+      Table table = edit.table(statement.table());
+      Part trigger =
+          find(table, statement.name())
+              .orElseThrow(() -> undefined(table.name(), statement.name()));
+      if (statement instanceof Definition.RenameTrigger rename) {
+        checkFree(table, rename.newName());
+        edit.change(table, each -> each.with(trigger.with(rename.newName(), /* isValid= */ true)));
+      } else if (statement instanceof Definition.CommentOnTrigger comment) {
+        edit.put(
+            table.spec(),
+            table.object().definition().withComment(-trigger.number(), comment.text()));
+      }
+    });
     return statement instanceof Definition.RenameTrigger ? "ALTER TRIGGER" : "COMMENT";
   }
 

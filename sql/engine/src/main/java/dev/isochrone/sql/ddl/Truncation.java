@@ -28,11 +28,10 @@ final class Truncation {
     long namedCount = named(editor.view(), truncate).size();
     tables.stream()
         .skip(namedCount)
-        .forEach(
-            child ->
-                context.notice(
-                    SqlState.SUCCESSFUL_COMPLETION.error(
-                        "truncate cascades to table \"%s\"", child.name())));
+        .forEach(child ->
+            context.notice(
+                SqlState.SUCCESSFUL_COMPLETION.error(
+                    "truncate cascades to table \"%s\"", child.name())));
     if (truncate.restartsIdentity()) {
       editor.run(restart -> tables.forEach(table -> SequenceSettings.restartAll(restart, table)));
     }

@@ -67,8 +67,7 @@ final class Tuning {
     }
     options.stream()
         .filter(option -> !option.value().isEmpty())
-        .forEach(
-            option ->
-                edit.notice("the option %s is stored, but has no effect".formatted(option.name())));
+        .forEach(option ->
+            edit.notice("the option %s is stored, but has no effect".formatted(option.name())));
   }
 }

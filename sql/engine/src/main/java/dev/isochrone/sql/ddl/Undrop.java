@@ -63,19 +63,17 @@ public final class Undrop {
         saved.objects().stream()
             .filter(object -> object.spec().id() == dropped.id() && kept.containsKey(dropped.id()))
             .findAny()
-            .map(
-                object ->
-                    object
-                        .definition()
-                        .owner()
-                        .flatMap(saved::object)
-                        .filter(owner -> isSameDrop(owner, object))
-                        .orElse(object))
-            .orElseThrow(
-                () ->
-                    SqlState.UNDEFINED_TABLE.error(
-                        "%s can't be undropped: it is not kept any more, or it is an index, which you must create again",
-                        dropped.undropped().name()));
+            .map(object ->
+                object
+                    .definition()
+                    .owner()
+                    .flatMap(saved::object)
+                    .filter(owner -> isSameDrop(owner, object))
+                    .orElse(object))
+            .orElseThrow(() ->
+                SqlState.UNDEFINED_TABLE.error(
+                    "%s can't be undropped: it is not kept any more, or it is an index, which you must create again",
+                    dropped.undropped().name()));
   }
 
   /** Undrops one of the store's kept tables. */
@@ -292,9 +290,8 @@ public final class Undrop {
       after
           .table(table.name())
           .filter(any -> view.isPresent())
-          .ifPresent(
-              rows ->
-                  Refresh.checkSources(new StoredContext(edit.context(), after, List.of()), rows));
+          .ifPresent(rows ->
+              Refresh.checkSources(new StoredContext(edit.context(), after, List.of()), rows));
     }
   }
 

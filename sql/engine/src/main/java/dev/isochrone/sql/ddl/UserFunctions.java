@@ -67,38 +67,36 @@ final class UserFunctions {
       return "DROP " + drop.functions().get(0).kind();
     }
     Definition.CommentOnFunction comment = (Definition.CommentOnFunction) statement;
-    editor.run(
-        edit -> {
-          SqlObject object = get(edit, comment.function()).object();
-          edit.put(object.spec(), object.definition().withComment(0, comment.text()));
-        });
+    editor.run(edit -> {
+      SqlObject object = get(edit, comment.function()).object();
+      edit.put(object.spec(), object.definition().withComment(0, comment.text()));
+    });
     return "COMMENT";
   }
 
   /** Runs a step, unless the entries of an index would no longer be those of its rows. */
   private static void change(Editor editor, Consumer<Edit> step) {
-    editor.run(
-        edit -> {
-          Schema before = edit.schema();
-          step.accept(edit);
-          for (UserFunction function :
-              Iterables.filter(before.functions(), each -> each.definition().isImmutable())) {
-            for (Dependency edge : edit.schema().dependencies().on(function.oid())) {
-              if (edge.kind() == Dependency.Kind.INDEX
-                  && !Programs.behavior(before, function.object())
-                      .equals(Programs.behavior(edit.schema(), edge.target()))
-                  && isReal(edit, edge)) {
-                throw SqlException.notSupported(
-                        "changing what "
-                            + function
-                            + " computes while an index of "
-                            + edge.dependent().name()
-                            + " uses it")
-                    .withHint("Drop the index, and create it again afterwards.");
-              }
-            }
+    editor.run(edit -> {
+      Schema before = edit.schema();
+      step.accept(edit);
+      for (UserFunction function :
+          Iterables.filter(before.functions(), each -> each.definition().isImmutable())) {
+        for (Dependency edge : edit.schema().dependencies().on(function.oid())) {
+          if (edge.kind() == Dependency.Kind.INDEX
+              && !Programs.behavior(before, function.object())
+                  .equals(Programs.behavior(edit.schema(), edge.target()))
+              && isReal(edit, edge)) {
+            throw SqlException.notSupported(
+                    "changing what "
+                        + function
+                        + " computes while an index of "
+                        + edge.dependent().name()
+                        + " uses it")
+                .withHint("Drop the index, and create it again afterwards.");
           }
-        });
+        }
+      }
+    });
   }
 
   /** False if a default, check or index calls only other overloads than the edge's target. */
@@ -130,18 +128,17 @@ final class UserFunctions {
     try {
       return texts.isEmpty()
           || texts.stream()
-              .flatMap(
-                  text ->
-                      Scalars.parts(
-                          Expressions.over(
-                                  edit.library(),
-                                  stored,
-                                  table.name(),
-                                  table.fields(),
-                                  Parser.expression(text),
-                                  Types.UNKNOWN,
-                                  "")
-                              .scalar()))
+              .flatMap(text ->
+                  Scalars.parts(
+                      Expressions.over(
+                              edit.library(),
+                              stored,
+                              table.name(),
+                              table.fields(),
+                              Parser.expression(text),
+                              Types.UNKNOWN,
+                              "")
+                          .scalar()))
               .anyMatch(
                   part -> part instanceof UserCall call && call.function().oid() == target.oid());
     } catch (SqlException ambiguous) {
@@ -173,11 +170,10 @@ final class UserFunctions {
   private static Optional<UserFunction> overload(
       Edit edit, String schema, String name, FunctionDefinition like) {
     return edit.schema().functions(schema, name).stream()
-        .filter(
-            other ->
-                other
-                    .inputTypes()
-                    .equals(Lists.transform(like.inputs(), FunctionDefinition.Parameter::type)))
+        .filter(other ->
+            other
+                .inputTypes()
+                .equals(Lists.transform(like.inputs(), FunctionDefinition.Parameter::type)))
         .findAny();
   }
 

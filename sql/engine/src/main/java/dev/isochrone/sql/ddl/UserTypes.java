@@ -53,10 +53,8 @@ final class UserTypes {
   static Optional<Schema.UserType> find(Edit edit, QualifiedName name) {
     return name.schema().map(List::of).orElse(edit.context().searchPath()).stream()
         .flatMap(schema -> edit.schema().type(schema, name.name()).stream())
-        .map(
-            type ->
-                new Schema.UserType(
-                    edit.schema().objectWithOid(type.catalogOid()).orElseThrow(), type))
+        .map(type ->
+            new Schema.UserType(edit.schema().objectWithOid(type.catalogOid()).orElseThrow(), type))
         .filter(found -> found.object().definition().isType())
         .findFirst();
   }
@@ -119,11 +117,10 @@ final class UserTypes {
       for (Type type : level) {
         edit.schema()
             .objectWithOid(type.catalogOid())
-            .ifPresent(
-                owner -> {
-                  checkUse(user, owner);
-                  owner.definition().columns().forEach(column -> next.add(column.type()));
-                });
+            .ifPresent(owner -> {
+              checkUse(user, owner);
+              owner.definition().columns().forEach(column -> next.add(column.type()));
+            });
         if (depth >= TypeDefinition.DEPTH_MAX || count + next.size() > FIELDS_MAX) {
           throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
               "nested types can have at most %s levels and %s fields",
@@ -151,12 +148,11 @@ final class UserTypes {
   /** The tables with columns of a type, also within other types. */
   static List<Table> tablesOf(Schema schema, SqlObject type) {
     Traverser<SqlObject> users =
-        Traverser.forGraph(
-            used ->
-                schema.dependencies().on(used.oid()).stream()
-                    .filter(edge -> edge.kind() == Dependency.Kind.COLUMN)
-                    .map(Dependency::dependent)
-                    .toList());
+        Traverser.forGraph(used ->
+            schema.dependencies().on(used.oid()).stream()
+                .filter(edge -> edge.kind() == Dependency.Kind.COLUMN)
+                .map(Dependency::dependent)
+                .toList());
     return Streams.stream(users.breadthFirst(type))
         .flatMap(user -> schema.asTable(user).stream())
         .toList();
@@ -179,9 +175,8 @@ final class UserTypes {
     return type.definition().columns().stream()
         .filter(column -> column.name().equals(name))
         .findAny()
-        .orElseThrow(
-            () ->
-                SqlState.UNDEFINED_COLUMN.error(
-                    "column \"%s\" of relation \"%s\" does not exist", name, type.name()));
+        .orElseThrow(() ->
+            SqlState.UNDEFINED_COLUMN.error(
+                "column \"%s\" of relation \"%s\" does not exist", name, type.name()));
   }
 }

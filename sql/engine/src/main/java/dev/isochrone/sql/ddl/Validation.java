@@ -84,14 +84,12 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     boolean isUsed =
         editor
             .transaction()
-            .filter(
-                open ->
-                    tables.stream()
-                        .anyMatch(
-                            each ->
-                                open.table(each.spec()).isDependency()
-                                    || open.table(each.spec()).isClosed()
-                                    || workspace.definitions().involves(each.object())))
+            .filter(open ->
+                tables.stream()
+                    .anyMatch(each ->
+                        open.table(each.spec()).isDependency()
+                            || open.table(each.spec()).isClosed()
+                            || workspace.definitions().involves(each.object())))
             .isPresent();
     (isUsed ? editor : new Editor(editor.library(), editor.context()))
         .run(edit -> tables.forEach(each -> edit.change(each, TableDefinition::revised)));
@@ -103,14 +101,13 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
     Edit view = editor.view();
     boolean movesRows = isHomeKey(view, table, get(view));
     DomainTasks.validate(editor, new Validation(view.current(table), get(view), notNull));
-    editor.run(
-        edit -> {
-          // If another session has dropped the home key, this key has become that too late.
-          if (!movesRows && isHomeKey(edit, table, get(edit))) {
-            throw gone();
-          }
-          finish(edit);
-        });
+    editor.run(edit -> {
+      // If another session has dropped the home key, this key has become that too late.
+      if (!movesRows && isHomeKey(edit, table, get(edit))) {
+        throw gone();
+      }
+      finish(edit);
+    });
   }
 
   private static boolean isHomeKey(Edit edit, Table table, Part part) {
@@ -194,10 +191,9 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   private static boolean holdIfUnused(Editor editor, Table table) {
     return editor
             .transaction()
-            .filter(
-                open ->
-                    open.stored().options().isSingleStatement()
-                        && !open.table(table.spec()).isDependency())
+            .filter(open ->
+                open.stored().options().isSingleStatement()
+                    && !open.table(table.spec()).isDependency())
             .isPresent()
         && editor.context().workspace().holdIfUnused(table);
   }
@@ -301,11 +297,10 @@ record Validation(Table table, Part part, Optional<SqlColumn> notNull) {
   private Optional<Part> find(Edit edit) {
     return edit.schema().table(table.id()).stream()
         .flatMap(current -> current.definition().parts().stream())
-        .filter(
-            each ->
-                (each instanceof Part.Indexed index && part instanceof Part.Indexed own)
-                    ? index.entries() == own.entries()
-                    : each.with(part.name(), part.isValid()).equals(part))
+        .filter(each ->
+            (each instanceof Part.Indexed index && part instanceof Part.Indexed own)
+                ? index.entries() == own.entries()
+                : each.with(part.name(), part.isValid()).equals(part))
         .findFirst();
   }
 

@@ -123,16 +123,14 @@ final class Views {
     SortedMap<TableName, ObjectDefinition.Use> uses = new TreeMap<>();
     query
         .widths()
-        .forEach(
-            (oid, width) -> {
-              List<Integer> columns =
-                  query.usedColumns().getOrDefault(oid, Set.of()).stream().sorted().toList();
-              schema
-                  .objectWithOid(oid)
-                  .ifPresent(
-                      used ->
-                          uses.put(used.spec().name(), new ObjectDefinition.Use(width, columns)));
-            });
+        .forEach((oid, width) -> {
+          List<Integer> columns =
+              query.usedColumns().getOrDefault(oid, Set.of()).stream().sorted().toList();
+          schema
+              .objectWithOid(oid)
+              .ifPresent(
+                  used -> uses.put(used.spec().name(), new ObjectDefinition.Use(width, columns)));
+        });
     return uses;
   }
 
@@ -145,10 +143,9 @@ final class Views {
       throw SqlException.notSupported("parameters in a definition");
     }
     return IntStream.range(0, columns.size())
-        .mapToObj(
-            i ->
-                new Type.Field(
-                    i < names.size() ? names.get(i) : columns.get(i).name(), columns.get(i).type()))
+        .mapToObj(i ->
+            new Type.Field(
+                i < names.size() ? names.get(i) : columns.get(i).name(), columns.get(i).type()))
         .toList();
   }
 
@@ -177,10 +174,9 @@ final class Views {
   private static boolean reaches(Schema schema, Set<Integer> oids, View target) {
     return oids.contains(target.oid())
         || oids.stream()
-            .anyMatch(
-                oid ->
-                    schema.relation(oid).orElse(null) instanceof View view
-                        && reaches(schema, view.widths().keySet(), target));
+            .anyMatch(oid ->
+                schema.relation(oid).orElse(null) instanceof View view
+                    && reaches(schema, view.widths().keySet(), target));
   }
 
   /** The views that read a relation. */
@@ -200,11 +196,9 @@ final class Views {
   /** The views whose {@code GROUP BY} relies on the primary key of a table. */
   static List<View> groupedByKey(Edit edit, Table table) {
     return using(edit, table).stream()
-        .filter(
-            view ->
-                isIntact(edit, edit.schema(), view)
-                    && Queries.keysOfGroups(edit.library(), edit.context(), view)
-                        .contains(table.oid()))
+        .filter(view ->
+            isIntact(edit, edit.schema(), view)
+                && Queries.keysOfGroups(edit.library(), edit.context(), view).contains(table.oid()))
         .toList();
   }
 
@@ -243,22 +237,20 @@ final class Views {
           uses(
               schema,
               edit.authority()
-                  .unchecked(
-                      () ->
-                          Queries.plan(
-                              edit.library(),
-                              context,
-                              (Query) Parser.parse(view.text()).get(0),
-                              List.of())));
+                  .unchecked(() ->
+                      Queries.plan(
+                          edit.library(),
+                          context,
+                          (Query) Parser.parse(view.text()).get(0),
+                          List.of())));
     } catch (SqlException e) {
       return true;
     }
     return view.definition().uses().entrySet().stream()
-        .allMatch(
-            use ->
-                now.getOrDefault(use.getKey(), use.getValue())
-                    .columns()
-                    .containsAll(use.getValue().columns()));
+        .allMatch(use ->
+            now.getOrDefault(use.getKey(), use.getValue())
+                .columns()
+                .containsAll(use.getValue().columns()));
   }
 
   /** Tells the views of a table that it loses a column that they don't use. */

@@ -86,11 +86,10 @@ record ExpectedHomes(Execution run, Region here, boolean areRowsHere) {
     }
     Set<Region> homes =
         scan.path()
-            .filter(
-                path ->
-                    table.locality().isEmpty()
-                        && !path.isSpread()
-                        && scan.scalars().stream().allMatch(ExpectedHomes::isKnown))
+            .filter(path ->
+                table.locality().isEmpty()
+                    && !path.isSpread()
+                    && scan.scalars().stream().allMatch(ExpectedHomes::isKnown))
             .map(path -> TableReader.homes(store(), path.evaluate(run)))
             .filter(found -> !found.isEmpty())
             .orElseGet(() -> scan.homes(run));

@@ -111,10 +111,9 @@ record Explain(Command command, boolean isAnalyze, boolean isJson) implements Co
                 : transaction
                     .snapshot()
                     .moment()
-                    .map(
-                        at ->
-                            "%s ms, as of %s"
-                                .formatted(Math.max(0, start.toEpochMilli() - at.millis()), at))
+                    .map(at ->
+                        "%s ms, as of %s"
+                            .formatted(Math.max(0, start.toEpochMilli() - at.millis()), at))
                     .orElse("unknown; the copies were read as they were")));
     return lines;
   }

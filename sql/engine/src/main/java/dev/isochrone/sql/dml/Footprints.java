@@ -99,16 +99,12 @@ public final class Footprints {
         reads.stream().flatMap(read -> read.groups().values().stream()).reduce(0, Math::max);
     scans.forEach(scan -> reads.add(readOf(scan, groups, offset)));
     plan.allNodes()
-        .forEach(
-            node -> {
-              if (node instanceof Lock lock
-                  && !lock.isTarget()
-                  && lock.mode().waitsFor(lock.mode())) {
-                writes.add(
-                    new Footprint.Write(
-                        lock.scan().table().oid(), Footprint.Verb.UPDATE, Set.of()));
-              }
-            });
+        .forEach(node -> {
+          if (node instanceof Lock lock && !lock.isTarget() && lock.mode().waitsFor(lock.mode())) {
+            writes.add(
+                new Footprint.Write(lock.scan().table().oid(), Footprint.Verb.UPDATE, Set.of()));
+          }
+        });
   }
 
   private static Footprint.Read readOf(
@@ -119,10 +115,9 @@ public final class Footprints {
         scan.outputs().stream(),
         (column, slot) ->
             Optional.ofNullable(ofSlots.get(slot))
-                .ifPresent(
-                    group ->
-                        groups.put(
-                            column.number(), group == Footprint.GIVEN ? group : offset + group)));
+                .ifPresent(group ->
+                    groups.put(
+                        column.number(), group == Footprint.GIVEN ? group : offset + group)));
     boolean isByUniqueValue =
         scan.path().filter(path -> ReadNeeds.isUnique(path) && path.isFixed()).isPresent();
     return new Footprint.Read(scan.table().oid(), Map.copyOf(groups), isByUniqueValue);
@@ -158,10 +153,9 @@ public final class Footprints {
         .asMap()
         .entrySet()
         .stream()
-        .map(
-            each ->
-                "needs %s for %s"
-                    .formatted(Joiner.on(", ").join(new TreeSet<>(each.getValue())), each.getKey()))
+        .map(each ->
+            "needs %s for %s"
+                .formatted(Joiner.on(", ").join(new TreeSet<>(each.getValue())), each.getKey()))
         .toList();
   }
 }

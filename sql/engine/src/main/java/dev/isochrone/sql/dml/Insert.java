@@ -86,11 +86,10 @@ record Insert(Node source, Table table, boolean isReadingTarget, Optional<OnConf
     Consumer<List<@Nullable Object[]>> write =
         onConflict
             .map(clause -> clause.open(run, writer, firing, changed))
-            .orElse(
-                batch -> {
-                  batch.forEach(changed::add);
-                  insert.accept(batch);
-                });
+            .orElse(batch -> {
+              batch.forEach(changed::add);
+              insert.accept(batch);
+            });
     Iterator<@Nullable Object[]> accepted =
         Iterators.filter(Cursors.rows(source, run), row -> firing.before(null, row));
     while (accepted.hasNext() && firing.isStepwise()) {

@@ -74,16 +74,13 @@ record OnConflict(
       return unique;
     }
     return arbiters.stream()
-        .map(
-            index ->
-                Counterparts.of(index, table)
-                    .orElseThrow(
-                        () ->
-                            SqlState.INVALID_COLUMN_REFERENCE
-                                .error(
-                                    "partition \"%s\" lacks the index \"%s\"",
-                                    table.name(), index.name())
-                                .withHint("Create that index on the partition.")))
+        .map(index ->
+            Counterparts.of(index, table)
+                .orElseThrow(() ->
+                    SqlState.INVALID_COLUMN_REFERENCE
+                        .error(
+                            "partition \"%s\" lacks the index \"%s\"", table.name(), index.name())
+                        .withHint("Create that index on the partition.")))
         .toList();
   }
 

@@ -103,10 +103,8 @@ public final class OnlyHome {
     return (given instanceof Values values ? values.rows() : List.<List<Scalar>>of())
         .stream()
             .flatMap(row -> Stream.concat(row.stream(), ofEachRow.stream()))
-            .map(
-                value ->
-                    resolved.computeIfAbsent(
-                        value, same -> DefaultValue.resolve(value, run.context())))
+            .map(value ->
+                resolved.computeIfAbsent(value, same -> DefaultValue.resolve(value, run.context())))
             .map(value -> value instanceof Scalar.Conversion cast ? cast.operand() : value)
             .filter(ExpectedHomes::isNextval)
             .map(Scalar.Call.class::cast)
@@ -149,10 +147,9 @@ public final class OnlyHome {
     boolean bringsIds = !areRowsThere && !idCalls().isEmpty();
     return (command.isWrite() || isSlowLookup(needs))
         && needs.stream()
-            .allMatch(
-                need ->
-                    Set.of(home).containsAll(need.regions())
-                        || (bringsIds && need.per() == RegionNeeds.Per.SEQUENCE_BLOCK));
+            .allMatch(need ->
+                Set.of(home).containsAll(need.regions())
+                    || (bringsIds && need.per() == RegionNeeds.Per.SEQUENCE_BLOCK));
   }
 
   /** The text of a statement must stay in the residency domain of its rows. */

@@ -81,11 +81,10 @@ record PlannedWrite(
                 change.computed(), RowChecks.of(library, context, target.table()).conditions())
             .distinct()
             .flatMap(value -> Scalars.parts(DefaultValue.resolve(value, context)))
-            .anyMatch(
-                part ->
-                    part instanceof UserCall call
-                        && call.isVolatile()
-                        && context.functions().usesTables(call.function()))) {
+            .anyMatch(part ->
+                part instanceof UserCall call
+                    && call.isVolatile()
+                    && context.functions().usesTables(call.function()))) {
       writer.triggers().stepThrough(target.table());
     }
   }

@@ -57,11 +57,10 @@ final class SetClause {
         throw e.at(assignment.value().at());
       }
     }
-    subqueries.forEach(
-        (slot, subquery) -> {
-          int first = Iterables.indexOf(row, value -> Scalars.readsAny(value, List.of(slot)));
-          row.set(first, new Scalar.Let(slot, subquery, row.get(first)));
-        });
+    subqueries.forEach((slot, subquery) -> {
+      int first = Iterables.indexOf(row, value -> Scalars.readsAny(value, List.of(slot)));
+      row.set(first, new Scalar.Let(slot, subquery, row.get(first)));
+    });
     return row;
   }
 
@@ -81,12 +80,11 @@ final class SetClause {
       subqueries.put(slot, subquery);
       List<Type.Field> fields = slot.type().fields();
       return IntStream.range(0, fields.size())
-          .mapToObj(
-              i ->
-                  Optional.<Scalar>of(
-                      Form.FIELD.of(
-                          fields.get(i).type(),
-                          List.of(slot, new Scalar.Constant(Types.INT4, (long) i)))))
+          .mapToObj(i ->
+              Optional.<Scalar>of(
+                  Form.FIELD.of(
+                      fields.get(i).type(),
+                      List.of(slot, new Scalar.Constant(Types.INT4, (long) i)))))
           .toList();
     }
     throw SqlException.notSupported(
@@ -107,12 +105,11 @@ final class SetClause {
     }
     Scalar value =
         given
-            .map(
-                each ->
-                    isElement
-                        ? new Composites(exprs)
-                            .withElement(row.get(position), column.subscripts(), each)
-                        : each)
+            .map(each ->
+                isElement
+                    ? new Composites(exprs)
+                        .withElement(row.get(position), column.subscripts(), each)
+                    : each)
             .map(each -> target.assigned(position, each, /* isOverriding= */ false))
             .orElseGet(() -> target.defaultValue(position));
     row.set(position, target.mergeable(position, value));

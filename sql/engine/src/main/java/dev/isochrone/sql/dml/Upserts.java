@@ -117,13 +117,12 @@ final class Upserts {
   /** Whether it has a volatile function that may read or write tables. */
   private boolean mayUseTables(Scalar value) {
     return Scalars.parts(DefaultValue.resolve(value, run.context()))
-        .anyMatch(
-            part ->
-                part instanceof Subquery query
-                    ? query.plan().isVolatile()
-                    : part instanceof UserCall call
-                        && call.isVolatile()
-                        && run.context().functions().usesTables(call.function()));
+        .anyMatch(part ->
+            part instanceof Subquery query
+                ? query.plan().isVolatile()
+                : part instanceof UserCall call
+                    && call.isVolatile()
+                    && run.context().functions().usesTables(call.function()));
   }
 
   private void insert(@Nullable Object[] row) {

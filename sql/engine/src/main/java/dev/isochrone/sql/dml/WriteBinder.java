@@ -340,13 +340,12 @@ final class WriteBinder {
           unique.stream()
               .filter(index -> index.isConstraint() && index.name().equals(name))
               .findAny()
-              .orElseThrow(
-                  () ->
-                      SqlState.UNDEFINED_OBJECT
-                          .error(
-                              "constraint \"%s\" for table \"%s\" does not exist",
-                              name, target.table().name())
-                          .at(clause.at())));
+              .orElseThrow(() ->
+                  SqlState.UNDEFINED_OBJECT
+                      .error(
+                          "constraint \"%s\" for table \"%s\" does not exist",
+                          name, target.table().name())
+                      .at(clause.at())));
     } else if (clause.keys().isEmpty()) {
       if (!clause.assignments().isEmpty()) {
         throw SqlState.SYNTAX_ERROR

@@ -276,10 +276,9 @@ final class WriteNeeds {
   /** Whether the source of an insert has only nulls for a column. */
   static boolean isAlwaysNull(Node source, int position, Context context) {
     return valuesOf(source, position).stream()
-        .allMatch(
-            value ->
-                DefaultValue.resolve(value, context) instanceof Scalar.Constant constant
-                    && constant.value() == null);
+        .allMatch(value ->
+            DefaultValue.resolve(value, context) instanceof Scalar.Constant constant
+                && constant.value() == null);
   }
 
   /** A parent that is found by an entry or claim takes that entry, the row, and the entry again. */
@@ -318,15 +317,10 @@ final class WriteNeeds {
             MANY));
     index
         .map(each -> homes.ofEntries(each, rows))
-        .ifPresent(
-            entries ->
-                needs.add(
-                    new Need(
-                        reasonOf(key),
-                        entries,
-                        entries.size(),
-                        edit.rows() > 1 ? Per.ROW : per,
-                        0)));
+        .ifPresent(entries ->
+            needs.add(
+                new Need(
+                    reasonOf(key), entries, entries.size(), edit.rows() > 1 ? Per.ROW : per, 0)));
     boolean isMove = !edit.affects(key.parentColumns());
     Action action = edit.kind() == Kind.DELETE ? key.key().onDelete() : key.key().onUpdate();
     if (!isMove && (action == Action.NO_ACTION || action == Action.SET_DEFAULT)) {

@@ -119,13 +119,12 @@ record WritesInWith(
         context
             .transaction()
             .statement()
-            .hideWrites(
-                () -> {
-                  before.forEach(write -> runWrite(write, run, writer));
-                  Result ofMain = runMain(run, writer, rowsMax);
-                  after.forEach(write -> runWrite(write, run, writer));
-                  return ofMain;
-                });
+            .hideWrites(() -> {
+              before.forEach(write -> runWrite(write, run, writer));
+              Result ofMain = runMain(run, writer, rowsMax);
+              after.forEach(write -> runWrite(write, run, writer));
+              return ofMain;
+            });
     writer.finish();
     return result;
   }

@@ -54,11 +54,9 @@ public record Colocation(Table table, Map<ValueSlot, Integer> positions) {
         && lookup.scan().table().spec().partitionKeyColumns() == length
         && prefix.size() >= length
         && IntStream.range(0, length)
-            .allMatch(
-                i ->
-                    Objects.equals(positions.get(Scalars.withoutRelabels(prefix.get(i))), i)
-                        && isPadded(Scalars.withoutRelabels(prefix.get(i)))
-                            == isPadded(prefix.get(i)));
+            .allMatch(i ->
+                Objects.equals(positions.get(Scalars.withoutRelabels(prefix.get(i))), i)
+                    && isPadded(Scalars.withoutRelabels(prefix.get(i))) == isPadded(prefix.get(i)));
   }
 
   private static boolean isPadded(Scalar value) {

@@ -85,13 +85,12 @@ final class FragmentWriter {
 
   private void addReads(Node top) {
     top.allNodes()
-        .forEach(
-            node -> {
-              read.addAll(node.readSlots());
-              Scalars.subqueries(node.scalars())
-                  .filter(each -> !each.outerSlots().isEmpty())
-                  .forEach(each -> addReads(each.plan()));
-            });
+        .forEach(node -> {
+          read.addAll(node.readSlots());
+          Scalars.subqueries(node.scalars())
+              .filter(each -> !each.outerSlots().isEmpty())
+              .forEach(each -> addReads(each.plan()));
+        });
   }
 
   /**
@@ -274,11 +273,10 @@ final class FragmentWriter {
     table
         .rows()
         .all()
-        .forEachRemaining(
-            row -> {
-              out.raw(row);
-              checkSize();
-            });
+        .forEachRemaining(row -> {
+          out.raw(row);
+          checkSize();
+        });
   }
 
   private void checkSize() {

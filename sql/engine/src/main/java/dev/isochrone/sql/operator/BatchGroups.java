@@ -64,12 +64,11 @@ final class BatchGroups {
     List<Kernel> keyKernels = Kernel.of(node.keys(), run);
     List<Kernel> dependentKernels = Kernel.of(node.dependents(), run);
     List<Input> inputs = node.calls().stream().map(call -> new Input(call, run)).toList();
-    batches.then(
-        batch -> {
-          keys = Kernel.evaluateAll(keyKernels, batch);
-          dependents = Kernel.evaluateAll(dependentKernels, batch);
-          inputs.forEach(input -> input.evaluate(batch));
-        });
+    batches.then(batch -> {
+      keys = Kernel.evaluateAll(keyKernels, batch);
+      dependents = Kernel.evaluateAll(dependentKernels, batch);
+      inputs.forEach(input -> input.evaluate(batch));
+    });
     if (node.keys().isEmpty()) {
       Arrays.fill(groupOfRow, groups.computeIfAbsent(List.of(), any -> start.apply(new Object[0])));
     }

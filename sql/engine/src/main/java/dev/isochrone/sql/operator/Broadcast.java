@@ -37,16 +37,15 @@ public record Broadcast(HashTable table, List<Scalar> scalars, boolean isUnique)
     }
     // Like a single row, a batch computes no values for an empty table.
     List<Kernel> kernels = table.rows().isEmpty() ? List.of() : Kernel.of(scalars, run);
-    lefts.then(
-        batch -> {
-          Vector[] values = Kernel.evaluateAll(kernels, batch);
-          if (!isOuter) {
-            table.retainCandidates(batch, values);
-          }
-          if (isWhole) {
-            addPartners(batch, values, isOuter, run);
-          }
-        });
+    lefts.then(batch -> {
+      Vector[] values = Kernel.evaluateAll(kernels, batch);
+      if (!isOuter) {
+        table.retainCandidates(batch, values);
+      }
+      if (isWhole) {
+        addPartners(batch, values, isOuter, run);
+      }
+    });
     if (isWhole) {
       lefts.filter(conditions);
     }
@@ -60,16 +59,15 @@ public record Broadcast(HashTable table, List<Scalar> scalars, boolean isUnique)
       columns[i] = batch.newVector(slots.get(i).type());
       batch.put(slots.get(i), columns[i]);
     }
-    batch.retain(
-        row -> {
-          boolean hasPartner = table.find(Vector.row(values, row), run).next();
-          for (int i = 0; hasPartner && i < columns.length; i++) {
-            Object value = slots.get(i).evaluate(run);
-            batch.hold(value);
-            columns[i].set(row, value);
-          }
-          return hasPartner || isOuter;
-        });
+    batch.retain(row -> {
+      boolean hasPartner = table.find(Vector.row(values, row), run).next();
+      for (int i = 0; hasPartner && i < columns.length; i++) {
+        Object value = slots.get(i).evaluate(run);
+        batch.hold(value);
+        columns[i].set(row, value);
+      }
+      return hasPartner || isOuter;
+    });
   }
 
   @Override

@@ -48,12 +48,11 @@ record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) 
   private List<String> recentHomes(Table table) {
     String near = TableScan.reader(run).homesOf(table).near();
     return table.homes().stream()
-        .filter(
-            home ->
-                home.equals(near)
-                    || !transaction()
-                        .snapshot()
-                        .isLagging(table.spec(), HomeKeys.under(home, ScanRange.ALL)))
+        .filter(home ->
+            home.equals(near)
+                || !transaction()
+                    .snapshot()
+                    .isLagging(table.spec(), HomeKeys.under(home, ScanRange.ALL)))
         .toList();
   }
 
@@ -67,9 +66,8 @@ record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) 
               .map(rows -> TableReader.homeRanges(tableOf(rows), homes.apply(tableOf(rows))))
               .orElseGet(() -> rangesOf(scan));
       Stream.concat(Stream.of(scan.table()), tenant.map(CopyReads::tableOf).stream())
-          .forEach(
-              table ->
-                  reads.computeIfAbsent(table.spec(), any -> new ArrayList<>()).addAll(ranges));
+          .forEach(table ->
+              reads.computeIfAbsent(table.spec(), any -> new ArrayList<>()).addAll(ranges));
       scan.allPaths().forEach(paths::add);
       tenant.ifPresent(rows -> paths.add(rows.path()));
     }

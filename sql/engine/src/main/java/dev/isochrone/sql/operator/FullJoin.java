@@ -31,11 +31,8 @@ public record FullJoin(Node left, Probe right, List<Scalar> scalars, ValueSlot p
     Cursor lefts =
         new OuterRows(left.open(run), left, right.values(), () -> Optional.of(table), run);
     Cursor joined =
-        Cursors.flatten(
-            () ->
-                lefts.next()
-                    ? Join.orNulls(partners(table, matched, run), table.slots(), run)
-                    : null);
+        Cursors.flatten(() ->
+            lefts.next() ? Join.orNulls(partners(table, matched, run), table.slots(), run) : null);
     List<ValueSlot> leftSlots = left.outputs();
     return Cursors.chain(
         joined,

@@ -147,10 +147,9 @@ public record IndexPath(
     if (index.isInverted()) {
       TokenQuery query =
           searches.stream()
-              .map(
-                  each ->
-                      new IndexTokens(index, each.key())
-                          .query(each.operator(), each.value().evaluate(run)))
+              .map(each ->
+                  new IndexTokens(index, each.key())
+                      .query(each.operator(), each.value().evaluate(run)))
               .reduce(TokenQuery.ALL, TokenQuery::and);
       return Lookup.of(index, List.of(List.of(query)));
     }
@@ -204,9 +203,8 @@ public record IndexPath(
                   ? " is null"
                   : (each.isAny() ? " in " : " = ") + text.of(each.value())));
     }
-    searches.forEach(
-        each ->
-            parts.add(names.get(each.key()) + " " + each.operator() + " " + text.of(each.value())));
+    searches.forEach(each ->
+        parts.add(names.get(each.key()) + " " + each.operator() + " " + text.of(each.value())));
     List<String> next = names.subList(equalities.size(), names.size());
     from.forEach(bound -> parts.add(bound.describe(Side.LOWER, next, text)));
     to.forEach(bound -> parts.add(bound.describe(Side.UPPER, next, text)));

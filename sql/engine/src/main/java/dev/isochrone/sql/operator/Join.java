@@ -24,11 +24,8 @@ public record Join(Node left, Node right, boolean isOuter) implements Node {
     }
     Cursor lefts = left instanceof ReadAhead ? opened : OuterRows.of(opened, left, right, run);
     List<ValueSlot> nullable = isOuter ? right.outputs() : List.of();
-    return Cursors.flatten(
-        () ->
-            !lefts.next()
-                ? null
-                : isOuter ? orNulls(right.open(run), nullable, run) : right.open(run));
+    return Cursors.flatten(() ->
+        !lefts.next() ? null : isOuter ? orNulls(right.open(run), nullable, run) : right.open(run));
   }
 
   private boolean joinBatches(Batches lefts, Execution run) {

@@ -45,13 +45,12 @@ public record JoinConditions(
    */
   static JoinConditions withNullKeys(List<Scalar> conditions, Collection<ValueSlot> own) {
     JoinConditions divided = of(conditions, own);
-    divided.rest.removeIf(
-        condition ->
-            Form.NOT.isOf(condition)
-                && Form.IS_DISTINCT.isOf(condition.operands().get(0))
-                && divided.addKey(
-                    Lists.transform(condition.operands().get(0).operands(), JoinConditions::asRow),
-                    own));
+    divided.rest.removeIf(condition ->
+        Form.NOT.isOf(condition)
+            && Form.IS_DISTINCT.isOf(condition.operands().get(0))
+            && divided.addKey(
+                Lists.transform(condition.operands().get(0).operands(), JoinConditions::asRow),
+                own));
     return divided;
   }
 

@@ -70,13 +70,12 @@ public record KeyLookup(TableScan scan, List<Scalar> conditions, Node byHash, bo
   public static boolean canRun(TableScan scan) {
     return !scan.outerSlots().isEmpty()
         && scan.path().stream()
-            .flatMap(
-                path ->
-                    Streams.concat(
-                        path.boundValues(),
-                        path.equalities().stream()
-                            .filter(IndexPath.Equality::isAny)
-                            .map(IndexPath.Equality::value)))
+            .flatMap(path ->
+                Streams.concat(
+                    path.boundValues(),
+                    path.equalities().stream()
+                        .filter(IndexPath.Equality::isAny)
+                        .map(IndexPath.Equality::value)))
             .allMatch(Scalars::isFixed);
   }
 

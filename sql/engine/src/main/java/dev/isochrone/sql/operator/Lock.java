@@ -71,11 +71,10 @@ public record Lock(
     }
     Iterator<Key> keys =
         lockingGet()
-            .map(
-                get ->
-                    TableScan.reader(run)
-                        .homesOf(get.table())
-                        .guessKeys(get.path().orElseThrow().evaluate(run)))
+            .map(get ->
+                TableScan.reader(run)
+                    .homesOf(get.table())
+                    .guessKeys(get.path().orElseThrow().evaluate(run)))
             .orElse(Collections.emptyIterator());
     while (keys.hasNext()) {
       List<Optional<@Nullable Object[]>> one =
@@ -121,23 +120,22 @@ public record Lock(
     Cursor rows = isTarget ? readAhead(run) : input.open(run);
     List<ValueSlot> slots = input.outputs();
     List<@Nullable Object[]> batch = new ArrayList<>();
-    return Cursors.flatten(
-        () -> {
-          if (!batch.isEmpty()) { // The input continues from the row that it gave last.
-            run.load(slots, batch.get(batch.size() - 1));
-            batch.clear();
-          }
-          List<@Nullable Object[]> found = new ArrayList<>();
-          Memory.Account memory = run.memory().open(this);
-          while (batch.size() < batchRowsMax && memory.bytes() < BATCH_BYTES_MAX && rows.next()) {
-            @Nullable Object[] row = run.evaluate(scan.outputs());
-            if (!isChanged(row, run)) {
-              batch.add(memory.hold(run.evaluate(slots)));
-              found.add(row);
-            }
-          }
-          return batch.isEmpty() ? null : lock(batch, found, slots, run);
-        });
+    return Cursors.flatten(() -> {
+      if (!batch.isEmpty()) { // The input continues from the row that it gave last.
+        run.load(slots, batch.get(batch.size() - 1));
+        batch.clear();
+      }
+      List<@Nullable Object[]> found = new ArrayList<>();
+      Memory.Account memory = run.memory().open(this);
+      while (batch.size() < batchRowsMax && memory.bytes() < BATCH_BYTES_MAX && rows.next()) {
+        @Nullable Object[] row = run.evaluate(scan.outputs());
+        if (!isChanged(row, run)) {
+          batch.add(memory.hold(run.evaluate(slots)));
+          found.add(row);
+        }
+      }
+      return batch.isEmpty() ? null : lock(batch, found, slots, run);
+    });
   }
 
   /**

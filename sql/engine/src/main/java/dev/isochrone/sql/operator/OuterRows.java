@@ -103,11 +103,10 @@ final class OuterRows implements Node.Cursor {
   /** Whether a node only scans and combines tables, so that nothing can rely on its order. */
   private static boolean isUnordered(Node node) {
     return node.allNodes()
-        .allMatch(
-            each ->
-                each.inputs().isEmpty()
-                    ? each instanceof TableScan
-                    : !(each instanceof Sort || each instanceof Windowing));
+        .allMatch(each ->
+            each.inputs().isEmpty()
+                ? each instanceof TableScan
+                : !(each instanceof Sort || each instanceof Windowing));
   }
 
   /** The remaining rows. */

@@ -42,9 +42,8 @@ public record PartitionChoice(Table table, List<Test> tests) {
 
   /** The same with the tests that need neither a row nor a user's function. */
   PartitionChoice ahead() {
-    return by(
-        value ->
-            Scalars.isFixed(value) && Scalars.parts(value).noneMatch(UserCall.class::isInstance));
+    return by(value ->
+        Scalars.isFixed(value) && Scalars.parts(value).noneMatch(UserCall.class::isInstance));
   }
 
   /** At least the partitions that have wanted rows. */

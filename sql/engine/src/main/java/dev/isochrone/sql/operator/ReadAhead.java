@@ -54,10 +54,8 @@ public record ReadAhead(Node input, Node inner, List<Scalar> guards) implements 
     boolean isOneRow =
         outer
                 .allNodes()
-                .allMatch(
-                    node ->
-                        node instanceof Stage
-                            || (node instanceof TableScan scan && scan.isOneRow()))
+                .allMatch(node ->
+                    node instanceof Stage || (node instanceof TableScan scan && scan.isOneRow()))
             && leaf instanceof KeyLookup;
     return gains && !isOneRow && !outer.isVolatile() ? new ReadAhead(outer, inner, guards) : outer;
   }

@@ -67,10 +67,9 @@ final class ReadBudget {
     for (int i = 0; i < ways.size() && !isSpent; i++) {
       List<IndexPath> union = ways.get(i);
       if (union.stream()
-          .allMatch(
-              each ->
-                  each.index().isPerCopy()
-                      || TableReader.canFindInOrder(each.index(), run.context().transaction()))) {
+          .allMatch(each ->
+              each.index().isPerCopy()
+                  || TableReader.canFindInOrder(each.index(), run.context().transaction()))) {
         boolean isSame = union.stream().allMatch(each -> each.index().equals(path.index()));
         Iterator<?> entries = entries(union);
         // Only the best lookup is worth a request before the ordered read has been tried.

@@ -49,16 +49,15 @@ public record Recursion(
     List<@Nullable Object[]> found = new ArrayList<>();
     Cursor first = round(seed, seen, found, memory, run);
     Cursor later =
-        Cursors.flatten(
-            () -> {
-              if (found.isEmpty()) {
-                return null;
-              }
-              run.set(work, new Round(List.copyOf(found)));
-              found.clear();
-              memory.clear();
-              return round(step, seen, found, memory, run);
-            });
+        Cursors.flatten(() -> {
+          if (found.isEmpty()) {
+            return null;
+          }
+          run.set(work, new Round(List.copyOf(found)));
+          found.clear();
+          memory.clear();
+          return round(step, seen, found, memory, run);
+        });
     return Cursors.chain(first, () -> later);
   }
 

@@ -332,11 +332,10 @@ final class Rescans {
     return !input.isVolatile()
         && input
             .allNodes()
-            .noneMatch(
-                node ->
-                    node instanceof Lock
-                        || node instanceof Given
-                        || node instanceof OrderedRead
-                        || node instanceof Recursion.WorkScan);
+            .noneMatch(node ->
+                node instanceof Lock
+                    || node instanceof Given
+                    || node instanceof OrderedRead
+                    || node instanceof Recursion.WorkScan);
   }
 }

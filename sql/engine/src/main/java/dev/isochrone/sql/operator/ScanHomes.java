@@ -99,11 +99,10 @@ public sealed interface ScanHomes {
     /** Takes the homes of another scan, to whose rows its own are tied. */
     public void follow(Implied other) {
       homes =
-          other.homes.map(
-              known ->
-                  known instanceof Named named
-                      ? new Named(named.values(), /* isOfRelatives= */ true)
-                      : known);
+          other.homes.map(known ->
+              known instanceof Named named
+                  ? new Named(named.values(), /* isOfRelatives= */ true)
+                  : known);
       other.isShared = true;
     }
 

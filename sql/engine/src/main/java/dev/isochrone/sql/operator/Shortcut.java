@@ -22,11 +22,9 @@ public interface Shortcut extends Node {
   default boolean canTry(Execution run) {
     return ordered().stream()
         .map(OrderedRead::of)
-        .allMatch(
-            read ->
-                read.scan().mayFollow(read.path(), run)
-                    && TableReader.canFindInOrder(
-                        read.path().index(), run.context().transaction()));
+        .allMatch(read ->
+            read.scan().mayFollow(read.path(), run)
+                && TableReader.canFindInOrder(read.path().index(), run.context().transaction()));
   }
 
   @Override

@@ -230,12 +230,9 @@ public record TableScan(
 
   /** Ranges that contain its rows. Its path, if it has one, must be that of the table's key. */
   public List<ScanRange> ranges(Execution run) {
-    return path.map(
-            index ->
-                LookupRanges.of(
-                    reader(run)
-                        .homesOf(table)
-                        .confine(inHomes(index.evaluate(run), run), Guard.NONE)))
+    return path.map(index ->
+            LookupRanges.of(
+                reader(run).homesOf(table).confine(inHomes(index.evaluate(run), run), Guard.NONE)))
         .orElseGet(() -> homeRanges(run));
   }
 

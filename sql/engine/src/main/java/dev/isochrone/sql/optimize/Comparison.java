@@ -67,26 +67,22 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
     for (Scalar alternative : or.operands()) {
       Map<Scalar, Scalar> equal = new LinkedHashMap<>();
       withoutGuarded(Scalars.conjuncts(alternative), slots)
-          .forEach(
-              part ->
-                  of(part, slots)
-                      .filter(Comparison::isEquality)
-                      .ifPresent(found -> equal.put(found.own, found.other)));
+          .forEach(part ->
+              of(part, slots)
+                  .filter(Comparison::isEquality)
+                  .ifPresent(found -> equal.put(found.own, found.other)));
       equal.forEach(
           (own, other) -> values.computeIfAbsent(own, any -> new ArrayList<>()).add(other));
     }
     return values.entrySet().stream()
-        .filter(
-            each ->
-                each.getValue().size() == or.operands().size()
-                    && each.getKey().type().arrayOid() != 0)
-        .map(
-            each ->
-                new Comparison(
-                    each.getKey(),
-                    "=",
-                    Form.ARRAY.of(each.getKey().type().array(), each.getValue()),
-                    /* isAny= */ true));
+        .filter(each ->
+            each.getValue().size() == or.operands().size() && each.getKey().type().arrayOid() != 0)
+        .map(each ->
+            new Comparison(
+                each.getKey(),
+                "=",
+                Form.ARRAY.of(each.getKey().type().array(), each.getValue()),
+                /* isAny= */ true));
   }
 
   /**
@@ -96,13 +92,11 @@ record Comparison(Scalar own, String symbol, Scalar other, boolean isAny) {
    */
   static List<Scalar> withoutGuarded(List<Scalar> parts, Collection<ValueSlot> slots) {
     return parts.stream()
-        .filter(
-            part ->
-                part.equals(parts.get(0))
-                    || of(part, slots).stream()
-                        .map(Comparison::other)
-                        .allMatch(
-                            value -> Scalars.isFixed(value) || Restrictions.isHarmless(value)))
+        .filter(part ->
+            part.equals(parts.get(0))
+                || of(part, slots).stream()
+                    .map(Comparison::other)
+                    .allMatch(value -> Scalars.isFixed(value) || Restrictions.isHarmless(value)))
         .toList();
   }
 

@@ -170,10 +170,9 @@ final class Estimates {
     return Stream.concat(
             joins.values().stream(),
             matching.entrySet().stream()
-                .map(
-                    each ->
-                        Math.max(0.5, each.getValue().cardinality())
-                            / Math.max(1, sample(each.getKey().table()).rows().size())))
+                .map(each ->
+                    Math.max(0.5, each.getValue().cardinality())
+                        / Math.max(1, sample(each.getKey().table()).rows().size())))
         .sorted()
         .reduce(others, (first, next) -> first * next);
   }
@@ -215,18 +214,15 @@ final class Estimates {
   /** The same, if the planner can evaluate a scalar for the rows of its sample. */
   private Optional<TableScan> sampledScanOf(Scalar value) {
     return scanOf(value)
-        .filter(
-            scan ->
-                !sample(scan.table()).rows().isEmpty()
-                    && !value.isVolatile()
-                    && Scalars.parts(value)
-                        .noneMatch(
-                            part ->
-                                part instanceof Subquery
-                                    || (part instanceof Scalar.Parameter
-                                        && context.template().isEmpty())
-                                    || part instanceof UserCall
-                                    || part instanceof Scalar.Let));
+        .filter(scan ->
+            !sample(scan.table()).rows().isEmpty()
+                && !value.isVolatile()
+                && Scalars.parts(value)
+                    .noneMatch(part ->
+                        part instanceof Subquery
+                            || (part instanceof Scalar.Parameter && context.template().isEmpty())
+                            || part instanceof UserCall
+                            || part instanceof Scalar.Let));
   }
 
   private Execution runFor(Scalar value, TableScan scan) {
@@ -335,10 +331,9 @@ final class Estimates {
 
   private double distinct(Scalar value) {
     return origin(value)
-        .map(
-            origin ->
-                distinct.computeIfAbsent(
-                    origin.scan().outputs().get(origin.position()), any -> count(origin)))
+        .map(origin ->
+            distinct.computeIfAbsent(
+                origin.scan().outputs().get(origin.position()), any -> count(origin)))
         .orElse(UNKNOWN_ROWS);
   }
 

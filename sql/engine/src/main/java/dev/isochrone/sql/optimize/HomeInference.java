@@ -106,27 +106,21 @@ final class HomeInference {
   private void addTies(TableScan scan) {
     uniqueIndexes(scan)
         .filter(index -> index.columns().size() == 1)
-        .forEach(
-            index ->
-                ties.put(
-                    scan.outputs().get(index.columns().get(0)),
-                    new Tie(scan, index.oid(), /* mayBeAbsent= */ false)));
+        .forEach(index ->
+            ties.put(
+                scan.outputs().get(index.columns().get(0)),
+                new Tie(scan, index.oid(), /* mayBeAbsent= */ false)));
     parentOf(scan)
-        .ifPresent(
-            key ->
-                ties.put(
-                    scan.outputs().get(key.childColumns().get(0)),
-                    new Tie(scan, key.parentIndex().oid(), key.key().deferral().isDeferrable())));
+        .ifPresent(key ->
+            ties.put(
+                scan.outputs().get(key.childColumns().get(0)),
+                new Tie(scan, key.parentIndex().oid(), key.key().deferral().isDeferrable())));
   }
 
   private static Stream<Index> uniqueIndexes(TableScan scan) {
     return scan.table().indexes().stream()
-        .filter(
-            index ->
-                scan.table().isByRow()
-                    && index.isUnique()
-                    && index.isPlain()
-                    && !index.isDeferrable());
+        .filter(index ->
+            scan.table().isByRow() && index.isUnique() && index.isPlain() && !index.isDeferrable());
   }
 
   private Optional<Reference> parentOf(TableScan scan) {
@@ -140,11 +134,10 @@ final class HomeInference {
     for (TableScan scan : scans) {
       if (scan.knownHomes().isEmpty()) {
         byConstants(scan, isWanted)
-            .ifPresent(
-                homes -> {
-                  scan.implied().set(homes);
-                  spread();
-                });
+            .ifPresent(homes -> {
+              scan.implied().set(homes);
+              spread();
+            });
       }
     }
   }
@@ -155,17 +148,15 @@ final class HomeInference {
     return values
         .apply(scan.table().homeColumn().orElseThrow())
         .<ScanHomes>map(ScanHomes.Named::new)
-        .or(
-            () ->
-                parentOf(scan)
-                    .flatMap(key -> path(scan, key.parentIndex(), key.childColumns(), values))
-                    .map(path -> new ScanHomes.OfRows(path, /* mayBeAbsent= */ true)))
-        .or(
-            () ->
-                uniqueIndexes(scan)
-                    .flatMap(index -> path(scan, index, index.columns(), values).stream())
-                    .findFirst()
-                    .map(path -> new ScanHomes.OfRows(path, /* mayBeAbsent= */ false)));
+        .or(() ->
+            parentOf(scan)
+                .flatMap(key -> path(scan, key.parentIndex(), key.childColumns(), values))
+                .map(path -> new ScanHomes.OfRows(path, /* mayBeAbsent= */ true)))
+        .or(() ->
+            uniqueIndexes(scan)
+                .flatMap(index -> path(scan, index, index.columns(), values).stream())
+                .findFirst()
+                .map(path -> new ScanHomes.OfRows(path, /* mayBeAbsent= */ false)));
   }
 
   /** The path through an index by the values of a scan's columns, if all have one. */

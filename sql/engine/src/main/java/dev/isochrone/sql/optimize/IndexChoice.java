@@ -95,11 +95,10 @@ final class IndexChoice {
   private static Optional<IndexPath.Equality> homeValues(TableScan scan, List<Scalar> conditions) {
     return scan.table().homeColumn().stream()
         .mapToObj(scan.outputs()::get)
-        .flatMap(
-            column ->
-                conditions.stream()
-                    .flatMap(condition -> Comparison.impliedBy(condition, scan.outputs()))
-                    .filter(found -> found.isOf(column)))
+        .flatMap(column ->
+            conditions.stream()
+                .flatMap(condition -> Comparison.impliedBy(condition, scan.outputs()))
+                .filter(found -> found.isOf(column)))
         .filter(found -> found.symbol().equals("=") && isFreeOfRows(found.other()))
         .map(found -> new IndexPath.Equality(found.other(), found.isAny()))
         .findFirst();

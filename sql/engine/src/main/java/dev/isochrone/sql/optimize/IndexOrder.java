@@ -37,10 +37,9 @@ final class IndexOrder {
         .flatMap(index -> paths.of(index).stream())
         .filter(path -> staysInHomes(scan, path))
         .filter(path -> !(path.isWhole() && path.index().isUnique()))
-        .flatMap(
-            path ->
-                Stream.of(ScanDirection.values())
-                    .flatMap(direction -> match(scan, path, direction, wanted).stream()))
+        .flatMap(path ->
+            Stream.of(ScanDirection.values())
+                .flatMap(direction -> match(scan, path, direction, wanted).stream()))
         .reduce(BinaryOperator.maxBy(WORTH));
   }
 

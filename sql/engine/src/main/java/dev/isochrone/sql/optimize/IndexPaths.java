@@ -57,18 +57,13 @@ final class IndexPaths {
     this.isUsable = isUsable;
     this.comparisons = comparisons(conditions);
     this.byAlternative =
-        Suppliers.memoize(
-            () ->
-                conditions.stream()
-                    .map(
-                        each ->
-                            alternatives(each).stream()
-                                .map(
-                                    parts ->
-                                        comparisons(
-                                            Comparison.withoutGuarded(parts, scan.outputs())))
-                                .toList())
-                    .toList());
+        Suppliers.memoize(() ->
+            conditions.stream()
+                .map(each ->
+                    alternatives(each).stream()
+                        .map(parts -> comparisons(Comparison.withoutGuarded(parts, scan.outputs())))
+                        .toList())
+                .toList());
   }
 
   /** Empty if the index may lack some of the rows, or the home of its entries is unknown. */
@@ -143,12 +138,11 @@ final class IndexPaths {
                 sides.get(0)));
       }
     }
-    searches.removeIf(
-        each ->
-            each.key() < 0
-                || !new IndexTokens(index, each.key()).serves(each.operator())
-                || Scalars.readsAny(each.value(), scan.outputs())
-                || !isUsable.test(each.value()));
+    searches.removeIf(each ->
+        each.key() < 0
+            || !new IndexTokens(index, each.key()).serves(each.operator())
+            || Scalars.readsAny(each.value(), scan.outputs())
+            || !isUsable.test(each.value()));
     return searches.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -172,12 +166,11 @@ final class IndexPaths {
         Routines.BUILT_IN.function(TrigramFunctions.NEEDED, List.of(Types.TEXT, Types.FLOAT8));
     List<Scalar> texts = call.operands();
     return IntStream.range(call.routine().name().contains("word") ? 1 : 0, 2)
-        .mapToObj(
-            at ->
-                new IndexPath.Search(
-                    position(keys, texts.get(at)),
-                    IndexTokens.SIMILAR,
-                    new Scalar.Call(needed, List.of(texts.get(1 - at), threshold))))
+        .mapToObj(at ->
+            new IndexPath.Search(
+                position(keys, texts.get(at)),
+                IndexTokens.SIMILAR,
+                new Scalar.Call(needed, List.of(texts.get(1 - at), threshold))))
         .toList();
   }
 
@@ -212,15 +205,13 @@ final class IndexPaths {
   private Optional<Equality> equality(Scalar key, boolean hasNulls) {
     return comparisons.stream()
         .filter(each -> each.isOf(key))
-        .filter(
-            each ->
-                each.symbol().equals("=") || (hasNulls && each.symbol().equals(Comparison.IS_NULL)))
+        .filter(each ->
+            each.symbol().equals("=") || (hasNulls && each.symbol().equals(Comparison.IS_NULL)))
         .min(Comparator.comparing(Comparison::isAny))
-        .map(
-            each ->
-                each.symbol().equals("=")
-                    ? new Equality(each.other(), each.isAny())
-                    : Equality.IS_NULL);
+        .map(each ->
+            each.symbol().equals("=")
+                ? new Equality(each.other(), each.isAny())
+                : Equality.IS_NULL);
   }
 
   /** A condition bounds the keys if each of its alternatives does. */

@@ -183,16 +183,14 @@ final class JoinGraph {
    */
   private int[] equalities(Part of, Part without) {
     return IntStream.range(0, needs.length)
-        .filter(
-            i ->
-                Integer.bitCount(needs[i]) == 2
-                    && (needs[i] & (of.inputs() | without.inputs())) == of.inputs())
-        .filter(
-            i ->
-                Estimates.isEquality(conditions.get(i))
-                    && conditions.get(i).operands().get(0) instanceof ValueSlot left
-                    && conditions.get(i).operands().get(1) instanceof ValueSlot right
-                    && left.type().equals(right.type()))
+        .filter(i ->
+            Integer.bitCount(needs[i]) == 2
+                && (needs[i] & (of.inputs() | without.inputs())) == of.inputs())
+        .filter(i ->
+            Estimates.isEquality(conditions.get(i))
+                && conditions.get(i).operands().get(0) instanceof ValueSlot left
+                && conditions.get(i).operands().get(1) instanceof ValueSlot right
+                && left.type().equals(right.type()))
         .toArray();
   }
 }

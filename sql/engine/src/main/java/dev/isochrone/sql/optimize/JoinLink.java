@@ -64,11 +64,10 @@ enum JoinLink {
     boolean isSearched =
         read instanceof TableScan scan
             ? scan.path().stream()
-                .flatMap(
-                    path ->
-                        Stream.concat(
-                            path.equalities().stream().map(IndexPath.Equality::value),
-                            path.searches().stream().map(IndexPath.Search::value)))
+                .flatMap(path ->
+                    Stream.concat(
+                        path.equalities().stream().map(IndexPath.Equality::value),
+                        path.searches().stream().map(IndexPath.Search::value)))
                 .anyMatch(value -> Scalars.readsAny(value, joined))
             : read.outerSlots().stream().anyMatch(joined::contains);
     return isSearched ? DIRECT : joining.isEmpty() ? PRODUCT : LOOP;
@@ -84,9 +83,8 @@ enum JoinLink {
   /** In such a join, the penalty of an input that would ask all homes. Only a loop is worse. */
   static int homePenalty(Node input, List<Scalar> conditions, IndexChoice indexes) {
     return Scans.first(input)
-            .filter(
-                scan ->
-                    scan.readsAllRowHomes() && indexes.apply(scan, conditions).readsAllRowHomes())
+            .filter(scan ->
+                scan.readsAllRowHomes() && indexes.apply(scan, conditions).readsAllRowHomes())
             .isPresent()
         ? LOOP.penalty() - 1
         : 0;
@@ -102,11 +100,10 @@ enum JoinLink {
     if (node instanceof TableScan scan) {
       return indexes
           .choose(scan, conditions)
-          .filter(
-              path ->
-                  path.isWhole()
-                      && path.index().isUnique()
-                      && path.equalities().stream().noneMatch(IndexPath.Equality::isAny))
+          .filter(path ->
+              path.isWhole()
+                  && path.index().isUnique()
+                  && path.equalities().stream().noneMatch(IndexPath.Equality::isAny))
           .isPresent();
     } else if (node instanceof Filter filter) {
       return isOneRow(filter.input(), filter.scalars(), indexes);

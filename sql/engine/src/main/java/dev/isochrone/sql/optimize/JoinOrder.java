@@ -154,10 +154,9 @@ final class JoinOrder {
         .thenComparing(input -> !input.needs().isEmpty())
         .thenComparing(input -> !multipliesRows(input))
         .thenComparing(input -> reach(input.node(), readyWith(input)))
-        .thenComparing(
-            input ->
-                readyWith(input).stream()
-                    .anyMatch(each -> JoinLink.isKey(each.scalar(), input.outputs())))
+        .thenComparing(input ->
+            readyWith(input).stream()
+                .anyMatch(each -> JoinLink.isKey(each.scalar(), input.outputs())))
         .thenComparing(input -> reach(input.node(), conditions), Comparator.reverseOrder());
   }
 
@@ -171,10 +170,9 @@ final class JoinOrder {
   private List<Condition> readyWith(Input input) {
     environment.checkCancelled();
     return conditions.stream()
-        .filter(
-            condition ->
-                condition.needs().stream()
-                    .allMatch(slot -> !missing.contains(slot) || input.outputs().contains(slot)))
+        .filter(condition ->
+            condition.needs().stream()
+                .allMatch(slot -> !missing.contains(slot) || input.outputs().contains(slot)))
         .toList();
   }
 
@@ -193,11 +191,10 @@ final class JoinOrder {
     }
     boolean hasEquality =
         own.stream()
-            .anyMatch(
-                scalar ->
-                    Comparison.of(scalar, outputs)
-                        .filter(found -> found.symbol().equals("="))
-                        .isPresent());
+            .anyMatch(scalar ->
+                Comparison.of(scalar, outputs)
+                    .filter(found -> found.symbol().equals("="))
+                    .isPresent());
     Reach plain = hasEquality ? Reach.EQUAL : own.isEmpty() ? Reach.ALL : Reach.FILTERED;
     return node instanceof TableScan scan
         ? indexes

@@ -102,10 +102,8 @@ final class JoinSearch {
         && inputs.stream().allMatch(input -> input.outerSlots().isEmpty())
         && inputs.stream()
             .flatMap(Node::allNodes)
-            .anyMatch(
-                node ->
-                    node instanceof TableScan scan
-                        && estimates.tableRows(scan.table()) >= ROWS_MIN);
+            .anyMatch(node ->
+                node instanceof TableScan scan && estimates.tableRows(scan.table()) >= ROWS_MIN);
   }
 
   Order best() {

@@ -82,13 +82,12 @@ final class JoinWidth {
       return byKeys;
     }
     for (int repeatsMax : REPEATS_MAX) {
-      links.forEach(
-          (link, keys) -> {
-            Node node = inputs.get(link.to());
-            if (keys.stream().anyMatch(key -> estimates.repeats(node, key) <= repeatsMax)) {
-              unique.add(link);
-            }
-          });
+      links.forEach((link, keys) -> {
+        Node node = inputs.get(link.to());
+        if (keys.stream().anyMatch(key -> estimates.repeats(node, key) <= repeatsMax)) {
+          unique.add(link);
+        }
+      });
       JoinWidth bySamples = new JoinWidth(outputs, unique);
       if (bySamples.whole == 1) {
         return bySamples;

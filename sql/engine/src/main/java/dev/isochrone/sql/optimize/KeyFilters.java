@@ -41,10 +41,9 @@ record KeyFilters(IndexChoice indexes, Estimates estimates) {
         && chain.allNodes().noneMatch(node -> node instanceof Limit || node instanceof Sort)
         && !indexes.isDistant(scan.table())
         && keys.stream()
-            .allMatch(
-                key ->
-                    scan.outputs().contains(Scalars.withoutRelabels(key))
-                        && key.type().arrayOid() != 0
-                        && Portable.is(key.type()));
+            .allMatch(key ->
+                scan.outputs().contains(Scalars.withoutRelabels(key))
+                    && key.type().arrayOid() != 0
+                    && Portable.is(key.type()));
   }
 }

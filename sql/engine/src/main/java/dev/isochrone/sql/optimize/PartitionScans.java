@@ -52,10 +52,9 @@ final class PartitionScans {
                 .flatMap(found -> Stream.concat(Stream.of(found), TimeBounds.impliedBy(found)))
                 .filter(found -> found.isOf(key) && !Scalars.hasSubquery(found.other()))
                 .filter(found -> found.symbol().equals("=") || found.fitsOrderOf(map.type()))
-                .flatMap(
-                    found ->
-                        Stream.ofNullable(found.isAny() ? Kind.AMONG : KINDS.get(found.symbol()))
-                            .map(kind -> new PartitionChoice.Test(kind, found.other())))
+                .flatMap(found ->
+                    Stream.ofNullable(found.isAny() ? Kind.AMONG : KINDS.get(found.symbol()))
+                        .map(kind -> new PartitionChoice.Test(kind, found.other())))
                 .toList());
     Set<Table> possible =
         choice

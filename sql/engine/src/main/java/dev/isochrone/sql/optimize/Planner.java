@@ -254,12 +254,10 @@ public final class Planner {
     List<Scalar> used = chosen.scalars();
     List<Scalar> ends =
         divided.rest().stream()
-            .filter(
-                condition ->
-                    Comparison.of(condition, scan.outputs())
-                        .filter(
-                            found -> !found.symbol().equals("=") && used.contains(found.other()))
-                        .isPresent())
+            .filter(condition ->
+                Comparison.of(condition, scan.outputs())
+                    .filter(found -> !found.symbol().equals("=") && used.contains(found.other()))
+                    .isPresent())
             .toList();
     if (ends.size() != 1 || used.containsAll(divided.values())) {
       return chosen;
@@ -341,9 +339,8 @@ public final class Planner {
     boolean isCorrelated = node.inputs().size() > 1 && !node.outerSlots().isEmpty();
     return node.withInputs(
         node.inputs().stream()
-            .map(
-                input ->
-                    isCorrelated ? plan(input, List.of(), /* isRepeated= */ true) : arrange(input))
+            .map(input ->
+                isCorrelated ? plan(input, List.of(), /* isRepeated= */ true) : arrange(input))
             .toList());
   }
 

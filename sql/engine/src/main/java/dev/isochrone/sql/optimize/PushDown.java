@@ -117,10 +117,9 @@ final class PushDown {
     Map<Boolean, List<Scalar>> byTravel =
         plain.stream()
             .collect(
-                Collectors.partitioningBy(
-                    each ->
-                        below instanceof Remote remote
-                            && canTake(remote.input(), new Filter(below, List.of(each)))));
+                Collectors.partitioningBy(each ->
+                    below instanceof Remote remote
+                        && canTake(remote.input(), new Filter(below, List.of(each)))));
     Node node = below;
     for (List<Scalar> some :
         List.of(requireNonNull(byTravel.get(true)), requireNonNull(byTravel.get(false)))) {

@@ -62,16 +62,14 @@ public final class Restrictions {
 
   static boolean isHarmless(Scalar condition) {
     return Scalars.parts(condition)
-        .allMatch(
-            part ->
-                part instanceof ValueSlot
-                    || part instanceof Scalar.Constant
-                    || part instanceof Scalar.Parameter
-                    || part instanceof Scalar.Special
-                    || (part instanceof Scalar.Conversion conversion
-                        && conversion.cast().isRelabel())
-                    || (part instanceof Scalar.Call call && isComparison(call.routine()))
-                    || (part instanceof Quantified each && isComparison(each.operator())));
+        .allMatch(part ->
+            part instanceof ValueSlot
+                || part instanceof Scalar.Constant
+                || part instanceof Scalar.Parameter
+                || part instanceof Scalar.Special
+                || (part instanceof Scalar.Conversion conversion && conversion.cast().isRelabel())
+                || (part instanceof Scalar.Call call && isComparison(call.routine()))
+                || (part instanceof Quantified each && isComparison(each.operator())));
   }
 
   /** Those of rows can fail at a field, once the fields before it are equal. */

@@ -50,13 +50,12 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
       return limit;
     }
     return ordered(sort.input(), sort.keys(), /* skipsNulls= */ false)
-        .or(
-            () ->
-                joinedColumn(sort)
-                    .or(() -> columnBeforeBranch(sort.input()))
-                    .flatMap(replan)
-                    .flatMap(Shortcuts::sortBelow)
-                    .flatMap(other -> ordered(other.input(), sort.keys(), /* skipsNulls= */ false)))
+        .or(() ->
+            joinedColumn(sort)
+                .or(() -> columnBeforeBranch(sort.input()))
+                .flatMap(replan)
+                .flatMap(Shortcuts::sortBelow)
+                .flatMap(other -> ordered(other.input(), sort.keys(), /* skipsNulls= */ false)))
         .map(input -> replaceSort(limit, new FirstRows(input, sort.keys(), limit.bounds(), sort)))
         .orElse(limit);
   }
@@ -92,9 +91,8 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
   /** Whether a plan may read many rows, and can run twice without an effect. */
   private static boolean mayGain(Node plan) {
     return Scans.first(plan)
-            .filter(
-                scan ->
-                    scan.path().filter(path -> path.isWhole() && path.index().isUnique()).isEmpty())
+            .filter(scan ->
+                scan.path().filter(path -> path.isWhole() && path.index().isUnique()).isEmpty())
             .isPresent()
         && plan.allNodes().count() <= NODES_MAX
         && plan.allNodes().noneMatch(Lock.class::isInstance)
@@ -128,19 +126,17 @@ record Shortcuts(IndexChoice indexes, Estimates estimates, Restrictions restrict
     }
     List<TableScan> scans = Scans.of(sort).all();
     boolean asksAllHomes = scans.stream().anyMatch(TableScan::readsAllRowHomes);
-    return column.filter(
-        slot ->
-            scans.stream()
-                .skip(1)
-                .anyMatch(
-                    scan ->
-                        scan.outputs().contains(slot)
-                            && (asksAllHomes
-                                || scan.homeValues().isPresent()
-                                || scan.hasKnownRowHomes()
-                                || (scan.table().isGlobal()
-                                    && scans.stream().noneMatch(Shortcuts::searchesHomes))
-                                || !scan.isConfined())));
+    return column.filter(slot ->
+        scans.stream()
+            .skip(1)
+            .anyMatch(scan ->
+                scan.outputs().contains(slot)
+                    && (asksAllHomes
+                        || scan.homeValues().isPresent()
+                        || scan.hasKnownRowHomes()
+                        || (scan.table().isGlobal()
+                            && scans.stream().noneMatch(Shortcuts::searchesHomes))
+                        || !scan.isConfined())));
   }
 
   /**

@@ -84,10 +84,8 @@ final class Simplifier {
             .and(each -> !Scalars.isFixed(each) && !known.contains(each));
     return conditions.stream()
         .filter(each -> Form.OR.isOf(each) && !isLocal.test(each))
-        .map(
-            or ->
-                junction(
-                    Form.OR, or.operands().stream().map(each -> weaken(each, isUseful)).toList()))
+        .map(or ->
+            junction(Form.OR, or.operands().stream().map(each -> weaken(each, isUseful)).toList()))
         .filter(each -> !each.equals(Constant.TRUE))
         .toList();
   }
@@ -101,12 +99,11 @@ final class Simplifier {
             || (condition instanceof Quantified each && each.operator().name().equals("=")))
         && condition.operands().stream()
             .flatMap(Scalars::parts)
-            .allMatch(
-                part ->
-                    part instanceof ValueSlot
-                        || part instanceof Constant
-                        || part instanceof Scalar.Special
-                        || Scalars.withoutRelabels(part) instanceof ValueSlot);
+            .allMatch(part ->
+                part instanceof ValueSlot
+                    || part instanceof Constant
+                    || part instanceof Scalar.Special
+                    || Scalars.withoutRelabels(part) instanceof ValueSlot);
   }
 
   private static Scalar nullAsFalse(Scalar condition) {

@@ -60,10 +60,8 @@ record SmallScans(Context context) {
   private boolean isKnownAsSmall(Limit limit) {
     return limit.allNodes().noneMatch(node -> node instanceof Sort || node instanceof Shortcut)
         && Scans.first(limit)
-            .filter(
-                scan ->
-                    scan.isWhole()
-                        && scan.table().spec().placement().rule() instanceof HomeRule.Pinned)
+            .filter(scan ->
+                scan.isWhole() && scan.table().spec().placement().rule() instanceof HomeRule.Pinned)
             .flatMap(scan -> context.sample(scan.table()))
             .filter(sample -> sample.rowCount() <= KeyOrder.ROWS_MAX)
             .isPresent();

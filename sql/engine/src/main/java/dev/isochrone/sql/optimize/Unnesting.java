@@ -49,10 +49,9 @@ final class Unnesting {
             .allMatch(value -> value instanceof Scalar.Constant || own.contains(value));
     if (!isPlain
         || probe.keys().stream()
-            .anyMatch(
-                key ->
-                    Scalars.withoutRelabels(key).type().is(Types.BPCHAR)
-                        != key.type().is(Types.BPCHAR))) {
+            .anyMatch(key ->
+                Scalars.withoutRelabels(key).type().is(Types.BPCHAR)
+                    != key.type().is(Types.BPCHAR))) {
       return node;
     }
     List<ValueSlot> keys = List.copyOf(Scalars.slots(probe.keys()));

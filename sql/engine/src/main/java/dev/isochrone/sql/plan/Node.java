@@ -51,11 +51,10 @@ public interface Node {
     Set<ValueSlot> read = new HashSet<>();
     List<ValueSlot> filled = new ArrayList<>();
     allNodes()
-        .forEach(
-            node -> {
-              read.addAll(Scalars.slots(node.scalars()));
-              filled.addAll(node.filledSlots());
-            });
+        .forEach(node -> {
+          read.addAll(Scalars.slots(node.scalars()));
+          filled.addAll(node.filledSlots());
+        });
     filled.forEach(read::remove);
     return read;
   }

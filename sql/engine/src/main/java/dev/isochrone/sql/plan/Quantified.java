@@ -35,11 +35,10 @@ public record Quantified(
         left,
         array,
         Scalars.isFixed(array),
-        Suppliers.memoize(
-            () ->
-                array instanceof Constant constant
-                    ? hash(left.type(), constant.value())
-                    : Optional.empty()));
+        Suppliers.memoize(() ->
+            array instanceof Constant constant
+                ? hash(left.type(), constant.value())
+                : Optional.empty()));
   }
 
   @Override

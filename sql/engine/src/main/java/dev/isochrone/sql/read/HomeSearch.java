@@ -102,13 +102,12 @@ public record HomeSearch(
   private List<String> ofChildren(List<Object> parents) {
     return Reference.ofHomes(context.schema(), table)
         .filter(any -> transaction.snapshot().covers(table.spec()))
-        .map(
-            key ->
-                reader
-                    .homesOf(key.parent())
-                    .ofRows(
-                        Lookup.of(key.parentIndex(), Lists.transform(parents, List::of)),
-                        /* mayBeAbsent= */ true))
+        .map(key ->
+            reader
+                .homesOf(key.parent())
+                .ofRows(
+                    Lookup.of(key.parentIndex(), Lists.transform(parents, List::of)),
+                    /* mayBeAbsent= */ true))
         .map(this::around)
         .orElseGet(this::all);
   }
@@ -156,11 +155,8 @@ public record HomeSearch(
   private List<String> locate(Lookup lookup) {
     return transaction
         .statement()
-        .readKeysOnly(
-            () ->
-                Streams.stream(reader.find(table, lookup, Guard.NONE))
-                    .map(HomeKeys::homeOf)
-                    .toList());
+        .readKeysOnly(() ->
+            Streams.stream(reader.find(table, lookup, Guard.NONE)).map(HomeKeys::homeOf).toList());
   }
 
   private boolean canLocate(Lookup lookup) {

@@ -36,15 +36,13 @@ public final class LookupRanges {
     Index index = lookup.index();
     List<ScanRange> ranges =
         lookup.prefixes().stream()
-            .flatMap(
-                prefix ->
-                    index.isKey()
-                        ? ofKey(lookup, prefix).stream()
-                        : index
-                            .entries()
-                            .ranges(
-                                Arrays.asList(Lookup.values(prefix)), lookup.from(), lookup.to())
-                            .stream())
+            .flatMap(prefix ->
+                index.isKey()
+                    ? ofKey(lookup, prefix).stream()
+                    : index
+                        .entries()
+                        .ranges(Arrays.asList(Lookup.values(prefix)), lookup.from(), lookup.to())
+                        .stream())
             .flatMap(range -> inHomes(lookup, range))
             .map(range -> index.isKey() ? storable(range) : range)
             .filter(range -> range.prefix().stream().allMatch(KeyValues::fits))

@@ -122,13 +122,12 @@ public final class TableReader {
   /** Reads at least the rows of a lookup in an inverted index. Empty if that needs a scan. */
   public Optional<Iterator<@Nullable Object[]>> findByTokens(Lookup lookup) {
     return keysByTokens(lookup)
-        .map(
-            keys ->
-                inBatches(
-                    keys,
-                    FIRST_BATCH_ROWS,
-                    8,
-                    batch -> fetch(lookup.index().table(), batch, Guard.NONE)));
+        .map(keys ->
+            inBatches(
+                keys,
+                FIRST_BATCH_ROWS,
+                8,
+                batch -> fetch(lookup.index().table(), batch, Guard.NONE)));
   }
 
   /** The same without fetching the rows. */
@@ -153,15 +152,14 @@ public final class TableReader {
       Lookup lookup, ScanDirection direction, int rowsExpected) {
     Table table = lookup.index().table();
     return keysInOrder(lookup, direction, rowsExpected)
-        .map(
-            found ->
-                lookup.index().isKey()
-                    ? decode(table, found, Guard.NONE)
-                    : inBatches(
-                        found,
-                        rowsExpected,
-                        2,
-                        batch -> fetchByEntries(table, lookup, batch, Guard.NONE)));
+        .map(found ->
+            lookup.index().isKey()
+                ? decode(table, found, Guard.NONE)
+                : inBatches(
+                    found,
+                    rowsExpected,
+                    2,
+                    batch -> fetchByEntries(table, lookup, batch, Guard.NONE)));
   }
 
   /** The same without fetching the rows that entries name. */
@@ -328,11 +326,10 @@ public final class TableReader {
   public static boolean hasEntry(Index index, @Nullable Object[] row, Key entry) {
     return index
         .allEntries(row, () -> {})
-        .map(
-            own ->
-                (index.isDeferrable() && !EntryCodec.isUnique(entry))
-                    ? EntryCodec.provisional(own)
-                    : own)
+        .map(own ->
+            (index.isDeferrable() && !EntryCodec.isUnique(entry))
+                ? EntryCodec.provisional(own)
+                : own)
         .anyMatch(own -> own.key().equals(entry));
   }
 

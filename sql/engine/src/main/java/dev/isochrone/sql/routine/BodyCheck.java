@@ -72,14 +72,13 @@ final class BodyCheck {
     /** A declaration that fails ends the block, whose other errors would only repeat it. */
     void block(Pl.Block block) {
       int outer = frame.size();
-      attempt(
-          () -> {
-            block.declarations().forEach(declaration -> declare(block.label(), declaration));
-            lines(block.body());
-            frame.declare(block.label(), "sqlstate", Datum.NULL);
-            frame.declare(block.label(), "sqlerrm", Datum.NULL);
-            block.handlers().forEach(handler -> lines(handler.body()));
-          });
+      attempt(() -> {
+        block.declarations().forEach(declaration -> declare(block.label(), declaration));
+        lines(block.body());
+        frame.declare(block.label(), "sqlstate", Datum.NULL);
+        frame.declare(block.label(), "sqlerrm", Datum.NULL);
+        block.handlers().forEach(handler -> lines(handler.body()));
+      });
       frame.truncate(outer);
     }
 
@@ -191,13 +190,12 @@ final class BodyCheck {
         return Types.RECORD;
       }
       List<ResultColumn> columns = new ArrayList<>();
-      attempt(
-          () ->
-              runner
-                  .plan((EmbeddedSql) source, frame)
-                  .command()
-                  .flatMap(Command::columns)
-                  .ifPresent(columns::addAll));
+      attempt(() ->
+          runner
+              .plan((EmbeddedSql) source, frame)
+              .command()
+              .flatMap(Command::columns)
+              .ifPresent(columns::addAll));
       return columns.isEmpty() ? Types.RECORD : Returned.typeOf(columns);
     }
   }

@@ -75,9 +75,8 @@ final class Callers {
     } else if (!carried.isEmpty()) {
       site.targets().forEach(this::checkTarget);
       site.reads()
-          .forEach(
-              read ->
-                  Residency.requireNear(Sets.difference(carried, passed), read, context.store()));
+          .forEach(read ->
+              Residency.requireNear(Sets.difference(carried, passed), read, context.store()));
     }
   }
 
@@ -97,14 +96,13 @@ final class Callers {
     if (!outer.isEmpty()) {
       outer.forEach(context.workspace().channels()::onUse); // Variables outlast a COMMIT.
 
-      tables.forEach(
-          (table, isWritten) -> {
-            if (isWritten) {
-              checkTarget(table);
-            } else {
-              Residency.requireNear(outer, table, context.store());
-            }
-          });
+      tables.forEach((table, isWritten) -> {
+        if (isWritten) {
+          checkTarget(table);
+        } else {
+          Residency.requireNear(outer, table, context.store());
+        }
+      });
     }
     Returned returned;
     try {
@@ -141,13 +139,12 @@ final class Callers {
               truncate.isCascade()
                   || truncate.tables().stream()
                       .map(resolver::relation)
-                      .anyMatch(
-                          named ->
-                              named.oid() == table.oid()
-                                  || table
-                                      .partitionParent()
-                                      .filter(parent -> parent.oid() == named.oid())
-                                      .isPresent()));
+                      .anyMatch(named ->
+                          named.oid() == table.oid()
+                              || table
+                                  .partitionParent()
+                                  .filter(parent -> parent.oid() == named.oid())
+                                  .isPresent()));
     }
 
     Schema before = context.schema();

@@ -20,11 +20,10 @@ final class Conditions {
     Map<String, String> options = new HashMap<>();
     raise
         .options()
-        .forEach(
-            (name, value) ->
-                options.put(
-                    name,
-                    values.text(value).orElseThrow(() -> Evaluator.isNull("an option of RAISE"))));
+        .forEach((name, value) ->
+            options.put(
+                name,
+                values.text(value).orElseThrow(() -> Evaluator.isNull("an option of RAISE"))));
     SqlState state =
         switch (raise.level()) {
           case "exception" -> SqlState.RAISE_EXCEPTION;

@@ -104,10 +104,8 @@ record Evaluator(FunctionRunner runner, Frame frame) {
   Frame.Variable variable(List<String> parts) {
     return frame
         .variable(parts)
-        .orElseThrow(
-            () ->
-                SqlState.SYNTAX_ERROR.error(
-                    "\"%s\" is not a known variable", String.join(".", parts)));
+        .orElseThrow(() ->
+            SqlState.SYNTAX_ERROR.error("\"%s\" is not a known variable", String.join(".", parts)));
   }
 
   /** Assigns a row to one variable for rows, or its fields to several. */

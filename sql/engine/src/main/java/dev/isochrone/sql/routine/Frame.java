@@ -150,17 +150,16 @@ public final class Frame implements Variables {
             Iterators.<@Nullable Object>unmodifiableIterator(
                 ((Iterable<?>) Objects.requireNonNull(arguments[0])).iterator());
     return find(List.of(TABLES + name))
-        .map(
-            table ->
-                new Scalar.Call(
-                    new Routine(
-                        "transition_table",
-                        List.of(table.type()),
-                        table.type(),
-                        /* isStrict= */ true,
-                        /* isVolatile= */ false,
-                        rows),
-                    List.of(table)));
+        .map(table ->
+            new Scalar.Call(
+                new Routine(
+                    "transition_table",
+                    List.of(table.type()),
+                    table.type(),
+                    /* isStrict= */ true,
+                    /* isVolatile= */ false,
+                    rows),
+                List.of(table)));
   }
 
   /** The same names with their present values, for a statement that takes no parameters. */

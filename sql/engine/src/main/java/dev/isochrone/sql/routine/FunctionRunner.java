@@ -263,31 +263,27 @@ public final class FunctionRunner implements Functions {
   public List<BodyError> verify(UserFunction function, Optional<TriggerCall> call) {
     BodyCheck check = new BodyCheck(this, host);
     FunctionDefinition definition = function.definition();
-    check.attempt(
-        () -> {
-          Program program = Programs.of(function);
-          if (definition.isSql()) {
-            validate(function);
-          } else if (function.isTrigger() != call.isPresent()
-              || !Collections.disjoint(definition.types(), Types.POLYMORPHIC)) {
-            check.parse(program); // Only a call gives the variables their types.
-          } else {
-            withFrame(
-                program.onConflict(),
-                frame -> {
-                  int count = definition.parameters().size();
-                  var unused =
-                      declare(
-                          frame, function, definition.types().subList(0, count), new Object[count]);
-                  call.ifPresent(
-                      each ->
-                          new TriggerVariables(each, context.schema())
-                              .declareIn(frame, function.name()));
-                  host.runAs(
-                      function, () -> check.plan(program, frame, definition.result(type -> type)));
-                });
-          }
-        });
+    check.attempt(() -> {
+      Program program = Programs.of(function);
+      if (definition.isSql()) {
+        validate(function);
+      } else if (function.isTrigger() != call.isPresent()
+          || !Collections.disjoint(definition.types(), Types.POLYMORPHIC)) {
+        check.parse(program); // Only a call gives the variables their types.
+      } else {
+        withFrame(
+            program.onConflict(),
+            frame -> {
+              int count = definition.parameters().size();
+              var unused =
+                  declare(frame, function, definition.types().subList(0, count), new Object[count]);
+              call.ifPresent(each ->
+                  new TriggerVariables(each, context.schema()).declareIn(frame, function.name()));
+              host.runAs(
+                  function, () -> check.plan(program, frame, definition.result(type -> type)));
+            });
+      }
+    });
     return check.errors();
   }
 

@@ -165,15 +165,14 @@ final class Interpreter {
   }
 
   private void block(Pl.Block block) {
-    scoped(
-        () -> {
-          block.declarations().forEach(declaration -> declare(block.label(), declaration));
-          if (block.handlers().isEmpty()) {
-            lines(block.body());
-          } else {
-            guarded(block);
-          }
-        });
+    scoped(() -> {
+      block.declarations().forEach(declaration -> declare(block.label(), declaration));
+      if (block.handlers().isEmpty()) {
+        lines(block.body());
+      } else {
+        guarded(block);
+      }
+    });
     if (exit != null
         && !exit.continues()
         && !exit.label().isEmpty()
@@ -390,10 +389,8 @@ final class Interpreter {
       }
       returned
           .iterator()
-          .forEachRemaining(
-              row ->
-                  set.accept(
-                      runner.conversions().result(isRow ? row : row.field(0), results.type())));
+          .forEachRemaining(row ->
+              set.accept(runner.conversions().result(isRow ? row : row.field(0), results.type())));
       rowCount = returned.count();
       setFound(rowCount > 0);
     }
@@ -402,9 +399,8 @@ final class Interpreter {
   private Consumer<@Nullable Object> set() {
     return results
         .set()
-        .orElseThrow(
-            () ->
-                SqlState.DATATYPE_MISMATCH.error(
-                    "cannot use RETURN NEXT or RETURN QUERY in a non-SETOF function"));
+        .orElseThrow(() ->
+            SqlState.DATATYPE_MISMATCH.error(
+                "cannot use RETURN NEXT or RETURN QUERY in a non-SETOF function"));
   }
 }

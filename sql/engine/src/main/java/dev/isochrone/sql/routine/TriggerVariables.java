@@ -67,13 +67,12 @@ final class TriggerVariables {
                 ? null
                 : new SqlArray(new ArrayList<>(call.arguments()), 0)));
     call.transitionTables()
-        .forEach(
-            (name, rows) ->
-                frame.declareTable(
-                    name,
-                    rowType,
-                    Iterables.<@Nullable Object[], @Nullable Object>transform(
-                        rows, row -> RowCodec.values(Objects.requireNonNull(row), positions))));
+        .forEach((name, rows) ->
+            frame.declareTable(
+                name,
+                rowType,
+                Iterables.<@Nullable Object[], @Nullable Object>transform(
+                    rows, row -> RowCodec.values(Objects.requireNonNull(row), positions))));
   }
 
   private @Nullable Object fieldsOf(@Nullable Object @Nullable [] row) {

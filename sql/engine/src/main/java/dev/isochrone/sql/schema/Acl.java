@@ -94,13 +94,12 @@ public record Acl(List<Item> items) {
 
   public Acl replacing(String role, String successor) {
     UnaryOperator<String> rename = name -> name.equals(role) ? successor : name;
-    return map(
-        item ->
-            new Item(
-                rename.apply(item.grantee),
-                rename.apply(item.grantor),
-                item.privileges,
-                item.grantable));
+    return map(item ->
+        new Item(
+            rename.apply(item.grantee),
+            rename.apply(item.grantor),
+            item.privileges,
+            item.grantable));
   }
 
   /** Keeps what a chain of grant options leads to from the owner. */
@@ -115,10 +114,8 @@ public record Acl(List<Item> items) {
     options.putAll(owner, List.of(Privilege.values()));
     while (true) {
       Acl kept =
-          map(
-              item ->
-                  item.combine(
-                      item, (own, same) -> Sets.intersection(own, options.get(item.grantor))));
+          map(item ->
+              item.combine(item, (own, same) -> Sets.intersection(own, options.get(item.grantor))));
       int known = options.size();
       kept.items.forEach(item -> options.putAll(item.grantee, item.grantable));
       if (options.size() == known) {

@@ -84,16 +84,13 @@ public final class Arrivals {
   private boolean lacksType(SqlObject owner, SqlObject owned) {
     Dependencies graph = saved.dependencies();
     return graph.namesIn(owner).stream()
-        .filter(
-            name ->
-                name.kind() == Dependency.Kind.INDEX
-                    && !isBuiltIn(owner, name)
-                    && (graph.meaningOf(owner, name).isEmpty()
-                        || computesOtherEntries(owner, name)))
-        .anyMatch(
-            name ->
-                saved.relation(owner.oid() + name.number()).orElse(null) instanceof Index index
-                    && index.definition().entries() == owned.id());
+        .filter(name ->
+            name.kind() == Dependency.Kind.INDEX
+                && !isBuiltIn(owner, name)
+                && (graph.meaningOf(owner, name).isEmpty() || computesOtherEntries(owner, name)))
+        .anyMatch(name ->
+            saved.relation(owner.oid() + name.number()).orElse(null) instanceof Index index
+                && index.definition().entries() == owned.id());
   }
 
   /** Whether an index names a function whose live form differs from the saved one. */
@@ -108,13 +105,10 @@ public final class Arrivals {
         && saved
             .dependencies()
             .meaningOf(table, name)
-            .flatMap(
-                old ->
-                    liveFormOf(old)
-                        .filter(
-                            now ->
-                                !Programs.behavior(saved, old)
-                                    .equals(Programs.behavior(live, now))))
+            .flatMap(old ->
+                liveFormOf(old)
+                    .filter(
+                        now -> !Programs.behavior(saved, old).equals(Programs.behavior(live, now))))
             .isPresent();
   }
 
@@ -150,15 +144,13 @@ public final class Arrivals {
     if (object.definition().body() instanceof AddOn addOn) {
       Optional<SqlObject> namesake =
           live.in(saved.databaseOf(object.spec().name())).addOns(addOn.getClass()).stream()
-              .filter(
-                  each ->
-                      each.name().equals(object.name())
-                          && (addOn instanceof Extension || each.schema().equals(object.schema())))
+              .filter(each ->
+                  each.name().equals(object.name())
+                      && (addOn instanceof Extension || each.schema().equals(object.schema())))
               .findAny();
       if (namesake
-          .filter(
-              each ->
-                  !each.definition().body().equals(addOn) || !each.schema().equals(object.schema()))
+          .filter(each ->
+              !each.definition().body().equals(addOn) || !each.schema().equals(object.schema()))
           .isPresent()) {
         throw SqlState.DUPLICATE_OBJECT.error(
             "the collation or extension %s has another definition now; drop that first",
@@ -253,18 +245,13 @@ public final class Arrivals {
               .toList();
       live.stored().all().forEach(table -> storedNames.add(table.name()));
       live.relations()
-          .forEach(
-              relation ->
-                  names.add(fullName(live, relation.spec(), relation.schema(), relation.name())));
+          .forEach(relation ->
+              names.add(fullName(live, relation.spec(), relation.schema(), relation.name())));
       live.userTypes()
-          .forEach(
-              type ->
-                  names.add(
-                      fullName(
-                          live,
-                          type.object().spec(),
-                          type.object().schema(),
-                          type.object().name())));
+          .forEach(type ->
+              names.add(
+                  fullName(
+                      live, type.object().spec(), type.object().schema(), type.object().name())));
     }
 
     Fitted result() {
@@ -285,12 +272,11 @@ public final class Arrivals {
 
       for (SqlObject object : objects) {
         definedBefore(object)
-            .ifPresent(
-                defined -> {
-                  Map<Integer, Long> storedIds = referencesOf(defined);
-                  Maps.filterKeys(referencesOf(object), storedIds::containsKey)
-                      .forEach((part, id) -> keepId(id, storedIds.getOrDefault(part, id)));
-                });
+            .ifPresent(defined -> {
+              Map<Integer, Long> storedIds = referencesOf(defined);
+              Maps.filterKeys(referencesOf(object), storedIds::containsKey)
+                  .forEach((part, id) -> keepId(id, storedIds.getOrDefault(part, id)));
+            });
       }
     }
 
@@ -449,17 +435,13 @@ public final class Arrivals {
               object, (part instanceof Part.Check ? "the check " : "the index ") + part.name());
         }
       }
-      return next.respelled(
-          mention ->
-              graph
-                  .meaningOf(object, mention)
-                  .filter(target -> !target.isAddOn())
-                  .flatMap(
-                      target ->
-                          nameOf(target)
-                              .map(
-                                  name ->
-                                      SqlObject.textOf(mention.kind(), schemaOf(target), name))));
+      return next.respelled(mention ->
+          graph
+              .meaningOf(object, mention)
+              .filter(target -> !target.isAddOn())
+              .flatMap(target ->
+                  nameOf(target)
+                      .map(name -> SqlObject.textOf(mention.kind(), schemaOf(target), name))));
     }
 
     private String schemaOf(SqlObject object) {

@@ -25,15 +25,14 @@ public final class Compatibility {
 
   private static Optional<ObjectDefinition> withoutPrivileges(TableSpec table) {
     return DefinitionCodec.peek(table)
-        .map(
-            own ->
-                own.with(
-                    new Protection(
-                        own.protection().owner(),
-                        own.protection().flags(),
-                        Optional.empty(),
-                        List.of(),
-                        Map.of())));
+        .map(own ->
+            own.with(
+                new Protection(
+                    own.protection().owner(),
+                    own.protection().flags(),
+                    Optional.empty(),
+                    List.of(),
+                    Map.of())));
   }
 
   /** Whether all rows stay where and what they are, and all indexes and foreign keys stay. */

@@ -45,12 +45,11 @@ public final class Counterparts {
   public static int parentOid(Table table, Part part) {
     return table
         .partitionParent()
-        .flatMap(
-            parent ->
-                of(parent, table).entrySet().stream()
-                    .filter(pair -> pair.getValue().number() == part.number())
-                    .map(pair -> parent.oid() + pair.getKey())
-                    .findAny())
+        .flatMap(parent ->
+            of(parent, table).entrySet().stream()
+                .filter(pair -> pair.getValue().number() == part.number())
+                .map(pair -> parent.oid() + pair.getKey())
+                .findAny())
         .orElse(0);
   }
 

@@ -321,11 +321,10 @@ final class DefinitionCodec {
       flag(sequence.homes().isPresent());
       sequence
           .homes()
-          .ifPresent(
-              homes -> {
-                list(homes.names(), out::string);
-                out.string(homes.anchor());
-              });
+          .ifPresent(homes -> {
+            list(homes.names(), out::string);
+            out.string(homes.anchor());
+          });
       out.u64(sequence.cache());
     }
 

@@ -77,10 +77,9 @@ public final class Dependencies {
             definitions.mentioning(target.name()),
             definitions.mentioning(stored.toString()))
         .flatMap(List::stream)
-        .flatMap(
-            user ->
-                Stream.concat(
-                    Stream.of(user), user.definition().owner().flatMap(schema::object).stream()));
+        .flatMap(user ->
+            Stream.concat(
+                Stream.of(user), user.definition().owner().flatMap(schema::object).stream()));
   }
 
   /** The unqualified names in an object's texts, and the stored names of what its query reads. */
@@ -269,24 +268,22 @@ public final class Dependencies {
           .forEach(text -> names.addAll(namesIn(object, text, Kind.SIGNATURE, 0, PUBLIC)));
     }
     queryOf(object)
-        .ifPresent(
-            query -> {
-              names.addAll(namesIn(object, query.text(), Kind.QUERY, 0, query.searchPath()));
-              for (TableName used : query.definition().uses().keySet()) {
-                names.add(new Name(Kind.QUERY, 0, "FROM " + used, schema.object(used)));
-              }
-            });
+        .ifPresent(query -> {
+          names.addAll(namesIn(object, query.text(), Kind.QUERY, 0, query.searchPath()));
+          for (TableName used : query.definition().uses().keySet()) {
+            names.add(new Name(Kind.QUERY, 0, "FROM " + used, schema.object(used)));
+          }
+        });
     return names;
   }
 
   private List<Name> namesIn(
       SqlObject user, String text, Kind kind, int number, List<String> path) {
     return objectsIn(text)
-        .flatMap(
-            mention ->
-                mention.kind() == Mention.Kind.FUNCTION
-                    ? functionNames(user, kind, number, mention, path)
-                    : Stream.of(name(user, kind, number, mention, path)))
+        .flatMap(mention ->
+            mention.kind() == Mention.Kind.FUNCTION
+                ? functionNames(user, kind, number, mention, path)
+                : Stream.of(name(user, kind, number, mention, path)))
         .toList();
   }
 
@@ -303,17 +300,16 @@ public final class Dependencies {
     List<Name> present =
         call.name().schema().map(List::of).orElse(path).stream()
             .flatMap(candidate -> overloads(schema.around(user.spec().name()), call, candidate))
-            .map(
-                function ->
-                    new Name(
-                        kind,
-                        number,
-                        prefix
-                            + function.spec().name()
-                            + (kind == Kind.INDEX
-                                ? "#" + Programs.hashOfSources(schema, function)
-                                : ""),
-                        Optional.of(function)))
+            .map(function ->
+                new Name(
+                    kind,
+                    number,
+                    prefix
+                        + function.spec().name()
+                        + (kind == Kind.INDEX
+                            ? "#" + Programs.hashOfSources(schema, function)
+                            : ""),
+                    Optional.of(function)))
             .toList();
     return present.isEmpty()
         ? user.definition().namedIds().keySet().stream()

@@ -318,11 +318,10 @@ public final class EntryCodec {
             ? IntStream.of(bucket(prefix))
             : IntStream.range(0, BUCKETS);
     return buckets
-        .mapToObj(
-            bucket ->
-                ScanRange.of(key(prefix, bucket))
-                    .from(key(prefix, bucket, range.lowerEndpoint()))
-                    .to(key(prefix, bucket, range.upperEndpoint())))
+        .mapToObj(bucket ->
+            ScanRange.of(key(prefix, bucket))
+                .from(key(prefix, bucket, range.lowerEndpoint()))
+                .to(key(prefix, bucket, range.upperEndpoint())))
         .toList();
   }
 

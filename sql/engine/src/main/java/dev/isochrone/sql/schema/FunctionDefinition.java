@@ -117,10 +117,9 @@ public record FunctionDefinition(
   public FunctionDefinition withTypes(UnaryOperator<Type> change) {
     List<Parameter> next =
         parameters.stream()
-            .map(
-                each ->
-                    new Parameter(
-                        each.mode(), each.name(), change.apply(each.type()), each.defaultText()))
+            .map(each ->
+                new Parameter(
+                    each.mode(), each.name(), change.apply(each.type()), each.defaultText()))
             .toList();
     return new FunctionDefinition(
         isProcedure, next, change.apply(result), returnsSet, isSql, source, traits, settings);
@@ -129,10 +128,9 @@ public record FunctionDefinition(
   public FunctionDefinition withTexts(UnaryOperator<String> change) {
     List<Parameter> next =
         parameters.stream()
-            .map(
-                each ->
-                    new Parameter(
-                        each.mode(), each.name(), each.type(), each.defaultText().map(change)))
+            .map(each ->
+                new Parameter(
+                    each.mode(), each.name(), each.type(), each.defaultText().map(change)))
             .toList();
     return new FunctionDefinition(
         isProcedure, next, result, returnsSet, isSql, source, traits, settings);

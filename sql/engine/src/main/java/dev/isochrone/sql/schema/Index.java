@@ -133,17 +133,16 @@ public final class Index implements Relation {
     this.entries =
         entries
             .filter(any -> !isKey)
-            .map(
-                spec ->
-                    new EntryCodec(
-                        spec,
-                        table.border(),
-                        space,
-                        isInverted() ? List.of("") : fields,
-                        isInverted() ? () -> TOKEN : keys,
-                        isUnique(),
-                        shape.areNullsEqual(),
-                        hasLeadingNulls()));
+            .map(spec ->
+                new EntryCodec(
+                    spec,
+                    table.border(),
+                    space,
+                    isInverted() ? List.of("") : fields,
+                    isInverted() ? () -> TOKEN : keys,
+                    isUnique(),
+                    shape.areNullsEqual(),
+                    hasLeadingNulls()));
   }
 
   private KeyPart key(int key) {
@@ -367,12 +366,11 @@ public final class Index implements Relation {
     return hasEntries()
         && !isInverted()
         && positions.stream()
-            .allMatch(
-                at ->
-                    covered.contains(at)
-                        || (columns.contains(at) && entries().hasValue(columns.indexOf(at)))
-                        || at == table.columns().size()
-                        || table.codec().keyColumns().contains(at));
+            .allMatch(at ->
+                covered.contains(at)
+                    || (columns.contains(at) && entries().hasValue(columns.indexOf(at)))
+                    || at == table.columns().size()
+                    || table.codec().keyColumns().contains(at));
   }
 
   /** The row of an entry, with nulls in the columns that the index does not cover. */

@@ -55,14 +55,13 @@ public record IndexTokens(Index index, int key) {
     for (int key = 0; key < values.size(); key++) {
       new IndexTokens(index, key)
           .of(values.get(key))
-          .forEach(
-              token -> {
-                if (tokens.add(token) && tokens.size() > PER_ROW_MAX) {
-                  throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
-                      "a row would have more than %s entries in index \"%s\"",
-                      PER_ROW_MAX, index.name());
-                }
-              });
+          .forEach(token -> {
+            if (tokens.add(token) && tokens.size() > PER_ROW_MAX) {
+              throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+                  "a row would have more than %s entries in index \"%s\"",
+                  PER_ROW_MAX, index.name());
+            }
+          });
     }
     return tokens;
   }
@@ -140,9 +139,8 @@ public record IndexTokens(Index index, int key) {
 
   private Stream<Bytes> trigrams(String text, BiConsumer<String, LongConsumer> reader) {
     return Stream.of(text)
-        .mapMulti(
-            (same, tokens) ->
-                reader.accept(text, each -> tokens.accept(trigram(Trigrams.toText(each)))));
+        .mapMulti((same, tokens) ->
+            reader.accept(text, each -> tokens.accept(trigram(Trigrams.toText(each)))));
   }
 
   private Bytes trigram(Object text) {

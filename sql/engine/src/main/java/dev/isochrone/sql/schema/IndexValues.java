@@ -61,10 +61,9 @@ record IndexValues(Supplier<List<Index.KeyPart>> keys) {
     long count =
         rest.stream()
             .limit(values.size())
-            .takeWhile(
-                key ->
-                    KeyValues.keepsOrder(key.type())
-                        && key.isDescending() == rest.get(0).isDescending())
+            .takeWhile(key ->
+                KeyValues.keepsOrder(key.type())
+                    && key.isDescending() == rest.get(0).isDescending())
             .count();
     if (count == 0) {
       out.u8(isEnd ? NULL_LAST : VALUE);

@@ -336,11 +336,10 @@ public record ObjectDefinition(
   public boolean hasNewTypes() {
     return body instanceof TypeDefinition
         || columns().stream()
-            .anyMatch(
-                column ->
-                    column.type().needsSqlObjects()
-                        || column.type().hasDomains()
-                        || column.type().collation().isPresent());
+            .anyMatch(column ->
+                column.type().needsSqlObjects()
+                    || column.type().hasDomains()
+                    || column.type().collation().isPresent());
   }
 
   /** The lowest format level at which a cluster may store it. */
@@ -394,21 +393,19 @@ public record ObjectDefinition(
                 || function.types().stream().anyMatch(Type::needsMoreExtensions)))
         || shape().stream()
             .flatMap(table -> table.parts().stream())
-            .anyMatch(
-                part ->
-                    part instanceof Part.Indexed index
-                        && (index.kind() == Index.Kind.EXCLUSION
-                            || hasNewKeys(index.shape())
-                            || OperatorClasses.needsMoreExtensions(index.shape())));
+            .anyMatch(part ->
+                part instanceof Part.Indexed index
+                    && (index.kind() == Index.Kind.EXCLUSION
+                        || hasNewKeys(index.shape())
+                        || OperatorClasses.needsMoreExtensions(index.shape())));
   }
 
   private boolean hasNewKeys(IndexShape shape) {
     return !shape.method().isInverted()
         && columns().stream()
-            .anyMatch(
-                column ->
-                    KeyValues.needsMoreExtensions(column.type())
-                        && shape.plainKeys().contains(column.number()));
+            .anyMatch(column ->
+                KeyValues.needsMoreExtensions(column.type())
+                    && shape.plainKeys().contains(column.number()));
   }
 
   /** The id of the table with which this object is dropped. */

@@ -73,9 +73,8 @@ public final class OperatorClasses {
     }
     String standard = defaultOf(type);
     String wanted =
-        name.map(
-                each ->
-                    each.equals("jsonb_path_ops") && method == IndexMethod.GIN ? "jsonb_ops" : each)
+        name.map(each ->
+                each.equals("jsonb_path_ops") && method == IndexMethod.GIN ? "jsonb_ops" : each)
             .orElse(standard);
     boolean isOfTrigrams = wanted.equals(method + TRIGRAMS) && method != IndexMethod.SPGIST;
     boolean isBuiltIn =

@@ -146,9 +146,8 @@ public final class PartitionMap {
 
   private Optional<Table> ofHash(long hash) {
     return ordered.stream()
-        .filter(
-            each ->
-                Long.remainderUnsigned(hash, number(each.bound(), 0)) == number(each.bound(), 1))
+        .filter(each ->
+            Long.remainderUnsigned(hash, number(each.bound(), 0)) == number(each.bound(), 1))
         .findAny();
   }
 
@@ -211,16 +210,13 @@ public final class PartitionMap {
     return switch (strategy) {
       case LIST ->
           other.stream()
-              .anyMatch(
-                  value ->
-                      one.stream()
-                          .anyMatch(
-                              own ->
-                                  byValue
-                                          .comparator()
-                                          .compare(
-                                              Optional.ofNullable(own), Optional.ofNullable(value))
-                                      == 0));
+              .anyMatch(value ->
+                  one.stream()
+                      .anyMatch(own ->
+                          byValue
+                                  .comparator()
+                                  .compare(Optional.ofNullable(own), Optional.ofNullable(value))
+                              == 0));
       case RANGE -> isBelow(one.get(0), other.get(1)) && isBelow(other.get(0), one.get(1));
       case HASH ->
           (number(one, 1) - number(other, 1)) % LongMath.gcd(number(one, 0), number(other, 0)) == 0;

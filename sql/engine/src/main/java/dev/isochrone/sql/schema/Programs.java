@@ -46,20 +46,17 @@ public final class Programs {
   /** All that decides what a function computes for an index. Empty for other objects. */
   public static Set<List<Object>> behavior(Schema schema, SqlObject object) {
     return UserFunction.of(object).stream()
-        .flatMap(
-            function ->
-                reachableFrom(
-                    schema.around(object.spec().name()), function, UserFunction::fixedPath))
+        .flatMap(function ->
+            reachableFrom(schema.around(object.spec().name()), function, UserFunction::fixedPath))
         .map(UserFunction::definition)
-        .map(
-            each ->
-                List.<Object>of(
-                    each.source(),
-                    each.parameters().toString(),
-                    each.result().toString(),
-                    each.isStrict(),
-                    each.isImmutable(),
-                    each.settings()))
+        .map(each ->
+            List.<Object>of(
+                each.source(),
+                each.parameters().toString(),
+                each.result().toString(),
+                each.isStrict(),
+                each.isImmutable(),
+                each.settings()))
         .collect(Collectors.toSet());
   }
 

@@ -193,9 +193,8 @@ public record Reference(Table child, Part.ForeignKey key, Table parent) {
     return left.is(right)
         || Stream.of(
                 List.of(Types.INT2, Types.INT4, Types.INT8), List.of(Types.TEXT, Types.VARCHAR))
-            .anyMatch(
-                family ->
-                    family.stream().anyMatch(left::is) && family.stream().anyMatch(right::is));
+            .anyMatch(family ->
+                family.stream().anyMatch(left::is) && family.stream().anyMatch(right::is));
   }
 
   /** The unique index of the parent that has these columns, in any order. */

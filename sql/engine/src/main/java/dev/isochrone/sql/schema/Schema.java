@@ -144,17 +144,13 @@ public final class Schema {
 
   private Optional<Materialization> materialization(SqlObject table) {
     return ownedBy(table)
-        .filter(
-            state ->
-                state.definition().body() instanceof ObjectDefinition.Materialized
-                    && !state.isCopy())
+        .filter(state ->
+            state.definition().body() instanceof ObjectDefinition.Materialized && !state.isCopy())
         .reduce((older, newer) -> newer)
-        .map(
-            state ->
-                new Materialization(
-                    view(
-                        table, ((ObjectDefinition.Materialized) state.definition().body()).query()),
-                    state));
+        .map(state ->
+            new Materialization(
+                view(table, ((ObjectDefinition.Materialized) state.definition().body()).query()),
+                state));
   }
 
   private View view(SqlObject object, ObjectDefinition.Query query) {
@@ -286,10 +282,9 @@ public final class Schema {
   /** The extension that has put a function into a schema. */
   public Optional<SqlObject> extensionWith(String schema, QualifiedName function) {
     return addOns(Extension.class).stream()
-        .filter(
-            each ->
-                each.schema().equals(schema)
-                    && ((Extension) each.definition().body()).routine(function).isPresent())
+        .filter(each ->
+            each.schema().equals(schema)
+                && ((Extension) each.definition().body()).routine(function).isPresent())
         .findAny();
   }
 
@@ -378,9 +373,8 @@ public final class Schema {
     }
     Optional<Relation> found =
         objectWithOid(oid)
-            .flatMap(
-                object ->
-                    relationsOf(object).filter(relation -> relation.oid() == oid).findFirst());
+            .flatMap(object ->
+                relationsOf(object).filter(relation -> relation.oid() == oid).findFirst());
     found.ifPresent(relation -> byOid.put(oid, relation));
     return found;
   }
@@ -440,12 +434,11 @@ public final class Schema {
   /** The row type of a table. It is anonymous if the table has no definition of its own. */
   public Type rowType(Table table) {
     return type(table.oid())
-        .orElseGet(
-            () ->
-                Types.record(
-                    Lists.transform(
-                        table.visibleColumns(),
-                        column -> new Type.Field(column.name(), column.type()))));
+        .orElseGet(() ->
+            Types.record(
+                Lists.transform(
+                    table.visibleColumns(),
+                    column -> new Type.Field(column.name(), column.type()))));
   }
 
   /** A {@link UserType}, or the row type of a table or view. */
@@ -466,9 +459,8 @@ public final class Schema {
   public Optional<Type> type(int oid) {
     return objectWithOid(oid)
         .flatMap(definitions::typeOf)
-        .filter(
-            type ->
-                type.catalogOid() == oid || (type.catalogOid() + 1 == oid && type.arrayOid() != 0))
+        .filter(type ->
+            type.catalogOid() == oid || (type.catalogOid() + 1 == oid && type.arrayOid() != 0))
         .map(type -> type.catalogOid() == oid ? type : type.array());
   }
 
@@ -489,12 +481,11 @@ public final class Schema {
     return definitions.ofKind(ObjectDefinition.Materialized.class).stream()
         .flatMap(state -> state.definition().owner().flatMap(this::table).stream())
         .distinct()
-        .filter(
-            table ->
-                table
-                    .materialization()
-                    .filter(view -> view.isContinuous() && view.definition().isPopulated())
-                    .isPresent())
+        .filter(table ->
+            table
+                .materialization()
+                .filter(view -> view.isContinuous() && view.definition().isPopulated())
+                .isPresent())
         .toList();
   }
 

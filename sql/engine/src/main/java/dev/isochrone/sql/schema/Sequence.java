@@ -12,11 +12,10 @@ public record Sequence(SqlObject object, SequenceDefinition definition) implemen
   public int stripeOf(Region region) {
     return definition
         .homes()
-        .map(
-            all ->
-                all.names()
-                    .indexOf(
-                        HomeKeys.ofRegion(spec(), all.names(), region.name()).orElse(all.anchor())))
+        .map(all ->
+            all.names()
+                .indexOf(
+                    HomeKeys.ofRegion(spec(), all.names(), region.name()).orElse(all.anchor())))
         .orElse(0);
   }
 

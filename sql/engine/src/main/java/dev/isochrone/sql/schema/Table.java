@@ -64,11 +64,10 @@ public final class Table implements Relation {
     this.partitionOf = parts(Part.PartitionOf.class).stream().findAny();
     this.partitions = Suppliers.memoize(() -> findPartitions(tables));
     this.partitionParent =
-        Suppliers.memoize(
-            () ->
-                partitionOf
-                    .flatMap(of -> tables.apply(of.parent()))
-                    .filter(parent -> parent.hasPartition(this)));
+        Suppliers.memoize(() ->
+            partitionOf
+                .flatMap(of -> tables.apply(of.parent()))
+                .filter(parent -> parent.hasPartition(this)));
     this.partitionMap = Suppliers.memoize(() -> new PartitionMap(this));
     this.bound = Suppliers.memoize(() -> evaluateBound(binder));
     this.triggers =
@@ -174,10 +173,9 @@ public final class Table implements Relation {
         ? this
         : partitionMap()
             .ofRow(row)
-            .orElseThrow(
-                () ->
-                    SqlState.SERIALIZATION_FAILURE.error(
-                        "the partitions of \"%s\" have changed meanwhile", name()));
+            .orElseThrow(() ->
+                SqlState.SERIALIZATION_FAILURE.error(
+                    "the partitions of \"%s\" have changed meanwhile", name()));
   }
 
   /** Refuses work that would see only this table, and so miss the rows of its partitions. */
@@ -251,9 +249,8 @@ public final class Table implements Relation {
   /** Whether an ordinary session may fire a trigger by this kind of change. */
   public boolean hasTriggerOn(Event event) {
     return triggers().stream()
-        .anyMatch(
-            each ->
-                each.mode().fires(/* isReplica= */ false) && each.shape().events().contains(event));
+        .anyMatch(each ->
+            each.mode().fires(/* isReplica= */ false) && each.shape().events().contains(event));
   }
 
   /** Whether the stored table is this one, with the same columns, indexes and constraints. */
@@ -351,9 +348,8 @@ public final class Table implements Relation {
     return definition.parts().stream()
         .filter(part -> !(part instanceof Part.Policy))
         .filter(part -> part.name().equals(name))
-        .filter(
-            part ->
-                !(part instanceof Part.Trigger trigger) || trigger.shape().constraint().isPresent())
+        .filter(part ->
+            !(part instanceof Part.Trigger trigger) || trigger.shape().constraint().isPresent())
         .filter(part -> !(part instanceof Part.Indexed index) || index.kind().isConstraint())
         .findFirst();
   }

@@ -125,9 +125,8 @@ public record TableDefinition(
     return IntStream.range(1, SqlObject.OIDS)
         .filter(number -> parts.stream().noneMatch(part -> part.number() == number))
         .findFirst()
-        .orElseThrow(
-            () ->
-                SqlState.PROGRAM_LIMIT_EXCEEDED.error(
-                    "tables can have at most %s indexes and constraints", SqlObject.OIDS - 1));
+        .orElseThrow(() ->
+            SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+                "tables can have at most %s indexes and constraints", SqlObject.OIDS - 1));
   }
 }

@@ -21,10 +21,9 @@ public record Tenant(Table table, Key key) {
     return id == null
         ? Optional.empty()
         : Reference.ofHomes(schema, table)
-            .filter(
-                key ->
-                    followsUsers(key.parent())
-                        && key.parentColumns().equals(key.parent().primary().columns()))
+            .filter(key ->
+                followsUsers(key.parent())
+                    && key.parentColumns().equals(key.parent().primary().columns()))
             .map(key -> of(key.parent(), HomeKeys.homeOf(row), id));
   }
 

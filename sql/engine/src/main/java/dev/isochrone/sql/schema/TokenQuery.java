@@ -52,15 +52,13 @@ public record TokenQuery(List<Set<Term>> clauses) {
   TokenQuery or(TokenQuery other) {
     return of(
         clauses.stream()
-            .flatMap(
-                left ->
-                    other.clauses.stream().map(right -> Sets.union(left, right).immutableCopy())));
+            .flatMap(left ->
+                other.clauses.stream().map(right -> Sets.union(left, right).immutableCopy())));
   }
 
   public boolean matches(NavigableSet<Bytes> tokens) {
     return clauses.stream()
-        .allMatch(
-            clause ->
-                clause.stream().anyMatch(term -> !Sets.subSet(tokens, term.range()).isEmpty()));
+        .allMatch(clause ->
+            clause.stream().anyMatch(term -> !Sets.subSet(tokens, term.range()).isEmpty()));
   }
 }

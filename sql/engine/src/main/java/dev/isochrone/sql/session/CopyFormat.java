@@ -141,27 +141,25 @@ record CopyFormat(
   private static Map<String, Set<Integer>> forced(
       Map<String, List<String>> options, List<String> columns, boolean isIn) {
     Map<String, Set<Integer>> forced = new HashMap<>();
-    options.forEach(
-        (option, names) -> {
-          if (!Set.of("force_quote", "force_null", "force_not_null").contains(option)) {
-            throw unknown(option);
-          }
-          require(
-              isIn != option.equals("force_quote"),
-              "COPY " + option + " is not available in this direction");
-          for (String name : names) {
-            if (!columns.contains(name)) {
-              throw SqlState.UNDEFINED_COLUMN.error(
-                  "column \"%s\" is not referenced by COPY", name);
-            }
-          }
-          forced.put(
-              option,
-              IntStream.range(0, columns.size())
-                  .filter(i -> names.isEmpty() || names.contains(columns.get(i)))
-                  .boxed()
-                  .collect(Collectors.toSet()));
-        });
+    options.forEach((option, names) -> {
+      if (!Set.of("force_quote", "force_null", "force_not_null").contains(option)) {
+        throw unknown(option);
+      }
+      require(
+          isIn != option.equals("force_quote"),
+          "COPY " + option + " is not available in this direction");
+      for (String name : names) {
+        if (!columns.contains(name)) {
+          throw SqlState.UNDEFINED_COLUMN.error("column \"%s\" is not referenced by COPY", name);
+        }
+      }
+      forced.put(
+          option,
+          IntStream.range(0, columns.size())
+              .filter(i -> names.isEmpty() || names.contains(columns.get(i)))
+              .boxed()
+              .collect(Collectors.toSet()));
+    });
     return forced;
   }
 

@@ -222,16 +222,14 @@ final class CopyIn {
 
   private void addTextRow(Line line) {
     List<@Nullable String> fields = line.fields();
-    addRow(
-        (index, column) -> {
-          if (index == fields.size()) {
-            throw SqlState.BAD_COPY_FILE_FORMAT.error(
-                "missing data for column \"%s\"", column.name());
-          }
-          String text = fields.get(index);
-          Object parsed = line.values().get(index);
-          return (text == null || parsed != null) ? parsed : column.type().parse(text, context);
-        });
+    addRow((index, column) -> {
+      if (index == fields.size()) {
+        throw SqlState.BAD_COPY_FILE_FORMAT.error("missing data for column \"%s\"", column.name());
+      }
+      String text = fields.get(index);
+      Object parsed = line.values().get(index);
+      return (text == null || parsed != null) ? parsed : column.type().parse(text, context);
+    });
   }
 
   private static void readBinaryHeader(CopyData data) {
@@ -254,11 +252,10 @@ final class CopyIn {
       throw SqlState.BAD_COPY_FILE_FORMAT.error(
           "row field count is %s, expected %s", count, targets.size());
     }
-    addRow(
-        (index, column) -> {
-          int length = data.readInt(4);
-          return length == -1 ? null : column.type().decode(data.readBytes(length), context);
-        });
+    addRow((index, column) -> {
+      int length = data.readInt(4);
+      return length == -1 ? null : column.type().decode(data.readBytes(length), context);
+    });
     batchBytes += data.endRow();
     return true;
   }

@@ -45,10 +45,9 @@ public final class DomainRun {
           public Optional<String> setting(String name) {
             return Optional.of(
                 super.setting(name)
-                    .orElseThrow(
-                        () ->
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
-                                "the session's custom settings are unknown; use constants")));
+                    .orElseThrow(() ->
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+                            "the session's custom settings are unknown; use constants")));
           }
 
           @Override

@@ -91,12 +91,11 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
     try {
       Optional<Region> planned = only.ofPlan();
       if (planned.isEmpty()) {
-        context.setHomeListener(
-            home -> {
-              if (isPortable(prepared) && only.followsRowsTo(home)) {
-                send(home, prepared, parameters, rowsMax);
-              }
-            });
+        context.setHomeListener(home -> {
+          if (isPortable(prepared) && only.followsRowsTo(home)) {
+            send(home, prepared, parameters, rowsMax);
+          }
+        });
       } else if (isPortable(prepared)) {
         drawIds(only.idCalls(), run);
         send(planned.get(), prepared, parameters, rowsMax);
@@ -186,20 +185,18 @@ record Forwarding(SessionContext context, Settings settings, TransactionBlocks t
     List<@Nullable Object[]> lines = Lists.newArrayList(plan.rows());
     only.ofPlan()
         .map(Region::name)
-        .or(
-            () ->
-                only.homesOfRows().stream()
-                    .map(Region::name)
-                    .reduce((a, b) -> a + " or " + b)
-                    .map(homes -> homes + " if its rows are there"))
-        .ifPresent(
-            where ->
-                lines.add(
-                    new Object[] {
-                      "Forwarded to "
-                          + where
-                          + ": 1 round trip; the above adds to it if it is handed back"
-                    }));
+        .or(() ->
+            only.homesOfRows().stream()
+                .map(Region::name)
+                .reduce((a, b) -> a + " or " + b)
+                .map(homes -> homes + " if its rows are there"))
+        .ifPresent(where ->
+            lines.add(
+                new Object[] {
+                  "Forwarded to "
+                      + where
+                      + ": 1 round trip; the above adds to it if it is handed back"
+                }));
     return new Output(lines.iterator(), plan.tag());
   }
 }

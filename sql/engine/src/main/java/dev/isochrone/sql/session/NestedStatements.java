@@ -137,10 +137,9 @@ final class NestedStatements implements Host {
   private Runner session() {
     return context
         .runner()
-        .orElseThrow(
-            () ->
-                SqlException.notSupported(
-                    "this statement in a function that runs outside an SQL session"));
+        .orElseThrow(() ->
+            SqlException.notSupported(
+                "this statement in a function that runs outside an SQL session"));
   }
 
   @Override
@@ -252,12 +251,11 @@ final class NestedStatements implements Host {
           statements.lockTables(prepared);
         };
     return isVolatile
-        ? nest(
-            () ->
-                context
-                    .runner()
-                    .map(runner -> runner.transactions().attempt(once, beforeRepeat))
-                    .orElseGet(once))
+        ? nest(() ->
+            context
+                .runner()
+                .map(runner -> runner.transactions().attempt(once, beforeRepeat))
+                .orElseGet(once))
         : once.get();
   }
 
@@ -330,12 +328,11 @@ final class NestedStatements implements Host {
     try {
       definition
           .settings()
-          .forEach(
-              (name, value) -> {
-                String old = settings.find(name).orElse("");
-                context.set(name, value, /* isLocal= */ true);
-                before.put(name, old);
-              });
+          .forEach((name, value) -> {
+            String old = settings.find(name).orElse("");
+            context.set(name, value, /* isLocal= */ true);
+            before.put(name, old);
+          });
       context.authority().call(function, () -> context.runFunction(body));
     } finally {
       canCommit = couldCommit;

@@ -65,9 +65,8 @@ final class PlanCache {
     return PLAN_BYTES_MIN
         + 2 * characters
         + entry.plans().stream()
-            .mapToInt(
-                plan ->
-                    PLAN_BYTES_MIN + BYTES_PER_CHARACTER * characters + 4 * plan.text().length())
+            .mapToInt(plan ->
+                PLAN_BYTES_MIN + BYTES_PER_CHARACTER * characters + 4 * plan.text().length())
             .sum();
   }
 

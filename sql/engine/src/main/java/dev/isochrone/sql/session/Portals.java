@@ -62,12 +62,9 @@ final class Portals {
 
   private void recount() {
     keptBytes = 0;
-    byName.forEach(
-        (name, open) ->
-            keptBytes +=
-                name.isEmpty() && open.portal().hasEnded()
-                    ? 0
-                    : open.bytes() + open.portal().bytes());
+    byName.forEach((name, open) ->
+        keptBytes +=
+            name.isEmpty() && open.portal().hasEnded() ? 0 : open.bytes() + open.portal().bytes());
   }
 
   Portal get(String name) {

@@ -147,15 +147,12 @@ final class PreparedStatements {
     return oid == 0
         ? Types.UNKNOWN
         : Types.withOid(oid)
-            .filter(
-                type ->
-                    !type.needsMoreExtensions()
-                        || context.store().isOn(FormatFeature.MORE_EXTENSIONS))
+            .filter(type ->
+                !type.needsMoreExtensions() || context.store().isOn(FormatFeature.MORE_EXTENSIONS))
             .or(() -> context.schema().type(oid).map(Type::withoutModifier))
-            .orElseThrow(
-                () ->
-                    SqlException.notSupported(
-                        "the type with the OID " + Integer.toUnsignedString(oid)));
+            .orElseThrow(() ->
+                SqlException.notSupported(
+                    "the type with the OID " + Integer.toUnsignedString(oid)));
   }
 
   Prepared.Basis basis() {

@@ -110,10 +110,8 @@ record SharedPlans(SessionContext context, PreparedStatements statements, int pi
     TimeLimit expiry = TimeLimit.in(Samples.AGE_MAX, context.engine().ticker());
     return context
         .authority()
-        .record(
-            checks ->
-                new CachedPlan(
-                    planner.get(), literals, replaced, assumptions.get(), checks, expiry));
+        .record(checks ->
+            new CachedPlan(planner.get(), literals, replaced, assumptions.get(), checks, expiry));
   }
 
   /** Plans a statement again, with parameters for as many of these literals as allow that. */

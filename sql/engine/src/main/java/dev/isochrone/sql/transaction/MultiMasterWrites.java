@@ -81,17 +81,16 @@ final class MultiMasterWrites {
   private Map<Table, UnsentRows> findWritten() {
     Map<Table, UnsentRows> written = new LinkedHashMap<>();
     Maps.filterValues(tables, rows -> !rows.isEmpty())
-        .forEach(
-            (id, rows) -> {
-              PrivateSchema now = workspace.definitions();
-              TableSpec spec = now.schema().stored().byId().get(id);
-              if (spec != null) {
-                written.put(now.schema().table(spec.name()).orElseThrow(), rows);
-              } else if (!now.basis().stored().byId().containsKey(id)) {
-                throw SqlState.SERIALIZATION_FAILURE.error(
-                    "a table that the transaction has written was dropped meanwhile");
-              }
-            });
+        .forEach((id, rows) -> {
+          PrivateSchema now = workspace.definitions();
+          TableSpec spec = now.schema().stored().byId().get(id);
+          if (spec != null) {
+            written.put(now.schema().table(spec.name()).orElseThrow(), rows);
+          } else if (!now.basis().stored().byId().containsKey(id)) {
+            throw SqlState.SERIALIZATION_FAILURE.error(
+                "a table that the transaction has written was dropped meanwhile");
+          }
+        });
     return written;
   }
 }

@@ -36,13 +36,12 @@ final class Patches {
       }
     }
     Patches patch = new Patches();
-    missing.forEach(
-        (field, absent) ->
-            patch.add(
-                table.spec(),
-                field,
-                before.fields().getOrDefault(field, absent),
-                after.fields().getOrDefault(field, absent)));
+    missing.forEach((field, absent) ->
+        patch.add(
+            table.spec(),
+            field,
+            before.fields().getOrDefault(field, absent),
+            after.fields().getOrDefault(field, absent)));
     return new Patch(
         new Document(patch.assigned), new Document(patch.removed), new Document(patch.added));
   }

@@ -93,13 +93,12 @@ public final class RunningStatement {
   /** See {@link Snapshot#announce}. */
   public boolean announce(Map<TableSpec, List<ScanRange>> reads, BooleanSupplier isSuitable) {
     Map<TableSpec, List<ScanRange>> inStore = new LinkedHashMap<>();
-    reads.forEach(
-        (table, ranges) -> {
-          transaction.checkLocal(table, ranges);
-          if (!workspace.hasAllRows(table)) {
-            inStore.put(workspace.definitions().stored(table), ranges);
-          }
-        });
+    reads.forEach((table, ranges) -> {
+      transaction.checkLocal(table, ranges);
+      if (!workspace.hasAllRows(table)) {
+        inStore.put(workspace.definitions().stored(table), ranges);
+      }
+    });
     return stored.snapshot().announce(inStore, isSuitable);
   }
 

@@ -200,11 +200,10 @@ public final class SqlTransaction implements AutoCloseable {
   public <T> T nest(Supplier<T> work) {
     RunningStatement outer = statement;
     try {
-      return stored.nest(
-          () -> {
-            statement = new RunningStatement(this, stored.statement(), outer);
-            return workspace.nesting().nest(work);
-          });
+      return stored.nest(() -> {
+        statement = new RunningStatement(this, stored.statement(), outer);
+        return workspace.nesting().nest(work);
+      });
     } finally {
       statement = outer;
     }
@@ -313,9 +312,8 @@ public final class SqlTransaction implements AutoCloseable {
         && idsOf(table -> table.use.isScanned).isEmpty()
         && !workspace.excludesWriters(wanted)
         && wanted.stream()
-            .allMatch(
-                table ->
-                    table(table.spec()).canUnlock() && table.spec().attributes().hasDefinition())
+            .allMatch(table ->
+                table(table.spec()).canUnlock() && table.spec().attributes().hasDefinition())
         && !wanted.stream().allMatch(this::isReplaceable);
   }
 
@@ -404,12 +402,10 @@ public final class SqlTransaction implements AutoCloseable {
   /** Unlike {@code DELETE}, it also removes rows that have siblings. */
   private static void deleteUnsent(UsedTable table) {
     Iterators.partition(keysOf(List.of(table), Guard.NONE), TRUNCATED_ROWS_MAX)
-        .forEachRemaining(
-            keys -> {
-              var unused = table.get(keys, Guard.LOCK);
-              requireNonNull(table.unsent())
-                  .write(table.spec, Lists.transform(keys, Write::delete));
-            });
+        .forEachRemaining(keys -> {
+          var unused = table.get(keys, Guard.LOCK);
+          requireNonNull(table.unsent()).write(table.spec, Lists.transform(keys, Write::delete));
+        });
   }
 
   /** Its rollback also opens the tables that were closed since, unless the reads are validated. */

@@ -131,10 +131,8 @@ final class UnsentRows {
   /** Fails if a row has siblings, of which the statement has seen only one. */
   void checkSettled(List<Write> writes) {
     if (writes.stream()
-        .anyMatch(
-            write ->
-                before(write.key()).isPresent()
-                    && basis(write.key()).orElseThrow().hasSiblings())) {
+        .anyMatch(write ->
+            before(write.key()).isPresent() && basis(write.key()).orElseThrow().hasSiblings())) {
       throw SqlState.CARDINALITY_VIOLATION
           .error("a row has concurrent versions")
           .withHint(
@@ -165,10 +163,9 @@ final class UnsentRows {
     }
     Map<String, Value> next = write.document().get().fields();
     if (counters(table, before(write.key()).orElse(Document.EMPTY)).entrySet().stream()
-        .anyMatch(
-            old ->
-                !old.getValue().equals(new Value.Int64(0))
-                    && !old.getValue().equals(next.get(old.getKey())))) {
+        .anyMatch(old ->
+            !old.getValue().equals(new Value.Int64(0))
+                && !old.getValue().equals(next.get(old.getKey())))) {
       throw SqlState.FEATURE_NOT_SUPPORTED
           .error(
               "the counters of %s can't be set by replacing a row, because all regions add to them",
@@ -190,15 +187,13 @@ final class UnsentRows {
         store
             .read(table, List.of(key))
             .get(0)
-            .filter(
-                row ->
-                    row.context().orElseThrow().bytes().equals(context)
-                        && position < row.siblings().size());
-    found.ifPresent(
-        row -> {
-          remember(key, row, /* hasSiblings= */ false);
-          write(table, List.of(new Write(key, row.siblings().get(position).document())));
-        });
+            .filter(row ->
+                row.context().orElseThrow().bytes().equals(context)
+                    && position < row.siblings().size());
+    found.ifPresent(row -> {
+      remember(key, row, /* hasSiblings= */ false);
+      write(table, List.of(new Write(key, row.siblings().get(position).document())));
+    });
     return found.isPresent();
   }
 
@@ -208,15 +203,14 @@ final class UnsentRows {
     Iterators.partition(
             Iterators.filter(puts, key -> before(key).isEmpty() && basis(key).isPresent()),
             CHECKED_ROWS_MAX)
-        .forEachRemaining(
-            keys -> {
-              if (store.read(table.spec(), keys).stream()
-                  .flatMap(Optional::stream)
-                  .anyMatch(ReadAnswer::isFound)) {
-                throw SqlState.SERIALIZATION_FAILURE.error(
-                    "another transaction has inserted the same key into \"%s\"", table.name());
-              }
-            });
+        .forEachRemaining(keys -> {
+          if (store.read(table.spec(), keys).stream()
+              .flatMap(Optional::stream)
+              .anyMatch(ReadAnswer::isFound)) {
+            throw SqlState.SERIALIZATION_FAILURE.error(
+                "another transaction has inserted the same key into \"%s\"", table.name());
+          }
+        });
   }
 
   boolean isOneBatch(Table table) {

@@ -252,10 +252,8 @@ public final class UsedTable implements TableRows {
         .schema()
         .table(spec.attributes().links().owner().orElse(spec.name()))
         .filter(table -> table.specs().stream().anyMatch(each -> each.id() == spec.id()))
-        .orElseThrow(
-            () ->
-                SqlState.SERIALIZATION_FAILURE.error(
-                    "table %s has changed meanwhile", spec.label()));
+        .orElseThrow(() ->
+            SqlState.SERIALIZATION_FAILURE.error("table %s has changed meanwhile", spec.label()));
   }
 
   /** Reads stored rows of a closed table, and keeps them for the statement's next locks. */
@@ -432,13 +430,12 @@ public final class UsedTable implements TableRows {
                   overlay
                       .rows()
                       .find(key, Scratch.NEWEST)
-                      .map(
-                          own ->
-                              new LockedRow(
-                                  own.document(),
-                                  row.isNew(),
-                                  row.isSkipped(),
-                                  /* mayHaveMoved= */ false))
+                      .map(own ->
+                          new LockedRow(
+                              own.document(),
+                              row.isNew(),
+                              row.isSkipped(),
+                              /* mayHaveMoved= */ false))
                       .orElse(row))
           .toList();
     }

@@ -67,10 +67,8 @@ final class BodyErrors {
     schema.dependencies().of(table.object()).stream()
         .flatMap(edge -> UserFunction.of(edge.target()).stream())
         .flatMap(function -> Programs.reachableFrom(schema, function))
-        .forEach(
-            function ->
-                neededBy.putIfAbsent(
-                    function.oid(), SqlObject.textOf(table.schema(), table.name())));
+        .forEach(function ->
+            neededBy.putIfAbsent(function.oid(), SqlObject.textOf(table.schema(), table.name())));
     for (Part.Trigger trigger : table.triggers()) {
       TriggerShape shape = trigger.shape();
       Map<String, Iterable<@Nullable Object[]>> transitions = new HashMap<>();

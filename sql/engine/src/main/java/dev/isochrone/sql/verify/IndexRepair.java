@@ -66,11 +66,8 @@ record IndexRepair(Context context, Index index) {
     List<Row> surplus =
         IntStream.range(0, keys.size())
             .filter(i -> newest.get(i).equals(Optional.of(entries.get(i).document())))
-            .filter(
-                i ->
-                    rows.get(i)
-                        .filter(row -> TableReader.hasEntry(index, row, keys.get(i)))
-                        .isEmpty())
+            .filter(i ->
+                rows.get(i).filter(row -> TableReader.hasEntry(index, row, keys.get(i))).isEmpty())
             .mapToObj(entries::get)
             .toList();
     Set<Key> deleted = new LinkedHashSet<>(Lists.transform(surplus, Row::key));

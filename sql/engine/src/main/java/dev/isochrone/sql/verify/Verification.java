@@ -110,23 +110,22 @@ public final class Verification {
         parents.put(reference, known);
       }
     }
-    forEachBatch(
-        rows -> {
-          for (Map.Entry<Reference, KnownParents> known : parents.entrySet()) {
-            Reference reference = known.getKey();
-            String name = reference.key().name();
-            ReferenceReader.StrayListener onStray =
-                (row, parent) -> {
-                  if (reference.tiesHomes(context.schema())) {
-                    report(name, Problem.STRAY, RowCodec.keyOf(row));
-                  }
-                };
-            known
-                .getValue()
-                .orphans(rows, reader, Guard.NONE, onStray)
-                .forEach(row -> report(name, Problem.ORPHAN, RowCodec.keyOf(row)));
-          }
-        });
+    forEachBatch(rows -> {
+      for (Map.Entry<Reference, KnownParents> known : parents.entrySet()) {
+        Reference reference = known.getKey();
+        String name = reference.key().name();
+        ReferenceReader.StrayListener onStray =
+            (row, parent) -> {
+              if (reference.tiesHomes(context.schema())) {
+                report(name, Problem.STRAY, RowCodec.keyOf(row));
+              }
+            };
+        known
+            .getValue()
+            .orphans(rows, reader, Guard.NONE, onStray)
+            .forEach(row -> report(name, Problem.ORPHAN, RowCodec.keyOf(row)));
+      }
+    });
     parents.values().forEach(KnownParents::close);
   }
 
@@ -136,30 +135,25 @@ public final class Verification {
   private void checkIndexes() {
     Map<Index, EntrySums> sums = new LinkedHashMap<>();
     indexesOf(table).forEach(index -> sums.put(index, new EntrySums(context.random())));
-    forEachBatch(
-        rows -> {
-          sums.forEach(
-              (index, own) ->
-                  index.withClaims().forEach(each -> entriesOf(each, rows).forEach(own::add)));
-          if (table.isGlobal()) {
-            compareReplicas(Lists.transform(rows, RowCodec::keyOf));
-          }
-        });
+    forEachBatch(rows -> {
+      sums.forEach((index, own) ->
+          index.withClaims().forEach(each -> entriesOf(each, rows).forEach(own::add)));
+      if (table.isGlobal()) {
+        compareReplicas(Lists.transform(rows, RowCodec::keyOf));
+      }
+    });
     sums.forEach((index, own) -> scan(index.entries().spec()).forEachRemaining(own::subtract));
     sums.values().removeIf(EntrySums::isBalanced);
     if (!sums.isEmpty()) {
       findings.values().removeIf(finding -> finding.problem() == Problem.INCOMPLETE); // It recurs.
-      forEachBatch(
-          rows ->
-              sums.forEach(
-                  (index, own) ->
-                      index.withClaims().forEach(each -> findMissing(each, rows, own))));
+      forEachBatch(rows ->
+          sums.forEach(
+              (index, own) -> index.withClaims().forEach(each -> findMissing(each, rows, own))));
     }
-    sums.forEach(
-        (index, own) ->
-            Iterators.partition(
-                    Iterators.filter(scan(index.entries().spec()), own::isSuspect), ENTRIES_MAX)
-                .forEachRemaining(some -> findSurplus(index, some)));
+    sums.forEach((index, own) ->
+        Iterators.partition(
+                Iterators.filter(scan(index.entries().spec()), own::isSuspect), ENTRIES_MAX)
+            .forEachRemaining(some -> findSurplus(index, some)));
   }
 
   private Stream<Row> entriesOf(Index index, List<@Nullable Object[]> rows) {
@@ -222,12 +216,11 @@ public final class Verification {
     List<Key> keys = entries.stream().map(EntryCodec::rowOf).toList();
     List<Optional<Document>> rows = transaction.table(table.spec()).get(keys, Guard.NONE);
     return IntStream.range(0, keys.size())
-        .filter(
-            i ->
-                rows.get(i).isEmpty()
-                    || decode(new Row(keys.get(i), rows.get(i).orElseThrow()))
-                        .filter(row -> !TableReader.hasEntry(index, row, entries.get(i).key()))
-                        .isPresent())
+        .filter(i ->
+            rows.get(i).isEmpty()
+                || decode(new Row(keys.get(i), rows.get(i).orElseThrow()))
+                    .filter(row -> !TableReader.hasEntry(index, row, entries.get(i).key()))
+                    .isPresent())
         .mapToObj(entries::get)
         .toList();
   }
@@ -253,14 +246,13 @@ public final class Verification {
     Iterator<@Nullable Object[]> rows =
         Streams.stream(scan(table.spec()))
             .filter(stored -> !Chunks.isChunk(table.spec(), stored.key()))
-            .flatMap(
-                stored -> {
-                  Optional<@Nullable Object[]> row = decode(stored);
-                  if (row.isEmpty()) {
-                    report(table.name(), Problem.INCOMPLETE, stored.key());
-                  }
-                  return row.stream();
-                })
+            .flatMap(stored -> {
+              Optional<@Nullable Object[]> row = decode(stored);
+              if (row.isEmpty()) {
+                report(table.name(), Problem.INCOMPLETE, stored.key());
+              }
+              return row.stream();
+            })
             .iterator();
     try (RowProgress progress = RowProgress.ofPass(context, table, "verification", "verified")) {
       while (rows.hasNext()) {

@@ -63,15 +63,14 @@ public final class VerifyFunctions {
 
   private static Iterator<?> toRows(List<Finding> findings) {
     return findings.stream()
-        .map(
-            each ->
-                List.<Object>of(
-                    each.name(),
-                    each.problem().label(),
-                    each.found(),
-                    each.repaired(),
-                    KeyText.format(each.example()),
-                    each.remaining() == 0 ? "" : each.problem().next()))
+        .map(each ->
+            List.<Object>of(
+                each.name(),
+                each.problem().label(),
+                each.found(),
+                each.repaired(),
+                KeyText.format(each.example()),
+                each.remaining() == 0 ? "" : each.problem().next()))
         .iterator();
   }
 }

@@ -107,13 +107,11 @@ public final class Incremental {
     this.shares =
         grouping
             .<Node>map(Aggregate::firstPhase)
-            .orElseGet(
-                () ->
-                    new Project(
-                        root.input(),
-                        Cursors.concat(List.of(binding.slot(Types.BOOL, "", "")), root.outputs()),
-                        Cursors.concat(
-                            List.of(Iterables.getLast(source.outputs())), root.scalars())));
+            .orElseGet(() ->
+                new Project(
+                    root.input(),
+                    Cursors.concat(List.of(binding.slot(Types.BOOL, "", "")), root.outputs()),
+                    Cursors.concat(List.of(Iterables.getLast(source.outputs())), root.scalars())));
     this.planned = binding.planner().plan(shares);
     this.slotCount = binding.slotCount();
   }

@@ -35,13 +35,12 @@ public record Progress(HlcTimestamp moment, Bytes token, int sourceId, int linea
   static Optional<Progress> read(SqlTransaction transaction, Materialization view, Guard guard) {
     return StateRows.get(transaction, view, List.of(ID), guard)
         .get(0)
-        .map(
-            values ->
-                new Progress(
-                    new HlcTimestamp((Long) requireNonNull(values.get(0))),
-                    (Bytes) requireNonNull(values.get(1)),
-                    ((Long) requireNonNull(values.get(2))).intValue(),
-                    ((Long) requireNonNull(values.get(3))).intValue()));
+        .map(values ->
+            new Progress(
+                new HlcTimestamp((Long) requireNonNull(values.get(0))),
+                (Bytes) requireNonNull(values.get(1)),
+                ((Long) requireNonNull(values.get(2))).intValue(),
+                ((Long) requireNonNull(values.get(3))).intValue()));
   }
 
   StoreTransaction.Row toRow() {

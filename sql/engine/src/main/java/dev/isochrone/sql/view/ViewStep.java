@@ -157,12 +157,11 @@ public final class ViewStep {
 
   private Iterator<@Nullable Object[]> rows(Map<Key, Optional<Document>> documents) {
     return documents.entrySet().stream()
-        .flatMap(
-            each ->
-                each
-                    .getValue()
-                    .map(found -> query.source().codec().decode(each.getKey(), found))
-                    .stream())
+        .flatMap(each ->
+            each
+                .getValue()
+                .map(found -> query.source().codec().decode(each.getKey(), found))
+                .stream())
         .iterator();
   }
 

@@ -101,11 +101,10 @@ public final class DomainLog {
           .schema()
           .table(rowsOrEntries.visibleName())
           .filter(table -> !workspace.isPrivate(table.spec()))
-          .ifPresent(
-              table ->
-                  scannedByOid.put(
-                      table.oid(),
-                      entryOf(table, new Task(Kind.REQUIRE_EMPTY, table.oid(), List.of()))));
+          .ifPresent(table ->
+              scannedByOid.put(
+                  table.oid(),
+                  entryOf(table, new Task(Kind.REQUIRE_EMPTY, table.oid(), List.of()))));
     }
   }
 
@@ -129,10 +128,8 @@ public final class DomainLog {
       List<Step> steps =
           all.stream()
               .map(Entry::step)
-              .filter(
-                  step ->
-                      !(step instanceof Task task)
-                          || domains.equals(lastDomains.get(task.tableOid())))
+              .filter(step ->
+                  !(step instanceof Task task) || domains.equals(lastDomains.get(task.tableOid())))
               .toList();
       work.add(new DomainWork(domains, workspace.schema().database().name(), steps));
     }

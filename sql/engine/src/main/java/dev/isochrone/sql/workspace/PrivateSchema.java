@@ -250,21 +250,19 @@ public final class PrivateSchema {
     return schema
         .object(table.name())
         .map(SqlObject::spec)
-        .filter(
-            found ->
-                found.id() == table.id()
-                    && found.versions().equals(table.versions())
-                    && found.attributes().equals(table.attributes()))
+        .filter(found ->
+            found.id() == table.id()
+                && found.versions().equals(table.versions())
+                && found.attributes().equals(table.attributes()))
         .isPresent();
   }
 
   /** Whether these objects of another schema still have their names, and all that they need. */
   private boolean keeps(Schema other, Collection<TableSpec> tables) {
     return objectsOf(other, tables)
-        .allMatch(
-            object ->
-                keepsNames(other, object)
-                    && other.dependencies().of(object).stream().allMatch(this::keepsTarget));
+        .allMatch(object ->
+            keepsNames(other, object)
+                && other.dependencies().of(object).stream().allMatch(this::keepsTarget));
   }
 
   private boolean keepsNames(Schema other, SqlObject object) {
@@ -292,14 +290,9 @@ public final class PrivateSchema {
         .object(target.name())
         .filter(found -> found.oid() == edge.target().oid())
         .filter(found -> found.definition().allowsValuesOf(edge.target().definition()))
-        .filter(
-            found ->
-                edge.kind() != Dependency.Kind.QUERY
-                    || found
-                        .spec()
-                        .attributes()
-                        .definition()
-                        .equals(target.attributes().definition()))
+        .filter(found ->
+            edge.kind() != Dependency.Kind.QUERY
+                || found.spec().attributes().definition().equals(target.attributes().definition()))
         .isPresent();
   }
 
@@ -320,11 +313,9 @@ public final class PrivateSchema {
   /** The same for a change. Savepoints keep what it drops, so that frees nothing. */
   static long growthBy(TableChange change) {
     return Stream.concat(change.created().stream(), change.changed().stream())
-        .mapToLong(
-            table ->
-                Math.max(
-                    0,
-                    bytesOf(table) - change.before(table).map(PrivateSchema::bytesOf).orElse(0L)))
+        .mapToLong(table ->
+            Math.max(
+                0, bytesOf(table) - change.before(table).map(PrivateSchema::bytesOf).orElse(0L)))
         .sum();
   }
 }

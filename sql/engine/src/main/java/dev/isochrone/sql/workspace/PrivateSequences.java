@@ -46,11 +46,10 @@ public final class PrivateSequences {
   void retain(Schema schema) {
     positions
         .keySet()
-        .removeIf(
-            generation ->
-                find(schema, generation.oid())
-                    .filter(sequence -> Generation.of(sequence).number() >= generation.number())
-                    .isEmpty());
+        .removeIf(generation ->
+            find(schema, generation.oid())
+                .filter(sequence -> Generation.of(sequence).number() >= generation.number())
+                .isEmpty());
   }
 
   /** Forgets all but the present generations of the sequences among these objects. */
@@ -72,9 +71,8 @@ public final class PrivateSequences {
   void saveTo(Draft draft) {
     for (Generation generation : positions.keySet()) {
       find(draft.basis(), generation.oid())
-          .ifPresent(
-              sequence ->
-                  draft.put(sequence.object(), sequence.definition().with(position(sequence))));
+          .ifPresent(sequence ->
+              draft.put(sequence.object(), sequence.definition().with(position(sequence))));
     }
   }
 

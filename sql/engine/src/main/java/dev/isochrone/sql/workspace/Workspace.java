@@ -247,10 +247,9 @@ public final class Workspace {
 
   private PrivateSchema requireRebased() {
     return rebase()
-        .orElseThrow(
-            () ->
-                SqlState.SERIALIZATION_FAILURE.error(
-                    "another transaction has changed the schema in a way that conflicts with this one"));
+        .orElseThrow(() ->
+            SqlState.SERIALIZATION_FAILURE.error(
+                "another transaction has changed the schema in a way that conflicts with this one"));
   }
 
   /**

@@ -166,14 +166,11 @@ public final class BatchConflicts {
             candidates.stream(),
             (row, candidate) ->
                 Optional.ofNullable(candidate.holder)
-                    .map(
-                        found ->
-                            table.isGlobal()
-                                ? HomeKeys.withHome(
-                                    table,
-                                    found,
-                                    (String) requireNonNull(row[table.homePosition()]))
-                                : found))
+                    .map(found ->
+                        table.isGlobal()
+                            ? HomeKeys.withHome(
+                                table, found, (String) requireNonNull(row[table.homePosition()]))
+                            : found))
         .toList();
   }
 
@@ -262,13 +259,12 @@ public final class BatchConflicts {
   private Set<Value> takenAmong(Map<Value, LockedRow> stored) {
     Set<Value> taken = new HashSet<>();
     Map<Value, Key> claims = new LinkedHashMap<>();
-    stored.forEach(
-        (value, row) -> {
-          row.document().ifPresent(any -> taken.add(value));
-          if (IndexWriter.mayLeaveBehind(value.index())) {
-            Duplicates.rowOf(value.key(), row).ifPresent(named -> claims.put(value, named));
-          }
-        });
+    stored.forEach((value, row) -> {
+      row.document().ifPresent(any -> taken.add(value));
+      if (IndexWriter.mayLeaveBehind(value.index())) {
+        Duplicates.rowOf(value.key(), row).ifPresent(named -> claims.put(value, named));
+      }
+    });
     taken.removeAll(new Duplicates(context.transaction(), table).leftOver(claims));
     return taken;
   }
@@ -305,11 +301,10 @@ public final class BatchConflicts {
     return locked.values().stream().noneMatch(LockedRow::isSkipped)
         && takenAmong(locked).isEmpty()
         && arbiters.stream()
-            .allMatch(
-                index ->
-                    new StraySiblings(index, context.transaction(), context)
-                        .duplicates(rows)
-                        .isEmpty());
+            .allMatch(index ->
+                new StraySiblings(index, context.transaction(), context)
+                    .duplicates(rows)
+                    .isEmpty());
   }
 
   /** One request for each index. It waits only in a transaction that can't give locks back. */
@@ -320,23 +315,21 @@ public final class BatchConflicts {
     Map<Value, LockedRow> locked = new HashMap<>();
     Multimaps.index(values.distinct().iterator(), Value::index)
         .asMap()
-        .forEach(
-            (index, some) -> {
-              List<Key> keys = some.stream().map(Value::key).toList();
-              UsedTable target = transaction.table(some.iterator().next().spec());
-              List<LockedRow> rows =
-                  index.isKey()
-                      ? new RowLocker(transaction, table).lock(keys, wanted, wait)
-                      : target.lock(keys, wanted, wait);
-              Streams.forEachPair(some.stream(), rows.stream(), locked::put);
-              List<Key> fresh =
-                  some.stream()
-                      .filter(value -> requireNonNull(locked.get(value)).isNew())
-                      .map(Value::key)
-                      .toList();
-              undo.add(
-                  () -> target.unlock(index.isKey() ? HomeKeys.replicas(table, fresh) : fresh));
-            });
+        .forEach((index, some) -> {
+          List<Key> keys = some.stream().map(Value::key).toList();
+          UsedTable target = transaction.table(some.iterator().next().spec());
+          List<LockedRow> rows =
+              index.isKey()
+                  ? new RowLocker(transaction, table).lock(keys, wanted, wait)
+                  : target.lock(keys, wanted, wait);
+          Streams.forEachPair(some.stream(), rows.stream(), locked::put);
+          List<Key> fresh =
+              some.stream()
+                  .filter(value -> requireNonNull(locked.get(value)).isNew())
+                  .map(Value::key)
+                  .toList();
+          undo.add(() -> target.unlock(index.isKey() ? HomeKeys.replicas(table, fresh) : fresh));
+        });
     return locked;
   }
 }

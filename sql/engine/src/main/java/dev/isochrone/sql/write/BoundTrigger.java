@@ -53,11 +53,10 @@ record BoundTrigger(
             .schema()
             .object(part.function())
             .flatMap(UserFunction::of)
-            .orElseThrow(
-                () ->
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
-                        .error("the function of trigger \"%s\" is gone", part.name())
-                        .withHint("Drop the trigger, and create it again."));
+            .orElseThrow(() ->
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE
+                    .error("the function of trigger \"%s\" is gone", part.name())
+                    .withHint("Drop the trigger, and create it again."));
     return new BoundTrigger(
         table,
         part,

@@ -33,9 +33,8 @@ public final class BuiltInTriggers {
 
   public static Optional<String> find(QualifiedName name) {
     return Optional.of(name.name())
-        .filter(
-            own ->
-                OIDS.containsKey(own) && name.schema().orElse("pg_catalog").equals("pg_catalog"));
+        .filter(own ->
+            OIDS.containsKey(own) && name.schema().orElse("pg_catalog").equals("pg_catalog"));
   }
 
   static BoundTrigger.Body bind(
@@ -53,10 +52,9 @@ public final class BuiltInTriggers {
     SqlColumn vector =
         table
             .column(arguments.get(0))
-            .orElseThrow(
-                () ->
-                    SqlState.UNDEFINED_COLUMN.error(
-                        "tsvector column \"%s\" does not exist", arguments.get(0)));
+            .orElseThrow(() ->
+                SqlState.UNDEFINED_COLUMN.error(
+                    "tsvector column \"%s\" does not exist", arguments.get(0)));
     String text =
         "to_tsvector(%s::regconfig, concat_ws(' ', %s))"
             .formatted(

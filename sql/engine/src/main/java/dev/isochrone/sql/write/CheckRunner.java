@@ -64,15 +64,14 @@ public record CheckRunner(Library library, Context context, PendingChecks pendin
   public void fire(Predicate<Check> isDue) {
     Map<Check, Long> due = pending.open(isDue);
     Map<Object, BoundTrigger> byTag = new HashMap<>();
-    due.forEach(
-        (check, tag) -> {
-          Table table = context.schema().table(check.constraint().table()).orElse(null);
-          if (table != null
-              && table.definition().part(check.constraint().number()).orElse(null)
-                  instanceof Part.Trigger part) {
-            byTag.put(tag, BoundTrigger.of(library, context, table, part));
-          }
-        });
+    due.forEach((check, tag) -> {
+      Table table = context.schema().table(check.constraint().table()).orElse(null);
+      if (table != null
+          && table.definition().part(check.constraint().number()).orElse(null)
+              instanceof Part.Trigger part) {
+        byTag.put(tag, BoundTrigger.of(library, context, table, part));
+      }
+    });
     long end = pending.log().size();
     pending.markDone(isDue);
     for (long next = Collections.min(due.values()); next < end; ) {
@@ -101,13 +100,11 @@ public record CheckRunner(Library library, Context context, PendingChecks pendin
     for (var rest = pending.log().from(first); rest.hasNext(); ) {
       ListMultimap<Object, @Nullable Object[]> byTag =
           Multimaps.index(Iterators.limit(rest, BATCH_ROWS_MAX), entry -> requireNonNull(entry[0]));
-      due.forEach(
-          (check, tag) -> {
-            if (byTag.containsKey(tag)) {
-              writer.check(
-                  check, byTag.get(tag).stream().map(entry -> rowOf(check, entry)).toList());
-            }
-          });
+      due.forEach((check, tag) -> {
+        if (byTag.containsKey(tag)) {
+          writer.check(check, byTag.get(tag).stream().map(entry -> rowOf(check, entry)).toList());
+        }
+      });
     }
     pending.markDone(pending::isDue);
     writer.finish();

@@ -84,17 +84,15 @@ final class ChildMoves {
         if (!reference.isHomeKey(context.schema())) {
           // The children stay. But if the parent is deleted next, the locks of its former key
           // count, too.
-          moves.forEachBatch(
-              batch -> {
-                Guard unused = new ChildSearch(context, reference).begin(RowEdit.oldRows(batch));
-              });
+          moves.forEachBatch(batch -> {
+            Guard unused = new ChildSearch(context, reference).begin(RowEdit.oldRows(batch));
+          });
         } else if (context.workspace().nesting().canMoveRows()) {
           new ChildSearch(context, reference).closeIfLarge(moves, /* writesPerKey= */ 2);
           moves.forEachBatch(batch -> follow(reference, batch));
         } else {
-          moves.forEachBatch(
-              batch ->
-                  writer.postpone(PendingChecks.Check.ofStrays(reference), RowEdit.oldRows(batch)));
+          moves.forEachBatch(batch ->
+              writer.postpone(PendingChecks.Check.ofStrays(reference), RowEdit.oldRows(batch)));
         }
       }
     }
@@ -131,10 +129,8 @@ final class ChildMoves {
     Map<List<Object>, @Nullable Object[]> parents = new HashMap<>();
     for (List<Key> some : Lists.partition(keys, TableReader.BATCH_KEYS_MAX)) {
       for (var found : reader().get(reference.parent(), some, Guard.PRESENCE)) {
-        found.ifPresent(
-            row ->
-                parents.put(
-                    references.ofParent(row), RowCodec.only(row, reference.parentColumns())));
+        found.ifPresent(row ->
+            parents.put(references.ofParent(row), RowCodec.only(row, reference.parentColumns())));
       }
     }
     List<@Nullable Object[]> missing = references.absentFrom(parents, RowEdit.oldRows(moves));

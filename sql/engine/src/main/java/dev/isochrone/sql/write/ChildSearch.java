@@ -61,15 +61,14 @@ record ChildSearch(Context context, Reference reference) {
   private long countChildren(EditSpool parents, long countMax) {
     TableReader reader = new TableReader(context.transaction(), context);
     AtomicLong count = new AtomicLong();
-    parents.forEachBatch(
-        batch -> {
-          if (count.get() < countMax) {
-            List<@Nullable Object[]> rows = RowEdit.oldRows(batch);
-            var found =
-                new ReferenceReader(reference).children(rows, reader, begin(rows, any -> false));
-            count.addAndGet(Iterators.advance(found, (int) (countMax - count.get())));
-          }
-        });
+    parents.forEachBatch(batch -> {
+      if (count.get() < countMax) {
+        List<@Nullable Object[]> rows = RowEdit.oldRows(batch);
+        var found =
+            new ReferenceReader(reference).children(rows, reader, begin(rows, any -> false));
+        count.addAndGet(Iterators.advance(found, (int) (countMax - count.get())));
+      }
+    });
     return count.get();
   }
 
@@ -106,10 +105,9 @@ record ChildSearch(Context context, Reference reference) {
     Part.ForeignKey key = reference.key();
     return context.schema().table(reference.child().id()).stream()
         .flatMap(child -> child.parts(Part.ForeignKey.class).stream())
-        .anyMatch(
-            now ->
-                now.parent() == key.parent()
-                    && now.columns().equals(key.columns())
-                    && now.parentColumns().equals(key.parentColumns()));
+        .anyMatch(now ->
+            now.parent() == key.parent()
+                && now.columns().equals(key.columns())
+                && now.parentColumns().equals(key.parentColumns()));
   }
 }

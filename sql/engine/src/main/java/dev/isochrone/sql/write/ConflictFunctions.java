@@ -88,10 +88,9 @@ public record ConflictFunctions(Context context, Table table) {
         table
             .border()
             .domainOf(table.spec())
-            .filter(
-                here ->
-                    !Border.divides(table.spec())
-                        || List.of(Border.LOCAL, here.name()).contains(chosen));
+            .filter(here ->
+                !Border.divides(table.spec())
+                    || List.of(Border.LOCAL, here.name()).contains(chosen));
     return Iterators.transform(
         Iterators.filter(
             log().list(stored(), domain), entry -> !Chunks.isChunk(table.spec(), entry.key())),
@@ -110,10 +109,9 @@ public record ConflictFunctions(Context context, Table table) {
     Settlement settlement =
         Enums.getIfPresent(Settlement.class, Ascii.toUpperCase(how))
             .toJavaUtil()
-            .orElseThrow(
-                () ->
-                    SqlState.INVALID_PARAMETER_VALUE.error(
-                        "settle a conflict with 'replay', 'overwrite' or 'drop'"));
+            .orElseThrow(() ->
+                SqlState.INVALID_PARAMETER_VALUE.error(
+                    "settle a conflict with 'replay', 'overwrite' or 'drop'"));
     return log().settle(stored(), id, settlement).map(ConflictLog.Entry::state).orElse(null);
   }
 
@@ -124,10 +122,9 @@ public record ConflictFunctions(Context context, Table table) {
             .stored()
             .multiMaster()
             .filter(any -> table.spec().isMultiMaster())
-            .orElseThrow(
-                () ->
-                    SqlException.notSupported(
-                        "siblings of a table with homes, or before an upgrade is final"));
+            .orElseThrow(() ->
+                SqlException.notSupported(
+                    "siblings of a table with homes, or before an upgrade is final"));
     return Streams.stream(store.scanSiblings(table.spec()))
         .flatMap(
             row -> IntStream.range(0, row.siblings().size()).mapToObj(i -> describeSibling(row, i)))

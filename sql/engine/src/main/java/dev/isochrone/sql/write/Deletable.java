@@ -83,12 +83,11 @@ public record Deletable(List<Key> locked, int referenced) {
     Set<List<Object>> used = new HashSet<>();
     references
         .children(parents, new TableReader(context.transaction(), context), Guard.NONE)
-        .forEachRemaining(
-            child -> {
-              if (!isTree || !references.ofChild(child).equals(references.ofParent(child))) {
-                used.add(references.ofChild(child));
-              }
-            });
+        .forEachRemaining(child -> {
+          if (!isTree || !references.ofChild(child).equals(references.ofParent(child))) {
+            used.add(references.ofChild(child));
+          }
+        });
     rows.removeIf(row -> used.contains(references.ofParent(row)));
   }
 }

@@ -212,15 +212,14 @@ public final class DocumentWriter {
   public void deleteAll(TableSpec spec, Map<Key, Document> stored) {
     Table table = table(spec);
     List<@Nullable Object[]> rows = new ArrayList<>();
-    stored.forEach(
-        (key, document) -> {
-          if (Chunks.references(document).isEmpty()) {
-            rows.add(table.codec().decode(key, document));
-          } else {
-            lockForDeletion(table, key)
-                .ifPresent(row -> writer.delete(table, Collections.singletonList(row)));
-          }
-        });
+    stored.forEach((key, document) -> {
+      if (Chunks.references(document).isEmpty()) {
+        rows.add(table.codec().decode(key, document));
+      } else {
+        lockForDeletion(table, key)
+            .ifPresent(row -> writer.delete(table, Collections.singletonList(row)));
+      }
+    });
     writer.delete(table, rows);
   }
 
@@ -243,10 +242,9 @@ public final class DocumentWriter {
         table.indexes().stream()
             .filter(each -> each.name().equals(indexName))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    SqlState.UNDEFINED_OBJECT.error(
-                        "table \"%s\" has no valid index \"%s\"", table.name(), indexName));
+            .orElseThrow(() ->
+                SqlState.UNDEFINED_OBJECT.error(
+                    "table \"%s\" has no valid index \"%s\"", table.name(), indexName));
     if (leading.isEmpty() || leading.size() > index.columns().size()) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "index \"%s\" takes 1 to %s values", indexName, index.columns().size());
@@ -260,10 +258,9 @@ public final class DocumentWriter {
       Object value = toObject(SqlColumn.of(names.get(at), type, 0, ""), part);
       values.add(value);
       matches =
-          matches.and(
-              row ->
-                  Scalars.compare(type, index.values(row, context::checkCancelled).get(at), value)
-                      == 0);
+          matches.and(row ->
+              Scalars.compare(type, index.values(row, context::checkCancelled).get(at), value)
+                  == 0);
     }
     return Streams.stream(reader().find(table, Lookup.of(index, List.of(values)), Guard.NONE))
         .filter(matches)
@@ -314,10 +311,9 @@ public final class DocumentWriter {
   private Document withLargeValues(Table table, Key key, Document given) {
     return chunks(table)
         .find(key, given)
-        .orElseThrow(
-            () ->
-                SqlState.DATATYPE_MISMATCH.error(
-                    "the document refers to a large value that its row does not have; write that value with SQL"));
+        .orElseThrow(() ->
+            SqlState.DATATYPE_MISMATCH.error(
+                "the document refers to a large value that its row does not have; write that value with SQL"));
   }
 
   private ChunkReader chunks(Table table) {
@@ -363,10 +359,9 @@ public final class DocumentWriter {
         context
             .schema()
             .table(spec.name())
-            .orElseThrow(
-                () ->
-                    SqlState.WRONG_OBJECT_TYPE.error(
-                        "%s is no table whose definition this node can read", spec.label()));
+            .orElseThrow(() ->
+                SqlState.WRONG_OBJECT_TYPE.error(
+                    "%s is no table whose definition this node can read", spec.label()));
     if (table.spec().id() != spec.id()) {
       throw SqlState.SERIALIZATION_FAILURE.error(
           "table \"%s\" was replaced meanwhile", table.name());

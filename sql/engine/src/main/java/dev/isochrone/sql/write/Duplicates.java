@@ -96,10 +96,9 @@ record Duplicates(SqlTransaction transaction, Table table) {
       if (index.isUnique() && !index.isKey() && (index.isPlain() || arbiters.contains(index))) {
         List<Key> entries =
             rows.stream()
-                .flatMap(
-                    row ->
-                        index.withClaims().stream()
-                            .flatMap(each -> each.entry(row, checkCancelled).stream()))
+                .flatMap(row ->
+                    index.withClaims().stream()
+                        .flatMap(each -> each.entry(row, checkCancelled).stream()))
                 .map(Row::key)
                 .filter(entry -> EntryCodec.isUnique(entry) && KeyValues.fits(entry))
                 .toList();

@@ -386,16 +386,15 @@ final class ForeignKeys {
     Consumer<RowEdit> sink = firing.isStepwise() ? stepwise::add : offer;
     Memory.Account memory = context.memory().open(this);
     SeenKeys seen = new SeenKeys(memory);
-    changes.forEachBatch(
-        batch ->
-            lockChildren(
-                removal,
-                batch,
-                (child, cause) -> {
-                  if (changes.isOneBatch() || seen.add(RowCodec.keyOf(child))) {
-                    sink.accept(new RowEdit(child, deletes ? null : follow(removal, child, cause)));
-                  }
-                }));
+    changes.forEachBatch(batch ->
+        lockChildren(
+            removal,
+            batch,
+            (child, cause) -> {
+              if (changes.isOneBatch() || seen.add(RowCodec.keyOf(child))) {
+                sink.accept(new RowEdit(child, deletes ? null : follow(removal, child, cause)));
+              }
+            }));
     memory.clear();
     try (stepwise) {
       stepwise.forEachBatch(batch -> batch.forEach(offer.andThen(edit -> edits.endRow())));

@@ -123,9 +123,8 @@ public final class IndexWriter {
         reader.get(index.table(), keys, Guard.NONE).stream().flatMap(Optional::stream).toList();
     WriteBatcher batcher = new WriteBatcher(transaction.table(spec));
     for (Index each : index.withClaims()) {
-      rows.forEach(
-          row ->
-              each.entry(row).flatMap(this::provisional).map(Row::key).ifPresent(batcher::delete));
+      rows.forEach(row ->
+          each.entry(row).flatMap(this::provisional).map(Row::key).ifPresent(batcher::delete));
     }
     batcher.flush();
     apply(insertsOf(rows), RowEdit.Phase.BOTH);

@@ -197,9 +197,8 @@ public final class ReferenceReader {
   Iterator<@Nullable Object[]> leftBehind(
       List<@Nullable Object[]> formerParents, TableReader reader, Guard guard) {
     Map<String, List<@Nullable Object[]>> byHome = new TreeMap<>();
-    formerParents.forEach(
-        parent ->
-            byHome.computeIfAbsent(HomeKeys.homeOf(parent), any -> new ArrayList<>()).add(parent));
+    formerParents.forEach(parent ->
+        byHome.computeIfAbsent(HomeKeys.homeOf(parent), any -> new ArrayList<>()).add(parent));
     byHome.keySet().retainAll(reference.child().homes());
     return Iterators.concat(
         Iterators.transform(
@@ -226,10 +225,8 @@ public final class ReferenceReader {
     }
     Lookup lookup =
         index
-            .map(
-                found ->
-                    Lookup.of(
-                        found, prefixes(parents, leading(found), childColumns, parentColumns)))
+            .map(found ->
+                Lookup.of(found, prefixes(parents, leading(found), childColumns, parentColumns)))
             .orElseGet(() -> Lookup.of(child.primary(), List.of(List.of())));
     return reader.find(child, confine.apply(lookup), guard);
   }

@@ -60,12 +60,9 @@ public final class RowChecks {
     this.checks =
         table.parts(Part.Check.class).stream()
             .sorted(Comparator.comparing(Part::name))
-            .map(
-                check ->
-                    new Bound(
-                        check,
-                        table.positions(check.columns()),
-                        bind(library, context, table, check)))
+            .map(check ->
+                new Bound(
+                    check, table.positions(check.columns()), bind(library, context, table, check)))
             .toList();
   }
 
@@ -106,12 +103,11 @@ public final class RowChecks {
       }
     }
     RowEdit change = new RowEdit(before, row);
-    domains.forEach(
-        (at, domain) -> {
-          if (change.affects(List.of(at))) {
-            domain.check(row[at], context);
-          }
-        });
+    domains.forEach((at, domain) -> {
+      if (change.affects(List.of(at))) {
+        domain.check(row[at], context);
+      }
+    });
     for (Bound bound : checks) {
       if ((change.affects(bound.positions()) || (isUsersWrite && !bound.check().isValid()))
           && Boolean.FALSE.equals(bound.condition().evaluate(row, context))) {

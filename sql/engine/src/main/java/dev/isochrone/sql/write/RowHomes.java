@@ -90,9 +90,8 @@ public final class RowHomes {
     }
     List<@Nullable Object[]> unknown =
         children.stream()
-            .filter(
-                child ->
-                    references.needsParent(child) && !homes.containsKey(references.ofChild(child)))
+            .filter(child ->
+                references.needsParent(child) && !homes.containsKey(references.ofChild(child)))
             .toList();
     if (!unknown.isEmpty()) {
       context.locks().lockTable(reference.parent().spec(), LockMode.ROW_SHARE);

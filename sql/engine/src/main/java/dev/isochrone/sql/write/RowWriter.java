@@ -270,10 +270,9 @@ public final class RowWriter {
           duplicates.find(keyed, newKey(table, keyed), arbiters, mode, context::checkCancelled);
       for (Index index : arbiters) {
         found =
-            found.or(
-                () ->
-                    new StraySiblings(index, context.transaction(), context)
-                        .lockDuplicate(keyed, mode));
+            found.or(() ->
+                new StraySiblings(index, context.transaction(), context)
+                    .lockDuplicate(keyed, mode));
       }
       return found;
     }
@@ -335,10 +334,9 @@ public final class RowWriter {
       case DUPLICATE ->
           table.allIndexes().stream()
               .filter(index -> index.definition().number() == check.constraint().number())
-              .forEach(
-                  index ->
-                      new IndexWriter(index, context.transaction(), context)
-                          .settle(Lists.transform(rows, RowCodec::keyOf)));
+              .forEach(index ->
+                  new IndexWriter(index, context.transaction(), context)
+                      .settle(Lists.transform(rows, RowCodec::keyOf)));
     }
   }
 
@@ -529,9 +527,8 @@ public final class RowWriter {
         }
         if (change.affectsKey()
             || table.indexes().stream()
-                .anyMatch(
-                    index ->
-                        index.isUnique() && index.isPlain() && change.affects(index.columns()))) {
+                .anyMatch(index ->
+                    index.isUnique() && index.isPlain() && change.affects(index.columns()))) {
           rows.add(change.before());
         }
       }
@@ -606,12 +603,11 @@ public final class RowWriter {
   /** The indexes of a plan in the newer schema. An index equals only itself. */
   private static List<Index> indexesOf(Table table, List<Index> planned) {
     return planned.stream()
-        .map(
-            index ->
-                table.indexes().stream()
-                    .filter(own -> own.definition().equals(index.definition()))
-                    .findFirst()
-                    .orElse(index))
+        .map(index ->
+            table.indexes().stream()
+                .filter(own -> own.definition().equals(index.definition()))
+                .findFirst()
+                .orElse(index))
         .toList();
   }
 

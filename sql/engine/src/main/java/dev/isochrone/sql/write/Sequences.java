@@ -194,9 +194,8 @@ public final class Sequences {
     return SequenceCounter.all(context, sequence).stream()
         .map(counter -> counter.read(transaction, guard).position())
         .filter(SequenceDefinition.Restart::isCalled)
-        .reduce(
-            (one, other) ->
-                definition.later(one.value(), other.value()) == one.value() ? one : other)
+        .reduce((one, other) ->
+            definition.later(one.value(), other.value()) == one.value() ? one : other)
         .orElse(definition.restart());
   }
 
@@ -310,21 +309,18 @@ public final class Sequences {
             .definition()
             .owner()
             .filter(any -> !actor.isSuperuser() && anyOf[0] == Privilege.USAGE)
-            .flatMap(
-                owner ->
-                    schema
-                        .table(owner.table())
-                        .filter(
-                            table ->
-                                table
-                                    .definition()
-                                    .column(owner.column())
-                                    .filter(column -> column.identity() != SqlColumn.Identity.NONE)
-                                    .isPresent()))
-            .filter(
-                table ->
-                    Stream.of(Privilege.INSERT, Privilege.UPDATE)
-                        .anyMatch(each -> actor.holds(Guarded.of(table.object()), each)));
+            .flatMap(owner ->
+                schema
+                    .table(owner.table())
+                    .filter(table ->
+                        table
+                            .definition()
+                            .column(owner.column())
+                            .filter(column -> column.identity() != SqlColumn.Identity.NONE)
+                            .isPresent()))
+            .filter(table ->
+                Stream.of(Privilege.INSERT, Privilege.UPDATE)
+                    .anyMatch(each -> actor.holds(Guarded.of(table.object()), each)));
     identified.ifPresentOrElse(
         table -> actor.vouchFor(table.object(), /* isWritten= */ false),
         () -> actor.require(sequence.object(), anyOf));

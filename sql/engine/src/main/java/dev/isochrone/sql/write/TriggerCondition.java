@@ -33,9 +33,8 @@ public record TriggerCondition(Table table, RowExpression expression) {
       Library library, Context context, Table table, Part.Trigger trigger) {
     return trigger
         .condition()
-        .map(
-            text ->
-                bind(library, StoredContext.of(context, table), table, Parser.expression(text)));
+        .map(text ->
+            bind(library, StoredContext.of(context, table), table, Parser.expression(text)));
   }
 
   public String text(Context context, boolean isPretty) {

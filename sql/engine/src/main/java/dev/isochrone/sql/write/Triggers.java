@@ -132,13 +132,11 @@ public final class Triggers {
     boolean isReplica = isReplica(table);
     return table.triggers().stream()
         .filter(part -> part.mode().fires(isReplica) && part.shape().events().contains(event))
-        .filter(
-            part ->
-                event != Event.UPDATE
-                    || part.updated().isEmpty()
-                    || table.positions(part.updated()).stream()
-                        .anyMatch(
-                            at -> RowChecks.of(library, context, table).isSetBy(at, assigned)))
+        .filter(part ->
+            event != Event.UPDATE
+                || part.updated().isEmpty()
+                || table.positions(part.updated()).stream()
+                    .anyMatch(at -> RowChecks.of(library, context, table).isSetBy(at, assigned)))
         .map(part -> BoundTrigger.of(library, context, table, part))
         .toList();
   }
@@ -219,19 +217,15 @@ public final class Triggers {
     trigger
         .shape()
         .oldTable()
-        .ifPresent(
-            name ->
-                transitions.put(
-                    name,
-                    Iterables.transform(edits, each -> Objects.requireNonNull(each.before()))));
+        .ifPresent(name ->
+            transitions.put(
+                name, Iterables.transform(edits, each -> Objects.requireNonNull(each.before()))));
     trigger
         .shape()
         .newTable()
-        .ifPresent(
-            name ->
-                transitions.put(
-                    name,
-                    Iterables.transform(edits, each -> Objects.requireNonNull(each.after()))));
+        .ifPresent(name ->
+            transitions.put(
+                name, Iterables.transform(edits, each -> Objects.requireNonNull(each.after()))));
     trigger.fire(context, event, edit, transitions);
   }
 

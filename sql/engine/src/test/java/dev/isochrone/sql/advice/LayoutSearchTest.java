@@ -63,11 +63,9 @@ class LayoutSearchTest {
   private static List<Map<Integer, Choice>> allLayouts(Workload workload) {
     return Lists.cartesianProduct(workload.tables().stream().map(TableFacts::options).toList())
         .stream()
-        .<Map<Integer, Choice>>map(
-            choices ->
-                Maps.toMap(
-                    IntStream.rangeClosed(1, choices.size()).iterator(),
-                    oid -> choices.get(oid - 1)))
+        .<Map<Integer, Choice>>map(choices ->
+            Maps.toMap(
+                IntStream.rangeClosed(1, choices.size()).iterator(), oid -> choices.get(oid - 1)))
         .filter(LayoutSearchTest::isValid)
         .toList();
   }

@@ -100,12 +100,11 @@ class DatabasesTest {
     TestSession early = connect("shop");
     assertThat(early.run("SELECT current_database()")).containsExactly("isochrone");
     assertThat(early.notices()).isEmpty();
-    assertThatThrownBy(
-            () ->
-                new TestSession(
-                    store,
-                    TestSession.node(0),
-                    Map.of("database", "shop", "isochrone.unknown_database", "error")))
+    assertThatThrownBy(() ->
+            new TestSession(
+                store,
+                TestSession.node(0),
+                Map.of("database", "shop", "isochrone.unknown_database", "error")))
         .hasMessageContaining("does not exist");
 
     admin.run("CREATE DATABASE shop");
@@ -136,11 +135,11 @@ class DatabasesTest {
     connect("a")
         .run(
             """
-    CREATE SCHEMA s; CREATE TYPE e AS ENUM ('x', 'y');
-    CREATE TABLE s.p (id serial PRIMARY KEY, e e UNIQUE); CREATE TABLE c (p int REFERENCES s.p);
-    INSERT INTO s.p (e) VALUES ('x'); INSERT INTO c VALUES (1);
-    CREATE VIEW v AS SELECT e FROM a.s.p; CREATE MATERIALIZED VIEW m AS TABLE v
-    """);
+            CREATE SCHEMA s; CREATE TYPE e AS ENUM ('x', 'y');
+            CREATE TABLE s.p (id serial PRIMARY KEY, e e UNIQUE); CREATE TABLE c (p int REFERENCES s.p);
+            INSERT INTO s.p (e) VALUES ('x'); INSERT INTO c VALUES (1);
+            CREATE VIEW v AS SELECT e FROM a.s.p; CREATE MATERIALIZED VIEW m AS TABLE v
+            """);
     admin.run("CREATE DATABASE \"A__1\" TEMPLATE a; DROP DATABASE a");
     TestSession copy = connect("A__1");
 

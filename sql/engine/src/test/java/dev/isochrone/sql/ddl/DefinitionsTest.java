@@ -132,13 +132,12 @@ class DefinitionsTest {
     session.run("CREATE TABLE t (a int); INSERT INTO t VALUES (1)");
     TestSession other = new TestSession(store, engine);
     List<String> seen = new ArrayList<>();
-    store.interleave(
-        () -> {
-          seen.addAll(other.run("SELECT indisvalid FROM pg_index WHERE indrelid = 't'::regclass"));
-          if (!seen.isEmpty()) {
-            session.cancel();
-          }
-        });
+    store.interleave(() -> {
+      seen.addAll(other.run("SELECT indisvalid FROM pg_index WHERE indrelid = 't'::regclass"));
+      if (!seen.isEmpty()) {
+        session.cancel();
+      }
+    });
 
     assertThat(session.stateOf("CREATE INDEX CONCURRENTLY ON t (a)")).isEqualTo("57014");
     assertThat(seen).containsOnly("f");

@@ -105,11 +105,10 @@ class UndropFromHistoryTest {
     session.run("ALTER TABLE users DROP mail");
     session.run("UPDATE users SET boss = 1");
     Random random = new Random(seed);
-    store.interleave(
-        () ->
-            session.run(
-                "UPDATE users SET sql_home = CASE id WHEN %s THEN 'us-east' ELSE 'eu-west' END"
-                    .formatted(1 + random.nextInt(2))));
+    store.interleave(() ->
+        session.run(
+            "UPDATE users SET sql_home = CASE id WHEN %s THEN 'us-east' ELSE 'eu-west' END"
+                .formatted(1 + random.nextInt(2))));
 
     undropColumn("mail");
 
@@ -308,11 +307,10 @@ class UndropFromHistoryTest {
   void column_rowsAreWrittenMeanwhile_losesNoWrite() {
     session.run("ALTER TABLE users ADD n int DEFAULT 0, DROP mail");
     AtomicInteger writes = new AtomicInteger();
-    store.interleave(
-        () -> {
-          session.run("UPDATE users SET n = n + 1");
-          writes.incrementAndGet();
-        });
+    store.interleave(() -> {
+      session.run("UPDATE users SET n = n + 1");
+      writes.incrementAndGet();
+    });
     undropColumn("mail");
     store.interleave(() -> {});
     assertThat(session.run("SELECT mail, n FROM users ORDER BY id"))
@@ -333,12 +331,11 @@ class UndropFromHistoryTest {
       var test = new UndropFromHistoryTest();
       test.session.run(mistake);
       left.set(step);
-      test.store.interleave(
-          () -> {
-            if (left.decrementAndGet() == 0) {
-              throw SqlState.ADMIN_SHUTDOWN.error("the node is stopping");
-            }
-          });
+      test.store.interleave(() -> {
+        if (left.decrementAndGet() == 0) {
+          throw SqlState.ADMIN_SHUTDOWN.error("the node is stopping");
+        }
+      });
       try {
         undrop.accept(test);
       } catch (SqlException e) {

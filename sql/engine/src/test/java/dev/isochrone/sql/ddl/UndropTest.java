@@ -57,7 +57,8 @@ class UndropTest {
         INSERT INTO carts VALUES (1), (2);
         DROP TABLE carts;
         DELETE FROM users WHERE id = 1;
-        UPDATE users SET sql_home = 'us-east'""");
+        UPDATE users SET sql_home = 'us-east'\
+        """);
 
     undrop("carts");
 

@@ -44,7 +44,8 @@ class JoinPlansTest {
         INSERT INTO shops SELECT g, nullif(g % 9, 3) FROM generate_series(0, 11) g;
         INSERT INTO items SELECT g, nullif(g % 7, 6), g / 2.0 FROM generate_series(0, 19) g;
         INSERT INTO stock SELECT i.id, s.id FROM items i, shops s WHERE (i.id + s.id) % 2 = 0;
-        INSERT INTO sales SELECT g, nullif(g % 13, 5), nullif(g % 23, 7), g % 12, date '2026-01-01' + g % 10 FROM generate_series(1, 400) g""");
+        INSERT INTO sales SELECT g, nullif(g % 13, 5), nullif(g % 23, 7), g % 12, date '2026-01-01' + g % 10 FROM generate_series(1, 400) g\
+        """);
   }
 
   @Test
@@ -95,7 +96,8 @@ class JoinPlansTest {
         CREATE TABLE far (id int PRIMARY KEY, k int) WITH (home = 'us-east');
         CREATE TABLE resident (id int PRIMARY KEY) WITH (residency = 'eu');
         INSERT INTO far SELECT g, g * 30 FROM generate_series(0, 200) g;
-        INSERT INTO resident SELECT generate_series(1, 3000)""");
+        INSERT INTO resident SELECT generate_series(1, 3000)\
+        """);
     inflate(1_000);
     String query = "SELECT count(k) FROM %s o (id) LEFT JOIN far ON k = o.id AND 1 / k < 1";
     assertThat(session.run(query.formatted("generate_series(1, 3000)"))).containsExactly("100");

@@ -37,13 +37,14 @@ class JoinWorkTest {
             store, new Engine(() -> 0, () -> work++, new Random(1)::nextLong, new SpillSpace(dir)));
     session.run(
         """
-    CREATE TABLE t (id int PRIMARY KEY, k int, tenant int, at int);
-    CREATE INDEX ON t (tenant);
-    CREATE INDEX ON t (at);
-    INSERT INTO t SELECT g, g, g %% 2, g FROM generate_series(1, %s) g;
-    CREATE FUNCTION all_rows() RETURNS SETOF t LANGUAGE sql AS 'TABLE t';
-    SET statement_timeout = '1h';
-    SET isochrone.push_down = off"""
+        CREATE TABLE t (id int PRIMARY KEY, k int, tenant int, at int);
+        CREATE INDEX ON t (tenant);
+        CREATE INDEX ON t (at);
+        INSERT INTO t SELECT g, g, g %% 2, g FROM generate_series(1, %s) g;
+        CREATE FUNCTION all_rows() RETURNS SETOF t LANGUAGE sql AS 'TABLE t';
+        SET statement_timeout = '1h';
+        SET isochrone.push_down = off\
+        """
             .formatted(ROWS));
   }
 
@@ -123,8 +124,9 @@ class JoinWorkTest {
     assertThat(
             session.run(
                 """
-    SELECT count(b.id) FROM generate_series(1, 9) a
-      LEFT JOIN t b ON b.tenant = a % 2 AND b.k = a AND 0 / (b.k - 500) = a - a"""))
+                SELECT count(b.id) FROM generate_series(1, 9) a
+                  LEFT JOIN t b ON b.tenant = a % 2 AND b.k = a AND 0 / (b.k - 500) = a - a\
+                """))
         .containsExactly("9");
   }
 
@@ -161,14 +163,16 @@ class JoinWorkTest {
     session.run(
         """
         BEGIN; CREATE ROLE ann; GRANT SELECT ON t TO ann; ALTER TABLE t ENABLE ROW LEVEL SECURITY;
-        CREATE POLICY shown ON t USING (id + 0 <> 500); COMMIT; SET ROLE ann""");
+        CREATE POLICY shown ON t USING (id + 0 <> 500); COMMIT; SET ROLE ann\
+        """);
     long before = work;
     try {
       assertThat(
               session.run(
                   """
                   SELECT count(b.id) FROM generate_series(1, 1000) a LEFT JOIN t b
-                    ON (b.id = a AND 0 / (b.k - 500) = 0) OR b.k + 0 / (b.k - 500) = a + 1"""))
+                    ON (b.id = a AND 0 / (b.k - 500) = 0) OR b.k + 0 / (b.k - 500) = a + 1\
+                  """))
           .containsExactly("1997");
       assertThat(work - before).isLessThan(64L * ROWS);
     } finally {
@@ -200,8 +204,9 @@ class JoinWorkTest {
     assertThat(
             session.run(
                 """
-    SELECT count(*), sum(length(pad)) FROM (SELECT g % 400 AS tenant, g / 400 AS k FROM generate_series(0, 7999) g OFFSET 0) a,
-      LATERAL (SELECT id - 1 AS n, repeat('x', 2000 + 0 * a.tenant) AS pad FROM t WHERE id + 0 <= 50 OFFSET 0) b WHERE n = k"""))
+                SELECT count(*), sum(length(pad)) FROM (SELECT g % 400 AS tenant, g / 400 AS k FROM generate_series(0, 7999) g OFFSET 0) a,
+                  LATERAL (SELECT id - 1 AS n, repeat('x', 2000 + 0 * a.tenant) AS pad FROM t WHERE id + 0 <= 50 OFFSET 0) b WHERE n = k\
+                """))
         .containsExactly("8000|16000000");
     assertThat(work - before).isLessThan(8_000 * 50 / 2);
   }

@@ -43,7 +43,8 @@ class OrJoinsTest {
       b.n = a.n AND b.n = 0 AND b.k = parse(a.s)
       b.n = a.n AND a.n = 0 AND parse(b.s) = a.k
       b.id IN (SELECT k FROM t WHERE n = 1)
-      b.k = a.k AND EXISTS (SELECT FROM t c WHERE c.id = b.k AND c.n = a.n)"""
+      b.k = a.k AND EXISTS (SELECT FROM t c WHERE c.id = b.k AND c.n = a.n)\
+      """
           .lines()
           .toList();
 
@@ -64,7 +65,8 @@ class OrJoinsTest {
           FROM generate_series(1, 60) g;
         CREATE FUNCTION all_rows() RETURNS SETOF t LANGUAGE sql AS 'TABLE t';
         CREATE FUNCTION parse(s text) RETURNS int IMMUTABLE LANGUAGE plpgsql
-          AS 'BEGIN IF s > ''x'' THEN RAISE ''no number''; END IF; RETURN s; END'""");
+          AS 'BEGIN IF s > ''x'' THEN RAISE ''no number''; END IF; RETURN s; END'\
+        """);
   }
 
   @ForSeeds(10)

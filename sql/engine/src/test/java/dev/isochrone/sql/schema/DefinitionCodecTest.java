@@ -88,10 +88,9 @@ class DefinitionCodecTest {
                       Map.of(TableName.parse("a.t"), new ObjectDefinition.Use(2, List.of(1))))),
               new ObjectDefinition.Labels(List.of("ok")),
               new ObjectDefinition.Namespace())
-          .map(
-              body ->
-                  new ObjectDefinition(
-                      7, TableName.parse("a.b"), "B", new TreeMap<>(Map.of(-1, "x")), body))
+          .map(body ->
+              new ObjectDefinition(
+                  7, TableName.parse("a.b"), "B", new TreeMap<>(Map.of(-1, "x")), body))
           .toList();
 
   @Test

@@ -65,9 +65,8 @@ class KeyValuesTest {
             .as("%s %s", type, pair)
             .isEqualTo(Integer.signum(type.compare(pair.get(0), pair.get(1))));
       }
-      values.forEach(
-          value ->
-              assertThat(StoredValues.decode(type, StoredValues.encode(value))).isEqualTo(value));
+      values.forEach(value ->
+          assertThat(StoredValues.decode(type, StoredValues.encode(value))).isEqualTo(value));
     }
   }
 

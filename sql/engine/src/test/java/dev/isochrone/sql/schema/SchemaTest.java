@@ -77,11 +77,9 @@ class SchemaTest {
     for (Table table : schema.tables()) {
       table.columns().stream()
           .map(SqlColumn::type)
-          .forEach(
-              type ->
-                  facts.add(
-                      List.of(
-                          type.oid(), type.name(), type.category() == 'E' ? type.labels() : "")));
+          .forEach(type ->
+              facts.add(
+                  List.of(type.oid(), type.name(), type.category() == 'E' ? type.labels() : "")));
       facts.add(
           List.of(
               table.specs(), schema.referencesTo(table).size(), schema.sequencesOf(table).size()));

@@ -459,16 +459,15 @@ public final class MemoryStore implements Store {
         after
             .or(() -> before)
             .filter(any -> at.packed() <= upTo)
-            .ifPresent(
-                row ->
-                    changes.add(
-                        new RowChange(
-                            row.key(),
-                            before.map(Row::document),
-                            after.map(Row::document),
-                            new dev.isochrone.model.Version(1, new Stamp(at, new Origin(1))),
-                            at,
-                            region())));
+            .ifPresent(row ->
+                changes.add(
+                    new RowChange(
+                        row.key(),
+                        before.map(Row::document),
+                        after.map(Row::document),
+                        new dev.isochrone.model.Version(1, new Stamp(at, new Origin(1))),
+                        at,
+                        region())));
       }
     }
     changes.sort(Comparator.comparing(RowChange::time));
@@ -479,11 +478,10 @@ public final class MemoryStore implements Store {
                 new HlcTimestamp(upTo),
                 /* isResolved= */ true,
                 new AnswerHeader.Served(region(), new NodeId("node"))))
-        .map(
-            page ->
-                changes.isEmpty() && upTo < time
-                    ? changes(table, FeedStart.after(new HlcTimestamp(upTo))).orElseThrow()
-                    : page);
+        .map(page ->
+            changes.isEmpty() && upTo < time
+                ? changes(table, FeedStart.after(new HlcTimestamp(upTo))).orElseThrow()
+                : page);
   }
 
   @Override
@@ -536,9 +534,8 @@ public final class MemoryStore implements Store {
 
   public synchronized void failOver() {
     for (NavigableMap<Bytes, Version> table : rows.values()) {
-      table.replaceAll(
-          (key, row) ->
-              row.time() > replicated ? new Version(replicated, row.at(replicated), null) : row);
+      table.replaceAll((key, row) ->
+          row.time() > replicated ? new Version(replicated, row.at(replicated), null) : row);
     }
     replicated = Long.MAX_VALUE;
     failovers++;
@@ -567,11 +564,9 @@ public final class MemoryStore implements Store {
             .flatMap(version -> version.row().stream())
             .collect(Collectors.toCollection(ArrayList::new));
     IdentityHashMap<Row, Long> hashes = new IdentityHashMap<>();
-    all.forEach(
-        row ->
-            hashes.put(
-                row,
-                Murmur3.of(KeyTuple.encode(row.key().prefix(table.partitionKeyColumns()))).low()));
+    all.forEach(row ->
+        hashes.put(
+            row, Murmur3.of(KeyTuple.encode(row.key().prefix(table.partitionKeyColumns()))).low()));
     all.sort(Comparator.comparing(hashes::get));
     int count = Math.min(rowsMax, all.size());
     return Optional.of(
@@ -783,11 +778,9 @@ public final class MemoryStore implements Store {
           upload.role() == Role.PATCH ? rows(table.id()) : new TreeMap<>();
       long at = upload.role() == Role.PATCH ? time + 1 : 0;
       Iterables.transform(upload.writes(), EncodedWrite::decode)
-          .forEach(
-              write ->
-                  content.compute(
-                      KeyTuple.encode(write.key()),
-                      (key, old) -> new Version(at, rowOf(write), old)));
+          .forEach(write ->
+              content.compute(
+                  KeyTuple.encode(write.key()), (key, old) -> new Version(at, rowOf(write), old)));
       if (upload.role() == Role.REPLACEMENT) {
         remove(table.id());
         add(

@@ -362,11 +362,9 @@ final class MemoryTransaction implements StoreTransaction {
     }
     validate();
     long time = ++store.time;
-    writes.forEach(
-        (table, rows) ->
-            rows.forEach(
-                (key, row) ->
-                    store.rows(table).compute(key, (same, old) -> new Version(time, row, old))));
+    writes.forEach((table, rows) ->
+        rows.forEach((key, row) ->
+            store.rows(table).compute(key, (same, old) -> new Version(time, row, old))));
   }
 
   @Override

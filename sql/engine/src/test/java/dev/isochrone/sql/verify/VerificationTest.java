@@ -29,7 +29,8 @@ class VerificationTest {
         CREATE TABLE users (id bigint PRIMARY KEY, email text UNIQUE, n int, price numeric(6, 2), note text);
         CREATE INDEX by_n ON users ((n + 1) DESC) INCLUDE (price) WHERE id > 1;
         CREATE TABLE posts (id bigint PRIMARY KEY, author bigint REFERENCES users);
-        INSERT INTO users SELECT i, 'u' || i, nullif(i, 5), 1.5 FROM generate_series(1, 6) i""");
+        INSERT INTO users SELECT i, 'u' || i, nullif(i, 5), 1.5 FROM generate_series(1, 6) i\
+        """);
   }
 
   @Test
@@ -79,13 +80,12 @@ class VerificationTest {
         any -> true);
     TestSession writer = new TestSession(store, TestSession.node(2));
     long read = store.rowsRead();
-    store.interleave(
-        () -> {
-          if (store.rowsRead() > read) {
-            writer.run(
-                "DELETE FROM users WHERE id = 2; INSERT INTO users VALUES (7, 'u7', 7), (9, 'u8', 8) ON CONFLICT DO NOTHING");
-          }
-        });
+    store.interleave(() -> {
+      if (store.rowsRead() > read) {
+        writer.run(
+            "DELETE FROM users WHERE id = 2; INSERT INTO users VALUES (7, 'u7', 7), (9, 'u8', 8) ON CONFLICT DO NOTHING");
+      }
+    });
 
     assertThat(call("repair_indexes('users')")).hasSize(4);
     store.interleave(() -> {});
@@ -114,7 +114,8 @@ class VerificationTest {
         CREATE TABLE teams (id int PRIMARY KEY) WITH (locality = 'by-row');
         CREATE TABLE projects (team int CONSTRAINT parent REFERENCES teams, id int, PRIMARY KEY (team, id)) WITH (home_of = 'team');
         INSERT INTO teams VALUES (1);
-        INSERT INTO projects VALUES (1, 1)""");
+        INSERT INTO projects VALUES (1, 1)\
+        """);
     tear("projects", "UPDATE teams SET sql_home = 'us-east'", key -> true);
     assertThat(call("verify_foreign_keys('projects')")).containsExactly("parent|strays|1|0");
 

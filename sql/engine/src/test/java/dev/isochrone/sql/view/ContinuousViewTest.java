@@ -35,7 +35,8 @@ class ContinuousViewTest {
         """
         CREATE TABLE sales (id int PRIMARY KEY, shop text, units int, total numeric(8,2), at timestamptz);
         INSERT INTO sales SELECT g, 's' || g % 3, g, g * 1.5, '2026-01-01 12:00Z'::timestamptz + g * interval '5 hours' FROM generate_series(1, 9) g;
-        SET TIME ZONE 'Asia/Tokyo'""");
+        SET TIME ZONE 'Asia/Tokyo'\
+        """);
   }
 
   private ViewKeeper newKeeper() {
@@ -76,12 +77,11 @@ class ContinuousViewTest {
     session.run(CREATE + query);
     Random random = new Random(query.hashCode());
     ViewKeeper rival = newKeeper();
-    store.interleave(
-        () -> {
-          if (random.nextInt(4) == 0) {
-            assertThat(advance(rival)).isNotEqualTo(ViewStep.Result.NEEDS_REFRESH);
-          }
-        });
+    store.interleave(() -> {
+      if (random.nextInt(4) == 0) {
+        assertThat(advance(rival)).isNotEqualTo(ViewStep.Result.NEEDS_REFRESH);
+      }
+    });
     NavigableMap<Long, List<String>> results = new TreeMap<>(Map.of(0L, session.run(query)));
     for (int i = 0; i < 150; i++) {
       session.run(randomWrite(random));

@@ -49,7 +49,8 @@ class BatchConflictsTest {
     session.run(
         """
         CREATE TABLE other (id int);
-        CREATE FUNCTION reads() RETURNS bool LANGUAGE sql AS 'SELECT count(*) = 0 FROM other'""");
+        CREATE FUNCTION reads() RETURNS bool LANGUAGE sql AS 'SELECT count(*) = 0 FROM other'\
+        """);
     if (isClosed) {
       session.run("BEGIN; CREATE INDEX ON batched (n)");
     }
@@ -107,7 +108,8 @@ class BatchConflictsTest {
         """
         INSERT INTO t SELECT g, g FROM generate_series(1, 20) g;
         CREATE FUNCTION done() RETURNS int LANGUAGE sql AS 'SELECT count(n)::int FROM t';
-        INSERT INTO t SELECT generate_series(1, 20) ON CONFLICT (id) DO UPDATE SET n = done()""");
+        INSERT INTO t SELECT generate_series(1, 20) ON CONFLICT (id) DO UPDATE SET n = done()\
+        """);
 
     assertThat(session.run("SELECT count(*) FROM t WHERE n = id - 1")).containsExactly("20");
   }

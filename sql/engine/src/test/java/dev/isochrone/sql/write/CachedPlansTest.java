@@ -23,7 +23,8 @@ class CachedPlansTest {
     first.run(
         """
         CREATE TABLE t (k int PRIMARY KEY, state text, n numeric, span interval day, at timestamptz);
-        INSERT INTO t (k, state, n) SELECT g, 's' || g, 4 - g FROM generate_series(1, 3) g""");
+        INSERT INTO t (k, state, n) SELECT g, 's' || g, 4 - g FROM generate_series(1, 3) g\
+        """);
   }
 
   /** Lets the node cache the plan of a text. */
@@ -95,7 +96,8 @@ class CachedPlansTest {
         CREATE ROLE ann; CREATE ROLE bob; GRANT SELECT ON t TO ann;
         ALTER TABLE t ENABLE ROW LEVEL SECURITY;
         CREATE POLICY own ON t USING (state = current_setting('app.state'));
-        CREATE SCHEMA other; CREATE TABLE other.t AS SELECT 7 AS k""");
+        CREATE SCHEMA other; CREATE TABLE other.t AS SELECT 7 AS k\
+        """);
     String all = "SELECT sum(k) FROM t WHERE k > 0";
     learn(all);
     first.run("SET ROLE ann; SET app.state = 's1'");
@@ -133,7 +135,8 @@ class CachedPlansTest {
         """
         CREATE TABLE jobs AS SELECT g AS id, CASE WHEN g > 5 THEN 'done' ELSE 'new' || g END AS state
           FROM generate_series(1, 1500) g;
-        CREATE TABLE runs (job int PRIMARY KEY); INSERT INTO runs SELECT generate_series(1, 1500)""");
+        CREATE TABLE runs (job int PRIMARY KEY); INSERT INTO runs SELECT generate_series(1, 1500)\
+        """);
     String join = "SELECT count(*) FROM jobs JOIN runs ON job = id WHERE state = '%s'";
     learn(join.formatted("done"));
 
@@ -150,7 +153,8 @@ class CachedPlansTest {
         CREATE DOMAIN positive AS int CHECK (VALUE > 0);
         CREATE TABLE u (id serial PRIMARY KEY, p positive DEFAULT 1, k int REFERENCES t);
         CREATE FUNCTION twice(x int) RETURNS int LANGUAGE sql AS 'SELECT 2 * x';
-        CREATE VIEW v AS SELECT k, twice(k) FROM t""");
+        CREATE VIEW v AS SELECT k, twice(k) FROM t\
+        """);
     WeakReference<TestSession> session =
         runTwice(
             "INSERT INTO u (p, k) VALUES (2, 1) ON CONFLICT (id) DO UPDATE SET p = 3 RETURNING *",

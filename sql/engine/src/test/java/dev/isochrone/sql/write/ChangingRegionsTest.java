@@ -30,7 +30,8 @@ class ChangingRegionsTest {
       """
       WITH c AS (INSERT INTO customers DEFAULT VALUES RETURNING id),
         o AS (INSERT INTO orders (parent) SELECT id FROM c RETURNING id)
-      INSERT INTO lines (parent) SELECT id FROM o RETURNING sql_home""";
+      INSERT INTO lines (parent) SELECT id FROM o RETURNING sql_home\
+      """;
 
   private final MemoryStore store = new MemoryStore();
   private final Map<String, TestSession> sessions = new HashMap<>();
@@ -101,7 +102,8 @@ class ChangingRegionsTest {
     europe.run(
         """
         ALTER TABLE orders SET (home_of = 'parent', random_ids = true, arbiter = 'us-east');
-        ALTER SEQUENCE orders_id_seq SET (home = 'eu-west')""");
+        ALTER SEQUENCE orders_id_seq SET (home = 'eu-west')\
+        """);
     store.addRegion("ap-south");
 
     europe.run(AGAIN);

@@ -79,20 +79,18 @@ class DocumentWriterTest {
 
   @Test
   void put_validRows_getDefaultsAndEntries() {
-    run(
-        writer ->
-            writer.put(
-                spec(), Key.of(1), Document.of(Map.of("name", "b", "n", new BigDecimal("1.25")))));
+    run(writer ->
+        writer.put(
+            spec(), Key.of(1), Document.of(Map.of("name", "b", "n", new BigDecimal("1.25")))));
     run(writer -> writer.put(spec(), Key.of(2), Document.of(Map.of("name", "a"))));
 
     assertThat(session.run("SELECT id, name, n FROM t ORDER BY id"))
         .containsExactly("1|b|1.3", "2|a|2.0");
-    run(
-        writer ->
-            assertThat(writer.lookup(spec(), "t_name_key", List.of(KeyPart.of("a"))))
-                .toIterable()
-                .map(StoreTransaction.Row::key)
-                .containsExactly(Key.of(2)));
+    run(writer ->
+        assertThat(writer.lookup(spec(), "t_name_key", List.of(KeyPart.of("a"))))
+            .toIterable()
+            .map(StoreTransaction.Row::key)
+            .containsExactly(Key.of(2)));
   }
 
   @Test
@@ -100,12 +98,11 @@ class DocumentWriterTest {
     session.run("CREATE UNIQUE INDEX i ON t (upper(name)) WHERE id > 1");
     run(writer -> writer.put(spec(), Key.of(2), Document.of(Map.of("name", "A"))));
 
-    run(
-        writer ->
-            assertThat(writer.lookup(spec(), "i", List.of(KeyPart.of("A"))))
-                .toIterable()
-                .map(StoreTransaction.Row::key)
-                .containsExactly(Key.of(2)));
+    run(writer ->
+        assertThat(writer.lookup(spec(), "i", List.of(KeyPart.of("A"))))
+            .toIterable()
+            .map(StoreTransaction.Row::key)
+            .containsExactly(Key.of(2)));
   }
 
   @Test

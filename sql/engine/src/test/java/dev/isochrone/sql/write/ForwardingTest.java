@@ -29,7 +29,8 @@ class ForwardingTest {
           tenant_id bigint REFERENCES tenants ON DELETE CASCADE);
         CREATE INDEX ON orders (tenant_id);
         INSERT INTO products VALUES (1);
-        INSERT INTO tenants (slug) VALUES ('a'), ('b')""");
+        INSERT INTO tenants (slug) VALUES ('a'), ('b')\
+        """);
   }
 
   private void convert() {
@@ -38,7 +39,8 @@ class ForwardingTest {
         ALTER TABLE products SET (locality = 'global');
         ALTER TABLE tenants SET (locality = 'by-row');
         ALTER TABLE orders SET (home_of = 'tenant_id');
-        UPDATE tenants SET sql_home = 'us-east' WHERE id = 2""");
+        UPDATE tenants SET sql_home = 'us-east' WHERE id = 2\
+        """);
   }
 
   /** Runs statements, and checks what was forwarded. */

@@ -21,13 +21,15 @@ class IndexOnlyTest {
           boolean;     t;                          f;        true
           timestamptz; 1969-12-31 23:59:59.999999; infinity; true
           numeric;     1.0;                        1.00;     false
-          float8;      0;                          -0;       false""")
+          float8;      0;                          -0;       false\
+          """)
   void lookup_ofIndexedColumns_returnsTheStoredValues(
       String type, String first, String second, boolean isAlone) {
     session.run(
         """
         CREATE TABLE t (k int PRIMARY KEY, g int, down %1$s, up %1$s);
-        INSERT INTO t VALUES (1, 7, '%2$s', '%3$s'), (2, 7, NULL, '%2$s'), (3, 7, '%3$s', NULL)"""
+        INSERT INTO t VALUES (1, 7, '%2$s', '%3$s'), (2, 7, NULL, '%2$s'), (3, 7, '%3$s', NULL)\
+        """
             .formatted(type, first, second));
     String lookup = "SELECT k, down, up FROM t WHERE g = 7";
     List<String> stored = session.run(lookup);

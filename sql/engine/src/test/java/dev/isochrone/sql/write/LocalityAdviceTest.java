@@ -24,7 +24,8 @@ class LocalityAdviceTest {
       CREATE TABLE counters (id bigserial PRIMARY KEY, tenant_id bigint NOT NULL REFERENCES tenants ON DELETE CASCADE);
       CREATE TABLE orders (id bigserial PRIMARY KEY, tenant_id bigint NOT NULL REFERENCES tenants ON DELETE CASCADE);
       CREATE TABLE lines (id bigserial PRIMARY KEY, product_id bigint REFERENCES products,
-        order_id bigint NOT NULL REFERENCES orders ON DELETE CASCADE)""";
+        order_id bigint NOT NULL REFERENCES orders ON DELETE CASCADE)\
+      """;
 
   private final MemoryStore store = new MemoryStore();
   private final TestSession europe = new TestSession(store, TestSession.node(1));
@@ -64,7 +65,8 @@ class LocalityAdviceTest {
         """
         CREATE TABLE tenants (id serial PRIMARY KEY);
         CREATE TABLE sessions (key text PRIMARY KEY, token uuid UNIQUE DEFAULT gen_random_uuid(),
-          device text, tenant int NOT NULL REFERENCES tenants, UNIQUE (device, tenant))""");
+          device text, tenant int NOT NULL REFERENCES tenants, UNIQUE (device, tenant))\
+        """);
     assertThat(america.run("SELECT reason FROM isochrone_locality_advice WHERE reason ~ 'values'"))
         .singleElement()
         .asString()
@@ -100,7 +102,8 @@ class LocalityAdviceTest {
         INSERT INTO lines (order_id, product_id) VALUES (%2$s, 1);
         UPDATE tenants SET balance = balance + 1 WHERE id = %1$s;
         SELECT nextval('invoices');
-        SELECT count(*) FROM counters"""
+        SELECT count(*) FROM counters\
+        """
             .formatted(tenant, order));
   }
 
@@ -121,7 +124,8 @@ class LocalityAdviceTest {
         CREATE TABLE logs (firm int NOT NULL REFERENCES "Firm", month int) PARTITION BY LIST (month);
         CREATE TABLE logs_1 PARTITION OF logs FOR VALUES IN (1);
         CREATE SEQUENCE dice MAXVALUE 6 CYCLE;
-        CREATE TEMP SEQUENCE scratch""");
+        CREATE TEMP SEQUENCE scratch\
+        """);
     assertThat(followAdvice())
         .containsExactlyInAnyOrder(
             "ALTER TABLE public.countries SET (locality = 'global');",
@@ -154,7 +158,8 @@ class LocalityAdviceTest {
         CREATE TABLE books (id int PRIMARY KEY);
         CREATE TABLE customers (id serial PRIMARY KEY);
         CREATE TABLE orders (id serial PRIMARY KEY, customer int REFERENCES customers);
-        CREATE TABLE lines (book int NOT NULL REFERENCES books, o int NOT NULL REFERENCES orders)""");
+        CREATE TABLE lines (book int NOT NULL REFERENCES books, o int NOT NULL REFERENCES orders)\
+        """);
     String[] expected = {
       "ALTER TABLE public.books SET (locality = 'global');",
       "ALTER TABLE public.customers SET (locality = 'by-row');",
@@ -176,11 +181,12 @@ class LocalityAdviceTest {
   void advice_forAShopThatSeemsToOwnItsLines_keepsTheCatalogTogether() {
     europe.run(
         """
-      CREATE TABLE brands (id serial PRIMARY KEY);
-      CREATE TABLE products (id serial PRIMARY KEY, brand int NOT NULL REFERENCES brands);
-      CREATE TABLE pictures (product int NOT NULL REFERENCES products);
-      CREATE TABLE orders (id serial PRIMARY KEY);
-      CREATE TABLE lines (o int NOT NULL REFERENCES orders, product int NOT NULL REFERENCES products ON DELETE CASCADE)""");
+        CREATE TABLE brands (id serial PRIMARY KEY);
+        CREATE TABLE products (id serial PRIMARY KEY, brand int NOT NULL REFERENCES brands);
+        CREATE TABLE pictures (product int NOT NULL REFERENCES products);
+        CREATE TABLE orders (id serial PRIMARY KEY);
+        CREATE TABLE lines (o int NOT NULL REFERENCES orders, product int NOT NULL REFERENCES products ON DELETE CASCADE)\
+        """);
     america.run("INSERT INTO brands VALUES (1); INSERT INTO products VALUES (1, 1)");
     assertThat(america.run("SELECT reason FROM isochrone_locality_advice"))
         .isNotEmpty()
@@ -203,10 +209,11 @@ class LocalityAdviceTest {
   void advice_withNamedTenants_makesThemTheRoot() {
     america.run(
         """
-      CREATE TABLE countries (id int PRIMARY KEY);
-      CREATE TABLE stores (id int PRIMARY KEY, country int NOT NULL REFERENCES countries);
-      CREATE TABLE customers (id int PRIMARY KEY, store int NOT NULL REFERENCES stores);
-      CREATE TABLE rentals (customer int NOT NULL REFERENCES customers)""");
+        CREATE TABLE countries (id int PRIMARY KEY);
+        CREATE TABLE stores (id int PRIMARY KEY, country int NOT NULL REFERENCES countries);
+        CREATE TABLE customers (id int PRIMARY KEY, store int NOT NULL REFERENCES stores);
+        CREATE TABLE rentals (customer int NOT NULL REFERENCES customers)\
+        """);
     assertThat(america.run(ADVICE))
         .contains(
             "ALTER TABLE public.stores SET (locality = 'global');",

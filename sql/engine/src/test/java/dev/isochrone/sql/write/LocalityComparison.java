@@ -73,7 +73,8 @@ public final class LocalityComparison {
           IF TG_OP = 'DELETE' THEN RETURN OLD; END IF;
           RETURN NEW;
         END $$;
-      COMMIT""";
+      COMMIT\
+      """;
 
   private static final String LOCALITIES =
       """
@@ -82,7 +83,8 @@ public final class LocalityComparison {
       ALTER TABLE payers SET (locality = 'by-row');
       ALTER TABLE projects SET (home_of = 'team');
       ALTER TABLE files SET (home_of = 'project');
-      COMMIT""";
+      COMMIT\
+      """;
 
   /** The triggers of each table, by their names. */
   private static final Map<String, String> HOOKS =
@@ -143,12 +145,14 @@ public final class LocalityComparison {
   private static final String STRAYS =
       """
       SELECT p.id FROM projects p, teams t WHERE team + 0 = t.id + 0 AND p.sql_home <> t.sql_home UNION ALL
-      SELECT f.id FROM files f, projects p WHERE project + 0 = p.$ + 0 AND f.sql_home <> p.sql_home""";
+      SELECT f.id FROM files f, projects p WHERE project + 0 = p.$ + 0 AND f.sql_home <> p.sql_home\
+      """;
 
   private static final String VALID_KEYS =
       """
       SELECT oid FROM pg_constraint
-      WHERE conname = 'parent' AND convalidated AND conrelid IN ('projects'::regclass, 'files'::regclass)""";
+      WHERE conname = 'parent' AND convalidated AND conrelid IN ('projects'::regclass, 'files'::regclass)\
+      """;
 
   private final Random random;
   private final List<String> regions;
@@ -418,14 +422,13 @@ public final class LocalityComparison {
   private String fill(String statement) {
     return Pattern.compile("[#?@$]")
         .matcher(statement)
-        .replaceAll(
-            found ->
-                switch (found.group()) {
-                  case "@" -> any(regions);
-                  case "$" -> projectKey;
-                  case "?" -> String.valueOf(subject);
-                  default -> String.valueOf(anyId());
-                });
+        .replaceAll(found ->
+            switch (found.group()) {
+              case "@" -> any(regions);
+              case "$" -> projectKey;
+              case "?" -> String.valueOf(subject);
+              default -> String.valueOf(anyId());
+            });
   }
 
   /** The ids have different arbiters. */

@@ -28,7 +28,8 @@ class LocalityTest {
       INSERT INTO tenants VALUES (0, 0);
       INSERT INTO users VALUES (0, 0, 'ada', 0);
       INSERT INTO orders VALUES (0, 0, 0, 0);
-      INSERT INTO lines VALUES (0, 0)""";
+      INSERT INTO lines VALUES (0, 0)\
+      """;
 
   private static final String LOCALITIES =
       """
@@ -36,7 +37,8 @@ class LocalityTest {
       ALTER TABLE tenants SET (locality = 'by-row');
       ALTER TABLE users SET (home_of = 'tenant_id');
       ALTER TABLE orders SET (home_of = 'tenant_id');
-      ALTER TABLE lines SET (home_of = 'order_id')""";
+      ALTER TABLE lines SET (home_of = 'order_id')\
+      """;
 
   /** In these, # is an id. */
   private static final List<String> STATEMENTS =
@@ -92,11 +94,12 @@ class LocalityTest {
   void move_ofSeveralBatches_keepsUniqueValues() {
     europe.run(
         """
-     ALTER TABLE orders ADD note text;
-     INSERT INTO tenants VALUES (1);
-     INSERT INTO orders SELECT g, 1, g, NULL, repeat('x', 50000) FROM generate_series(1, 40) g;
-     UPDATE orders SET id = id + 1, tenant_id = 0 WHERE tenant_id = 1;
-     UPDATE tenants SET sql_home = 'eu-west'""");
+        ALTER TABLE orders ADD note text;
+        INSERT INTO tenants VALUES (1);
+        INSERT INTO orders SELECT g, 1, g, NULL, repeat('x', 50000) FROM generate_series(1, 40) g;
+        UPDATE orders SET id = id + 1, tenant_id = 0 WHERE tenant_id = 1;
+        UPDATE tenants SET sql_home = 'eu-west'\
+        """);
 
     assertThat(america.run("SELECT sql_home, count(*), max(id) FROM orders GROUP BY 1"))
         .containsExactly("eu-west|41|41");

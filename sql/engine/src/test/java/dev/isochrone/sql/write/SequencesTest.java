@@ -209,7 +209,8 @@ class SequencesTest {
         BEGIN; CREATE TABLE t (id serial PRIMARY KEY) WITH (locality = 'by-row');
         INSERT INTO t DEFAULT VALUES; COMMIT;
         ALTER TABLE t ADD n bigserial UNIQUE;
-        CREATE SEQUENCE a OWNED BY t.n; CREATE SEQUENCE b; ALTER SEQUENCE b OWNED BY t.n""");
+        CREATE SEQUENCE a OWNED BY t.n; CREATE SEQUENCE b; ALTER SEQUENCE b OWNED BY t.n\
+        """);
     String insert =
         LOCAL + "; SELECT nextval('a'), nextval('b'); INSERT INTO t DEFAULT VALUES RETURNING *";
     assertThat(europe.run(insert)).containsExactly("2048|2");

@@ -35,7 +35,8 @@ class StoreCallsTest {
         CREATE TABLE c (id int PRIMARY KEY, p int REFERENCES p, n int, UNIQUE (p, id));
         INSERT INTO p SELECT g, g, 0 FROM generate_series(1, 2000) g;
         INSERT INTO c SELECT g, g, 0 FROM generate_series(1, 2000) g;
-        CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN coalesce(NEW, OLD); END'""");
+        CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN coalesce(NEW, OLD); END'\
+        """);
   }
 
   private void assertFewCalls(String name, Runnable work) {
@@ -137,7 +138,8 @@ class StoreCallsTest {
         CREATE TRIGGER a BEFORE INSERT OR UPDATE OR DELETE ON c FOR EACH ROW EXECUTE FUNCTION pass();
         CREATE TRIGGER b AFTER INSERT OR UPDATE OR DELETE ON c FOR EACH ROW EXECUTE FUNCTION pass();
         CREATE TRIGGER c AFTER UPDATE ON c REFERENCING OLD TABLE o NEW TABLE n EXECUTE FUNCTION pass();
-        CREATE CONSTRAINT TRIGGER d AFTER INSERT OR UPDATE OR DELETE ON c INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION pass()""");
+        CREATE CONSTRAINT TRIGGER d AFTER INSERT OR UPDATE OR DELETE ON c INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION pass()\
+        """);
     assertFewCalls(
         "INSERT INTO c SELECT -id, id, 0 FROM p",
         "UPDATE c SET p = 2001 - p WHERE id > 0",
@@ -157,7 +159,8 @@ class StoreCallsTest {
     session.run(
         """
         ALTER TABLE c ADD CONSTRAINT k FOREIGN KEY (id) REFERENCES p NOT VALID;
-        ALTER TABLE c ADD CONSTRAINT positive CHECK (id > 0) NOT VALID""");
+        ALTER TABLE c ADD CONSTRAINT positive CHECK (id > 0) NOT VALID\
+        """);
     assertFewCalls(
         "ALTER TABLE c VALIDATE CONSTRAINT k", "ALTER TABLE c VALIDATE CONSTRAINT positive");
   }
@@ -168,7 +171,8 @@ class StoreCallsTest {
         """
         CREATE MATERIALIZED VIEW plain AS SELECT * FROM c WHERE n > 0; CREATE UNIQUE INDEX ON plain (p);
         CREATE MATERIALIZED VIEW v WITH (refresh = 'continuous') AS SELECT p, sum(n) FROM c WHERE n > 0 GROUP BY 1;
-        UPDATE c SET n = 1""");
+        UPDATE c SET n = 1\
+        """);
     assertFewCalls("REFRESH MATERIALIZED VIEW plain", "REFRESH MATERIALIZED VIEW v");
     session.run("UPDATE c SET n = 2");
     var keeper =

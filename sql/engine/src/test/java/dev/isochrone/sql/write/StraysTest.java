@@ -39,7 +39,8 @@ class StraysTest {
         CREATE TABLE files (project int REFERENCES projects ON DELETE CASCADE, size int) WITH (home_of = 'project');
         INSERT INTO teams VALUES (1);
         INSERT INTO projects VALUES (1, 1, 'tea');
-        INSERT INTO files VALUES (1, 10)""");
+        INSERT INTO files VALUES (1, 10)\
+        """);
   }
 
   @Test
@@ -62,7 +63,8 @@ class StraysTest {
         BEGIN;
         INSERT INTO projects VALUES (1101, 1102, 'early');
         INSERT INTO teams VALUES (1102);
-        DELETE FROM projects WHERE id = 1""");
+        DELETE FROM projects WHERE id = 1\
+        """);
 
     assertThat(europe.run("SELECT name FROM projects WHERE team = 1102")).containsExactly("early");
     assertThat(europe.stateOf("COMMIT")).isEqualTo("00000");
@@ -73,7 +75,8 @@ class StraysTest {
     europe.run(
         """
         CREATE FUNCTION total() RETURNS bigint LANGUAGE sql AS $$ SELECT sum(size) FROM teams t
-          JOIN projects p ON team = t.id JOIN files ON project = p.id WHERE t.sql_home = 'us-east' $$""");
+          JOIN projects p ON team = t.id JOIN files ON project = p.id WHERE t.sql_home = 'us-east' $$\
+        """);
 
     assertThat(
             europe.run(
@@ -124,7 +127,8 @@ class StraysTest {
         CREATE TABLE payers (id int PRIMARY KEY) WITH (locality = 'by-row');
         INSERT INTO payers VALUES (1);
         ALTER TABLE projects ADD CONSTRAINT payer FOREIGN KEY (team) REFERENCES payers;
-        UPDATE payers SET sql_home = 'ap-south'""");
+        UPDATE payers SET sql_home = 'ap-south'\
+        """);
 
     assertThat(america.run(query)).containsExactly("eu-west");
     assertThat(america.stateOf("DELETE FROM payers")).isEqualTo("23503");
@@ -144,7 +148,8 @@ class StraysTest {
         CREATE TABLE offers (owner int UNIQUE REFERENCES teams REFERENCES sellers) WITH (home_of = 'owner');
         INSERT INTO sellers VALUES (1);
         INSERT INTO offers VALUES (1);
-        ALTER TABLE offers SET (home_of = 'owner')""");
+        ALTER TABLE offers SET (home_of = 'owner')\
+        """);
 
     assertThat(america.run("UPDATE sellers SET sql_home = 'us-east';" + query))
         .containsExactly("1");
@@ -184,7 +189,8 @@ class StraysTest {
         CREATE FUNCTION move_and_delete() RETURNS void LANGUAGE sql
           AS $$ UPDATE teams SET sql_home = 'us-east' WHERE id = 1; DELETE FROM teams WHERE id = 1 $$;
         BEGIN;
-        WITH other AS (INSERT INTO teams VALUES (2)) SELECT move_and_delete()""");
+        WITH other AS (INSERT INTO teams VALUES (2)) SELECT move_and_delete()\
+        """);
 
     europe.run("INSERT INTO teams (id, sql_home) VALUES (1, 'us-east'); COMMIT");
 
@@ -200,7 +206,8 @@ class StraysTest {
         BEGIN;
         DECLARE c CURSOR FOR SELECT id FROM projects WHERE team = 1 FOR UPDATE;
         FETCH c;
-        UPDATE teams SET sql_home = 'us-east'""");
+        UPDATE teams SET sql_home = 'us-east'\
+        """);
 
     assertThat(europe.run("FETCH ALL c")).hasSize(299);
   }
@@ -209,12 +216,11 @@ class StraysTest {
   void validate_theFirstKeyIsDroppedMeanwhile_hidesNoRow() {
     addPayers("NOT VALID");
     long read = cluster.store.rowsRead();
-    cluster.store.interleave(
-        () -> {
-          if (cluster.store.rowsRead() > read) {
-            america.run("ALTER TABLE projects DROP CONSTRAINT IF EXISTS parent");
-          }
-        });
+    cluster.store.interleave(() -> {
+      if (cluster.store.rowsRead() > read) {
+        america.run("ALTER TABLE projects DROP CONSTRAINT IF EXISTS parent");
+      }
+    });
 
     var unused = europe.stateOf("ALTER TABLE projects VALIDATE CONSTRAINT payer");
 
@@ -242,7 +248,8 @@ class StraysTest {
         ALTER TABLE projects ADD FOREIGN KEY (team) REFERENCES teams INITIALLY DEFERRED;
         BEGIN;
         DELETE FROM teams;
-        INSERT INTO teams (id, sql_home) VALUES (1, 'us-east')""");
+        INSERT INTO teams (id, sql_home) VALUES (1, 'us-east')\
+        """);
 
     europe.run("ALTER TABLE projects SET (home_of = 'team'); COMMIT");
 

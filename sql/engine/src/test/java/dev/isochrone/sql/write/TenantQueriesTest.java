@@ -29,7 +29,8 @@ class TenantQueriesTest {
       INSERT INTO tenants SELECT i, i, 't' || i FROM generate_series(0, 4) i;
       INSERT INTO users SELECT i, i % 4, i % 3 FROM generate_series(0, 7) i;
       INSERT INTO orders SELECT i, nullif(i, 2) % 4, i % 8, i % 3 FROM generate_series(0, 15) i;
-      INSERT INTO lines (order_id, product_id, n) SELECT nullif(i % 13, 4), i % 5, i % 3 FROM generate_series(1, 30) i""";
+      INSERT INTO lines (order_id, product_id, n) SELECT nullif(i % 13, 4), i % 5, i % 3 FROM generate_series(1, 30) i\
+      """;
 
   private static final String LOCALITIES =
       """
@@ -38,7 +39,8 @@ class TenantQueriesTest {
       ALTER TABLE users SET (home_of = 'tenant_id');
       ALTER TABLE orders SET (home_of = 'tenant_id');
       ALTER TABLE lines SET (home_of = 'order_id');
-      UPDATE tenants SET sql_home = 'us-east' WHERE id % 2 = 1""";
+      UPDATE tenants SET sql_home = 'us-east' WHERE id % 2 = 1\
+      """;
 
   private static final String INDEXES =
       "CREATE INDEX ON users (tenant_id); CREATE INDEX ON orders (tenant_id); CREATE INDEX ON orders (user_id); CREATE INDEX ON lines (order_id); CREATE INDEX ON lines (product_id)";
@@ -74,7 +76,8 @@ class TenantQueriesTest {
       UPDATE orders o SET n = (SELECT count(*) FROM lines WHERE order_id = o.id) WHERE tenant_id = 1 RETURNING *
       INSERT INTO lines (order_id, product_id) VALUES (1, 1) RETURNING order_id
       DELETE FROM lines USING orders o WHERE o.id = order_id AND tenant_id = 3 RETURNING order_id
-      DELETE FROM orders WHERE id = 1 RETURNING id""";
+      DELETE FROM orders WHERE id = 1 RETURNING id\
+      """;
 
   /** In these, the tenant must not confine all scans. */
   private static final String OF_SEVERAL =
@@ -90,7 +93,8 @@ class TenantQueriesTest {
       WITH o AS (TABLE orders) SELECT id, (SELECT count(*) FROM o) FROM o WHERE tenant_id = 1
       WITH RECURSIVE r AS (SELECT id FROM orders WHERE id = 1 UNION SELECT l.id % 7 + 1 FROM r JOIN lines l ON order_id = r.id) SELECT * FROM r JOIN lines ON order_id = r.id
       UPDATE orders o SET tenant_id = 0 WHERE tenant_id = 3 RETURNING (SELECT count(*) FROM users WHERE tenant_id = o.tenant_id)
-      BEGIN; SET CONSTRAINTS ALL DEFERRED; UPDATE users SET tenant_id = 9; UPDATE orders SET tenant_id = 9; SELECT count(*) FROM orders o JOIN users USING (tenant_id) WHERE o.id = 1""";
+      BEGIN; SET CONSTRAINTS ALL DEFERRED; UPDATE users SET tenant_id = 9; UPDATE orders SET tenant_id = 9; SELECT count(*) FROM orders o JOIN users USING (tenant_id) WHERE o.id = 1\
+      """;
 
   private final MemoryStore store = new MemoryStore();
   private final TestSession europe = new TestSession(store, TestSession.node(1));
@@ -107,36 +111,32 @@ class TenantQueriesTest {
   void statements_ofOneTenant_stayInItsHome(boolean hasIndexes, int factor) {
     america.run(hasIndexes ? INDEXES + ";" + LOCAL : LOCAL);
     store.inflate(factor);
-    assertSoftly(
-        softly ->
-            OF_ONE_TENANT
-                .lines()
-                .forEach(
-                    statement -> {
-                      softly
-                          .assertThat(america.run("EXPLAIN " + statement))
-                          .as(statement)
-                          .contains("The statement is local if the rows that it names are here");
-                      softly
-                          .assertThat(answer(america, statement))
-                          .as(statement)
-                          .isNotEmpty()
-                          .containsExactlyInAnyOrderElementsOf(model.run(statement));
-                    }));
+    assertSoftly(softly ->
+        OF_ONE_TENANT
+            .lines()
+            .forEach(statement -> {
+              softly
+                  .assertThat(america.run("EXPLAIN " + statement))
+                  .as(statement)
+                  .contains("The statement is local if the rows that it names are here");
+              softly
+                  .assertThat(answer(america, statement))
+                  .as(statement)
+                  .isNotEmpty()
+                  .containsExactlyInAnyOrderElementsOf(model.run(statement));
+            }));
   }
 
   @Test
   void statements_thatNeedOtherTenants_findThem() {
-    assertSoftly(
-        softly ->
-            OF_SEVERAL
-                .lines()
-                .forEach(
-                    statement ->
-                        softly
-                            .assertThat(answer(america, statement))
-                            .as(statement)
-                            .containsExactlyInAnyOrderElementsOf(model.run(statement))));
+    assertSoftly(softly ->
+        OF_SEVERAL
+            .lines()
+            .forEach(statement ->
+                softly
+                    .assertThat(answer(america, statement))
+                    .as(statement)
+                    .containsExactlyInAnyOrderElementsOf(model.run(statement))));
   }
 
   private static List<String> answer(TestSession session, String statement) {
@@ -228,7 +228,8 @@ class TenantQueriesTest {
         CREATE TABLE b (region text, id int, a int, PRIMARY KEY (region, id), FOREIGN KEY (region, a) REFERENCES a ON DELETE CASCADE)
           WITH (home_column = 'region', partition_key = 'region, id');
         INSERT INTO a VALUES ('us-east', 1), ('eu-west', 1);
-        INSERT INTO b SELECT region, 2, id FROM a""");
+        INSERT INTO b SELECT region, 2, id FROM a\
+        """);
     america.run(LOCAL);
 
     assertThat(

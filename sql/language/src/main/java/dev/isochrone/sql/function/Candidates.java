@@ -61,9 +61,8 @@ public final class Candidates<T> {
             /* isOperator= */ false);
     List<Match> visible =
         best.stream()
-            .filter(
-                match ->
-                    best.stream().noneMatch(other -> hides(other.overload(), match.overload())))
+            .filter(match ->
+                best.stream().noneMatch(other -> hides(other.overload(), match.overload())))
             .toList();
     if (visible.size() > 1) {
       throw SqlState.AMBIGUOUS_FUNCTION
@@ -72,13 +71,10 @@ public final class Candidates<T> {
     }
     return visible.stream()
         .findFirst()
-        .flatMap(
-            match ->
-                Optional.ofNullable(functions.get(match.overload()))
-                    .map(
-                        function ->
-                            new Choice<>(
-                                function, type -> match.resolve(parameter(type), Types.UNKNOWN))));
+        .flatMap(match ->
+            Optional.ofNullable(functions.get(match.overload()))
+                .map(function ->
+                    new Choice<>(function, type -> match.resolve(parameter(type), Types.UNKNOWN))));
   }
 
   private boolean hides(Overload first, Overload second) {

@@ -67,9 +67,8 @@ final class Comparisons {
     for (String family : FAMILIES) {
       List<String> types = Splitter.on(' ').splitToList(family);
       for (List<String> pair : Lists.cartesianProduct(types, types)) {
-        TESTS.forEach(
-            (symbol, test) ->
-                add(overloads, symbol + "(" + String.join(", ", pair) + ") bool", test));
+        TESTS.forEach((symbol, test) ->
+            add(overloads, symbol + "(" + String.join(", ", pair) + ") bool", test));
       }
     }
   }

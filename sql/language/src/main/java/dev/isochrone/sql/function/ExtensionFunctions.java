@@ -110,11 +110,10 @@ final class ExtensionFunctions {
   private static void defineUuids(Overloads o) {
     o.scalar("uuid-ossp.uuid_nil() uuid", call -> new UUID(0, 0));
     ImmutableMap.of("dns", 0, "url", 1, "oid", 2, "x500", 4)
-        .forEach(
-            (name, digit) ->
-                o.scalar(
-                    "uuid-ossp.uuid_ns_" + name + "() uuid",
-                    call -> UUID.fromString("6ba7b81" + digit + "-9dad-11d1-80b4-00c04fd430c8")));
+        .forEach((name, digit) ->
+            o.scalar(
+                "uuid-ossp.uuid_ns_" + name + "() uuid",
+                call -> UUID.fromString("6ba7b81" + digit + "-9dad-11d1-80b4-00c04fd430c8")));
     o.scalar("uuid-ossp.uuid_generate_v1() uuid volatile", call -> timed(call.environment()));
     o.scalar("uuid-ossp.uuid_generate_v1mc() uuid volatile", call -> timed(call.environment()));
     o.add(

@@ -70,10 +70,9 @@ final class Extraction {
   static IntervalUnit unit(String word, Type type) {
     String lower = Ascii.toLowerCase(word);
     return IntervalUnit.named(lower)
-        .orElseThrow(
-            () ->
-                SqlState.INVALID_PARAMETER_VALUE.error(
-                    "unit \"%s\" not recognized for type %s", lower, type));
+        .orElseThrow(() ->
+            SqlState.INVALID_PARAMETER_VALUE.error(
+                "unit \"%s\" not recognized for type %s", lower, type));
   }
 
   private static @Nullable Object apply(FunctionCall call, boolean isExact) {

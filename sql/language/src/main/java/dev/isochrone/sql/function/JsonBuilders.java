@@ -109,11 +109,10 @@ public final class JsonBuilders {
     List<Type.Field> fields = type.fields();
     Stream<String> members =
         IntStream.range(0, fields.size())
-            .mapToObj(
-                i ->
-                    JsonWriter.quote(fields.get(i).name())
-                        + ":"
-                        + value(fields.get(i).type(), values.get(i), environment));
+            .mapToObj(i ->
+                JsonWriter.quote(fields.get(i).name())
+                    + ":"
+                    + value(fields.get(i).type(), values.get(i), environment));
     return "{" + Texts.join(separator, members) + "}";
   }
 
@@ -138,11 +137,10 @@ public final class JsonBuilders {
     }
     Stream<String> members =
         IntStream.iterate(0, i -> i < call.size(), i -> i + 2)
-            .mapToObj(
-                i ->
-                    key(call.type(i), call.orNull(i), call.environment())
-                        + " : "
-                        + argument(call, i + 1));
+            .mapToObj(i ->
+                key(call.type(i), call.orNull(i), call.environment())
+                    + " : "
+                    + argument(call, i + 1));
     return "{" + Texts.join(", ", members) + "}";
   }
 }

@@ -23,9 +23,8 @@ final class RegexFunctions {
   private static final Cache<Source, Regex> CACHE =
       CacheBuilder.newBuilder()
           .maximumWeight(CACHED_INSTRUCTIONS_MAX)
-          .weigher(
-              (Source source, Regex regex) ->
-                  regex.size() + source.pattern().length() + source.flags().length())
+          .weigher((Source source, Regex regex) ->
+              regex.size() + source.pattern().length() + source.flags().length())
           .build();
 
   private RegexFunctions() {}

@@ -308,11 +308,10 @@ final class RegexTranslator {
   private Optional<String> shorthand() {
     return accept(SHORTHAND)
         .map(match -> match.group(1))
-        .map(
-            letter ->
-                members(
-                    Objects.requireNonNull(SHORTHANDS.get(Ascii.toLowerCase(letter))),
-                    !SHORTHANDS.containsKey(letter)));
+        .map(letter ->
+            members(
+                Objects.requireNonNull(SHORTHANDS.get(Ascii.toLowerCase(letter))),
+                !SHORTHANDS.containsKey(letter)));
   }
 
   /** Adds the other case itself, because RE2 would fold more than PostgreSQL. */

@@ -37,10 +37,8 @@ final class Resolution {
       prefer(match -> positions().allMatch(i -> match.parameter(i).is(known.get(0))));
     }
     keepMost(Parameter::is);
-    keepMost(
-        (parameter, type) ->
-            parameter.is(type)
-                || (parameter.isPreferred() && parameter.category() == type.category()));
+    keepMost((parameter, type) ->
+        parameter.is(type) || (parameter.isPreferred() && parameter.category() == type.category()));
     preferCategoriesForUnknowns();
     if (known.size() == 1) {
       List<Type> assumed = Collections.nCopies(arguments.size(), known.get(0));
@@ -71,10 +69,9 @@ final class Resolution {
       boolean hasPreferred =
           taken.stream().anyMatch(type -> type.category() == category && type.isPreferred());
       fits =
-          fits.and(
-              match ->
-                  match.parameter(i).category() == category
-                      && match.parameter(i).isPreferred() == hasPreferred);
+          fits.and(match ->
+              match.parameter(i).category() == category
+                  && match.parameter(i).isPreferred() == hasPreferred);
     }
     prefer(fits);
   }

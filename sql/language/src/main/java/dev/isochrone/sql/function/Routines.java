@@ -146,19 +146,18 @@ public final class Routines {
     Optional<Type> type =
         call.arguments().size() == 1 ? Types.named(call.name()) : Optional.empty();
     return type.flatMap(to -> Casts.find(call.arguments().get(0), to, Casts.Use.EXPLICIT))
-        .map(
-            cast -> {
-              Routine.Scalar body =
-                  (arguments, environment) ->
-                      cast.apply(Objects.requireNonNull(arguments[0]), environment);
-              return new Routine(
-                  call.name(),
-                  call.arguments(),
-                  type.orElseThrow(),
-                  /* isStrict= */ true,
-                  /* isVolatile= */ false,
-                  body);
-            });
+        .map(cast -> {
+          Routine.Scalar body =
+              (arguments, environment) ->
+                  cast.apply(Objects.requireNonNull(arguments[0]), environment);
+          return new Routine(
+              call.name(),
+              call.arguments(),
+              type.orElseThrow(),
+              /* isStrict= */ true,
+              /* isVolatile= */ false,
+              body);
+        });
   }
 
   private SqlException missing(Key call) {

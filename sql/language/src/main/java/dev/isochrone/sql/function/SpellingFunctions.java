@@ -19,10 +19,8 @@ import org.apache.commons.codec.language.DoubleMetaphone;
 final class SpellingFunctions {
   /** The sources from which PostgreSQL generates its rules. */
   private static final Supplier<Transliterator> UNACCENT =
-      Suppliers.memoize(
-          () ->
-              Transliterator.getInstance(
-                  "Latin-ASCII; [[:Greek:]ёЁ] NFD; [\\u0300-\\u0362] Remove"));
+      Suppliers.memoize(() ->
+          Transliterator.getInstance("Latin-ASCII; [[:Greek:]ёЁ] NFD; [\\u0300-\\u0362] Remove"));
 
   private static final CharMatcher LETTERS = CharMatcher.inRange('A', 'Z');
   private static final String SOUNDEX_OF_LETTER = "01230120022455012623010202";

@@ -68,12 +68,10 @@ public final class UtilityFunctions {
     }
     Stream<String> members =
         IntStream.iterate(0, i -> i < keys.size(), i -> i + step)
-            .mapToObj(
-                i ->
-                    JsonBuilders.key(Types.TEXT, keys.get(i), call.environment())
-                        + " : "
-                        + JsonBuilders.value(
-                            Types.TEXT, values.get(i + step - 1), call.environment()));
+            .mapToObj(i ->
+                JsonBuilders.key(Types.TEXT, keys.get(i), call.environment())
+                    + " : "
+                    + JsonBuilders.value(Types.TEXT, values.get(i + step - 1), call.environment()));
     return "{" + Texts.join(", ", members) + "}";
   }
 }

@@ -93,16 +93,15 @@ public final class Headline {
     double tokensMax =
         Math.max(100, 10.0 * options.wordsMax()) * Math.max(1, options.fragmentsMax());
     return marked.stream()
-        .mapToObj(
-            first ->
-                new Span(
-                    first,
-                    first
-                        - 1
-                        + Hit.countUntilMatch(
-                            hits.subList(first, (int) Math.min(hits.size(), first + tokensMax)),
-                            query,
-                            environment)))
+        .mapToObj(first ->
+            new Span(
+                first,
+                first
+                    - 1
+                    + Hit.countUntilMatch(
+                        hits.subList(first, (int) Math.min(hits.size(), first + tokensMax)),
+                        query,
+                        environment)))
         .filter(span -> span.last >= span.first)
         .toList();
   }
@@ -110,11 +109,10 @@ public final class Headline {
   private void showBest(List<Span> covers) {
     record Choice(Span span, boolean isWhole) {}
     covers.stream()
-        .map(
-            cover -> {
-              Span span = fit(cover);
-              return new Choice(span, span.last >= cover.last);
-            })
+        .map(cover -> {
+          Span span = fit(cover);
+          return new Choice(span, span.last >= cover.last);
+        })
         .reduce(
             BinaryOperator.maxBy(
                 Comparator.comparing(Choice::isWhole)

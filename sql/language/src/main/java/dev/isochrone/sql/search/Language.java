@@ -27,13 +27,15 @@ final class Language {
           "finnish", "tallä tuota tuotä tällä",
           "french",
               """
-      as aura auras avions ayante ayantes ayants ceci cela celà cet cette est fût ici ils les
-      leurs quel quelle quelles quels sans soi sommes son étante étantes étants été étés""",
+              as aura auras avions ayante ayantes ayants ceci cela celà cet cette est fût ici ils les
+              leurs quel quelle quelles quels sans soi sommes son étante étantes étants été étés\
+              """,
           "russian", "говорил жизнь кажется сегодня сказал сказала сказать человек",
           "spanish",
               """
-      sentid sentida sentidas sentido sentidos sido siendo siente sintiendo vosostras vosostros
-      vosotras vosotros""");
+              sentid sentida sentidas sentido sentidos sido siendo siente sintiendo vosostras vosostros
+              vosotras vosotros\
+              """);
 
   private static final Map<String, Set<String>> STOP_WORDS = new ConcurrentHashMap<>();
 

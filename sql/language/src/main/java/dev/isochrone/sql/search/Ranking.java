@@ -153,23 +153,18 @@ public record Ranking(
     Interner<List<Lexeme>> shared = Interners.newStrongInterner();
     vector
         .lexemes()
-        .forEach(
-            (word, occurrences) ->
-                occurrences.forEach(
-                    each -> {
-                      environment.checkCancelled();
-                      List<Lexeme> met =
-                          operands.stream()
-                              .filter(operand -> operand.names(word) && operand.accepts(each))
-                              .toList();
-                      if (!met.isEmpty()) {
-                        hits.add(
-                            new Hit(
-                                TsVector.position(each),
-                                TsVector.weight(each),
-                                shared.intern(met)));
-                      }
-                    }));
+        .forEach((word, occurrences) ->
+            occurrences.forEach(each -> {
+              environment.checkCancelled();
+              List<Lexeme> met =
+                  operands.stream()
+                      .filter(operand -> operand.names(word) && operand.accepts(each))
+                      .toList();
+              if (!met.isEmpty()) {
+                hits.add(
+                    new Hit(TsVector.position(each), TsVector.weight(each), shared.intern(met)));
+              }
+            }));
     hits.sort(Comparator.comparingInt(Hit::position).thenComparingInt(Hit::weight));
     return hits;
   }

@@ -129,12 +129,11 @@ final class Tokenizer {
   private Tokenizer(String text, Environment environment, Consumer<Token> out) {
     StringBuilder classes = new StringBuilder(text.length());
     text.codePoints()
-        .forEach(
-            c -> {
-              for (int i = Character.charCount(c); i > 0; i--) {
-                classes.append(classOf(c));
-              }
-            });
+        .forEach(c -> {
+          for (int i = Character.charCount(c); i > 0; i--) {
+            classes.append(classOf(c));
+          }
+        });
     this.text = text;
     this.shape = classes.toString();
     this.environment = environment;

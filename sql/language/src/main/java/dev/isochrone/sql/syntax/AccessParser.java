@@ -222,11 +222,8 @@ final class AccessParser {
     Granted toPrivilege(int at) {
       return new Granted(
           Privilege.named(text)
-              .orElseThrow(
-                  () ->
-                      SqlState.SYNTAX_ERROR
-                          .error("unrecognized privilege type \"%s\"", text)
-                          .at(at)),
+              .orElseThrow(() ->
+                  SqlState.SYNTAX_ERROR.error("unrecognized privilege type \"%s\"", text).at(at)),
           columns);
     }
   }

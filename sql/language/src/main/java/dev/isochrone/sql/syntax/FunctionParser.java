@@ -120,10 +120,9 @@ final class FunctionParser {
       returnsSet = in.is("table") || in.accept("setof");
       if (in.accept("table")) {
         parameters.addAll(
-            in.listInParentheses(
-                list ->
-                    new FunctionSignature.Parameter(
-                        ParameterMode.TABLE, in.label(), type(in), Optional.empty())));
+            in.listInParentheses(list ->
+                new FunctionSignature.Parameter(
+                    ParameterMode.TABLE, in.label(), type(in), Optional.empty())));
       } else {
         result = Optional.of(type(in));
       }

@@ -133,10 +133,8 @@ final class PlParser {
         || in.accept("no", "scroll", "cursor")
         || in.accept("scroll", "cursor")) {
       List<Pl.Declare> parameters =
-          in.optionalList(
-              list ->
-                  plainVariable(
-                      in.label(), Optional.of(FunctionParser.type(in)), Optional.empty()));
+          in.optionalList(list ->
+              plainVariable(in.label(), Optional.of(FunctionParser.type(in)), Optional.empty()));
       in.require(in.acceptAny("for", "is"));
       cursors.add(name);
       return new Pl.DeclareCursor(name, parameters, Optional.of(sql(textUntil())));
@@ -405,13 +403,12 @@ final class PlParser {
         (!in.accept("current") && in.accept("stacked")) ? STACKED_DIAGNOSTICS : DIAGNOSTICS;
     in.expect("diagnostics");
     return new Pl.Diagnose(
-        in.list(
-            list -> {
-              Pl.Target target = target();
-              in.require(in.acceptAny("=", ":="));
-              in.refuse("PG_DATATYPE_NAME", "pg_datatype_name");
-              return Map.entry(target, oneOf(items));
-            }));
+        in.list(list -> {
+          Pl.Target target = target();
+          in.require(in.acceptAny("=", ":="));
+          in.refuse("PG_DATATYPE_NAME", "pg_datatype_name");
+          return Map.entry(target, oneOf(items));
+        }));
   }
 
   private Pl execute() {

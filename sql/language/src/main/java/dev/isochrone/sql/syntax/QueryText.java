@@ -36,12 +36,11 @@ public final class QueryText {
   /** Gives an alias to the items of select lists that have none, and pass a test. */
   public void label(Predicate<Expr> test, String alias) {
     Tokens in = new Tokens(text);
-    in.reportBareItems(
-        (item, end) -> {
-          if (test.test(item)) {
-            changes.add(new Change(end, end, " AS " + Names.quote(alias)));
-          }
-        });
+    in.reportBareItems((item, end) -> {
+      if (test.test(item)) {
+        changes.add(new Change(end, end, " AS " + Names.quote(alias)));
+      }
+    });
     Query unused = QueryParser.query(in);
   }
 

@@ -94,10 +94,9 @@ final class TableParser {
   /** A dump declares the hidden column for PostgreSQL. Here the locality adds it. */
   private static void removeCarriers(
       List<Definition.Column> columns, List<Constraint> constraints, List<Option> placement) {
-    constraints.removeIf(
-        each ->
-            each instanceof Constraint.Check check
-                && check.name().equals(Optional.of(PlacementComment.CARRIER)));
+    constraints.removeIf(each ->
+        each instanceof Constraint.Check check
+            && check.name().equals(Optional.of(PlacementComment.CARRIER)));
     List<String> names = Lists.transform(placement, Option::name);
     if (names.contains("locality") && !names.contains("home_column")) {
       columns.removeIf(column -> column.name().equals(PlacementComment.HOME_COLUMN));

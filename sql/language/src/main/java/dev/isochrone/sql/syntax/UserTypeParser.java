@@ -25,17 +25,16 @@ final class UserTypeParser {
 
   static List<Definition.Attribute> attributes(Tokens in) {
     Set<String> names = new HashSet<>();
-    return in.listInParentheses(
-        list -> {
-          String name = list.name();
-          if (!names.add(name)) {
-            throw SqlState.DUPLICATE_COLUMN
-                .error("column \"%s\" specified more than once", name)
-                .at(list.at());
-          }
-          return new Definition.Attribute(
-              name, TypeParser.type(list).collated(TableParser.collation(list)));
-        });
+    return in.listInParentheses(list -> {
+      String name = list.name();
+      if (!names.add(name)) {
+        throw SqlState.DUPLICATE_COLUMN
+            .error("column \"%s\" specified more than once", name)
+            .at(list.at());
+      }
+      return new Definition.Attribute(
+          name, TypeParser.type(list).collated(TableParser.collation(list)));
+    });
   }
 
   static Definition createDomain(Tokens in) {

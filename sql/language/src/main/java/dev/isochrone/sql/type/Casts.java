@@ -139,10 +139,9 @@ public final class Casts {
     if (casts.size() != Math.max(from.size(), to.size())) {
       return Optional.empty();
     }
-    return Optional.of(
-        (value, environment) ->
-            Elements.map(
-                (List<?>) value, (index, field) -> casts.get(index).apply(field, environment)));
+    return Optional.of((value, environment) ->
+        Elements.map(
+            (List<?>) value, (index, field) -> casts.get(index).apply(field, environment)));
   }
 
   private static Cast forEachElement(Cast cast) {

@@ -71,9 +71,8 @@ public final class Collations {
               locale.toLanguageTag() + "-x-icu", locale.toLanguageTag(), /* isIcu= */ true));
       if (locale.getCountry().length() == 2) {
         Stream.of("", ".utf8", ".UTF-8")
-            .forEach(
-                encoding ->
-                    all.add(libc(locale.getLanguage() + "_" + locale.getCountry() + encoding)));
+            .forEach(encoding ->
+                all.add(libc(locale.getLanguage() + "_" + locale.getCountry() + encoding)));
       }
     }
     return Maps.uniqueIndex(all.stream().distinct().toList(), Collation::name);

@@ -47,10 +47,8 @@ final class HstoreCodec implements Codec.Keyed<Hstore> {
     for (long count = Integer.toUnsignedLong(in.getInt()); count > 0; count--) {
       String key =
           decodeText(in)
-              .orElseThrow(
-                  () ->
-                      SqlState.NULL_VALUE_NOT_ALLOWED.error(
-                          "null value not allowed for hstore key"));
+              .orElseThrow(() ->
+                  SqlState.NULL_VALUE_NOT_ALLOWED.error("null value not allowed for hstore key"));
       pairs.putIfAbsent(key, decodeText(in));
     }
     return new Hstore(pairs);

@@ -16,9 +16,10 @@ public final class SearchConfigs {
   public static final ImmutableBiMap<Long, String> NAMES =
       number(
           """
-      arabic armenian basque catalan danish dutch english finnish french german greek hindi
-      hungarian indonesian irish italian lithuanian nepali norwegian portuguese romanian russian
-      serbian spanish swedish tamil turkish yiddish""");
+          arabic armenian basque catalan danish dutch english finnish french german greek hindi
+          hungarian indonesian irish italian lithuanian nepali norwegian portuguese romanian russian
+          serbian spanish swedish tamil turkish yiddish\
+          """);
 
   private SearchConfigs() {}
 

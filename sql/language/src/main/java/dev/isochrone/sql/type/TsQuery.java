@@ -85,11 +85,10 @@ public sealed interface TsQuery extends TextValue {
   /** All its parts: each operator, then its right side, then its left side. */
   default Stream<TsQuery> nodes() {
     Traverser<TsQuery> tree =
-        Traverser.forTree(
-            (TsQuery node) ->
-                node instanceof Pair pair
-                    ? List.of(pair.right, pair.left)
-                    : node instanceof Not not ? List.of(not.operand) : List.<TsQuery>of());
+        Traverser.forTree((TsQuery node) ->
+            node instanceof Pair pair
+                ? List.of(pair.right, pair.left)
+                : node instanceof Not not ? List.of(not.operand) : List.<TsQuery>of());
     return Streams.stream(tree.depthFirstPreOrder(this));
   }
 

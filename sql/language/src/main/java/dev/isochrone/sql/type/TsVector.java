@@ -58,13 +58,10 @@ public record TsVector(ImmutableSortedMap<String, ImmutableIntArray> lexemes) im
         position(lexemes.values().stream().flatMapToInt(ImmutableIntArray::stream).max().orElse(0));
     Builder both = new Builder(OCCURRENCES_MAX);
     lexemes.forEach((word, all) -> both.add(word, all.toArray()));
-    other.lexemes.forEach(
-        (word, all) ->
-            both.add(
-                word,
-                all.stream()
-                    .map(each -> occurrence(last + position(each), weight(each)))
-                    .toArray()));
+    other.lexemes.forEach((word, all) ->
+        both.add(
+            word,
+            all.stream().map(each -> occurrence(last + position(each), weight(each))).toArray()));
     return both.build();
   }
 
@@ -76,16 +73,15 @@ public record TsVector(ImmutableSortedMap<String, ImmutableIntArray> lexemes) im
   @Override
   public String text() {
     StringBuilder out = new StringBuilder();
-    lexemes.forEach(
-        (word, all) -> {
-          out.append(out.isEmpty() ? "" : " ").append(LexemeReader.quote(word));
-          for (int i = 0; i < all.length(); i++) {
-            out.append(i == 0 ? ':' : ',').append(position(all.get(i)));
-            if (weight(all.get(i)) > 0) {
-              out.append(WEIGHTS.charAt(weight(all.get(i))));
-            }
-          }
-        });
+    lexemes.forEach((word, all) -> {
+      out.append(out.isEmpty() ? "" : " ").append(LexemeReader.quote(word));
+      for (int i = 0; i < all.length(); i++) {
+        out.append(i == 0 ? ':' : ',').append(position(all.get(i)));
+        if (weight(all.get(i)) > 0) {
+          out.append(WEIGHTS.charAt(weight(all.get(i))));
+        }
+      }
+    });
     return out.toString();
   }
 

@@ -79,14 +79,12 @@ final class TsVectorCodec implements Codec<TsVector> {
     out.u32(value.lexemes().size());
     value
         .lexemes()
-        .forEach(
-            (word, all) -> {
-              TextCodec.PLAIN.encode(word, out, environment);
-              out.u8(0).u16(all.length());
-              all.forEach(
-                  each ->
-                      out.u16((TsVector.weight(each) << POSITION_BITS) | TsVector.position(each)));
-            });
+        .forEach((word, all) -> {
+          TextCodec.PLAIN.encode(word, out, environment);
+          out.u8(0).u16(all.length());
+          all.forEach(
+              each -> out.u16((TsVector.weight(each) << POSITION_BITS) | TsVector.position(each)));
+        });
   }
 
   @Override

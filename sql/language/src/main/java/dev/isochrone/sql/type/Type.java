@@ -224,11 +224,10 @@ public final class Type {
     return withCollation(
         collation()
             .filter(own -> !own.isDefault())
-            .map(
-                own ->
-                    own.derivation() == Collation.Derivation.EXPLICIT
-                        ? own.with(Collation.Derivation.IMPLICIT)
-                        : own));
+            .map(own ->
+                own.derivation() == Collation.Derivation.EXPLICIT
+                    ? own.with(Collation.Derivation.IMPLICIT)
+                    : own));
   }
 
   /** The type as which its values sort in a database with this default. */

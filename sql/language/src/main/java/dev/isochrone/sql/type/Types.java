@@ -226,12 +226,12 @@ public final class Types {
               .omitEmptyStrings()
               .split(
                   """
-      box cid circle datemultirange daterange int4multirange int4range
-      int8multirange int8range line lseg macaddr8 money nummultirange
-      numrange path pg_lsn pg_snapshot point polygon refcursor regcollation regconfig
-      regdictionary regoper regoperator tid timetz tsmultirange
-      tsquery tsrange tstzmultirange tstzrange tsvector txid_snapshot xid xid8 xml
-      """));
+                  box cid circle datemultirange daterange int4multirange int4range
+                  int8multirange int8range line lseg macaddr8 money nummultirange
+                  numrange path pg_lsn pg_snapshot point polygon refcursor regcollation regconfig
+                  regdictionary regoper regoperator tid timetz tsmultirange
+                  tsquery tsrange tstzmultirange tstzrange tsvector txid_snapshot xid xid8 xml
+                  """));
 
   private Types() {}
 

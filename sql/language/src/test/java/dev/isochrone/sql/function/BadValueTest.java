@@ -32,15 +32,14 @@ class BadValueTest {
     Random random = new Random(seed);
     Samples samples = new Samples(random);
     for (Type type : samples.types()) {
-      allowSqlError(
-          () -> {
-            byte[] bytes =
-                type.encode(type.parse(samples.draw(type), ENVIRONMENT), ENVIRONMENT).toArray();
-            bytes = Arrays.copyOf(bytes, Math.max(1, bytes.length + random.nextInt(-1, 2)));
-            bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-            assertThat(type.format(type.decode(Bytes.wrap(bytes), ENVIRONMENT), ENVIRONMENT))
-                .isNotNull();
-          });
+      allowSqlError(() -> {
+        byte[] bytes =
+            type.encode(type.parse(samples.draw(type), ENVIRONMENT), ENVIRONMENT).toArray();
+        bytes = Arrays.copyOf(bytes, Math.max(1, bytes.length + random.nextInt(-1, 2)));
+        bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+        assertThat(type.format(type.decode(Bytes.wrap(bytes), ENVIRONMENT), ENVIRONMENT))
+            .isNotNull();
+      });
     }
   }
 

@@ -105,9 +105,8 @@ final class Oracle {
       Type row = Types.record(List.of(new Type.Field("value", result.type())));
       return result.values().stream()
           .map(Collections::singletonList)
-          .map(
-              value ->
-                  row.format(value, environment) + "\\x" + row.encode(value, environment).toHex())
+          .map(value ->
+              row.format(value, environment) + "\\x" + row.encode(value, environment).toHex())
           .collect(Collectors.joining());
     } catch (SqlException e) {
       return ERROR + e.state().code();

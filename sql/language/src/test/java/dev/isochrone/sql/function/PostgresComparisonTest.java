@@ -237,17 +237,15 @@ class PostgresComparisonTest {
     return Routines.BUILT_IN.overloads().stream()
         .filter(overload -> !overload.signature().isVolatile())
         .filter(overload -> !overload.signature().name().contains("."))
-        .filter(
-            overload ->
-                overload.signature().parameters().stream().noneMatch(Parameter::isOfExtension))
+        .filter(overload ->
+            overload.signature().parameters().stream().noneMatch(Parameter::isOfExtension))
         .filter(overload -> !NOT_CALLED.matcher(overload.signature().name()).matches())
         .filter(
             overload -> overload.signature().name().matches(System.getProperty("routines", ".*")))
         .filter(overload -> !overload.signature().parameters().contains(Parameter.Pseudo.ANYENUM))
-        .filter(
-            overload ->
-                overload.signature().parameters().stream()
-                    .noneMatch(type -> type.is(Types.RECORD) || type.is(Types.ACLITEM)))
+        .filter(overload ->
+            overload.signature().parameters().stream()
+                .noneMatch(type -> type.is(Types.RECORD) || type.is(Types.ACLITEM)))
         .toList();
   }
 
@@ -417,10 +415,9 @@ class PostgresComparisonTest {
       return Result.of(routine.result(), accumulator.result());
     } else if (routine.body() instanceof Routine.Generator generator) {
       List<@Nullable Object> values = new ArrayList<>();
-      calls.forEach(
-          call ->
-              Iterators.limit(generator.generate(call, oracle.environment()), Oracle.ROWS_MAX)
-                  .forEachRemaining(values::add));
+      calls.forEach(call ->
+          Iterators.limit(generator.generate(call, oracle.environment()), Oracle.ROWS_MAX)
+              .forEachRemaining(values::add));
       return new Result(routine.result(), values);
     }
     return Result.of(

@@ -186,11 +186,10 @@ final class Connection {
       startup.out().begin('K').int32(key.pid()).int32(key.secret()).end();
       opened.greet();
       new Requests(socket, answers, opened, server.counts())
-          .serve(
-              () -> {
-                checkOpen();
-                login.checkValid().run();
-              });
+          .serve(() -> {
+            checkOpen();
+            login.checkValid().run();
+          });
     } finally {
       in.release();
     }

@@ -35,12 +35,11 @@ final class NotificationSender {
   /** Never blocks. */
   void onArrival() {
     if (arrivals.getAndIncrement() == 0) {
-      thread.execute(
-          () -> {
-            for (int seen = arrivals.get(); seen > 0; seen = arrivals.addAndGet(-seen)) {
-              sendIfIdle();
-            }
-          });
+      thread.execute(() -> {
+        for (int seen = arrivals.get(); seen > 0; seen = arrivals.addAndGet(-seen)) {
+          sendIfIdle();
+        }
+      });
     }
   }
 

@@ -17,11 +17,10 @@ record StatementCounts(LongAdder done, LongAdder failed, LongAdder repeated) {
 
   void bind(MeterRegistry registry) {
     Map.of("done", done, "failed", failed, "repeated", repeated)
-        .forEach(
-            (outcome, count) ->
-                FunctionCounter.builder("isochrone_sql_statements", count, LongAdder::sum)
-                    .description("SQL statements by outcome")
-                    .tag("outcome", outcome)
-                    .register(registry));
+        .forEach((outcome, count) ->
+            FunctionCounter.builder("isochrone_sql_statements", count, LongAdder::sum)
+                .description("SQL statements by outcome")
+                .tag("outcome", outcome)
+                .register(registry));
   }
 }

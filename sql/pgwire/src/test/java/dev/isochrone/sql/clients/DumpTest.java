@@ -77,9 +77,9 @@ class DumpTest {
   void dump_viewWithColumnNamesAndOddHomeColumn_keepsBoth() throws Exception {
     ours.script(
         """
-    CREATE TABLE t ("*/ '\\" text) WITH (home_column = '*/ ''\\');
-    CREATE VIEW v (a, b) AS SELECT 1, count(*) FROM t;
-    """);
+        CREATE TABLE t ("*/ '\\" text) WITH (home_column = '*/ ''\\');
+        CREATE VIEW v (a, b) AS SELECT 1, count(*) FROM t;
+        """);
     String dump = ours.tool("pg_dump", "", "--clean", "--if-exists");
     ours.script(dump);
 
@@ -118,12 +118,12 @@ class DumpTest {
     String plan =
         ours.script(
             """
-    EXPLAIN SELECT * FROM pg_attribute a LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum
-      JOIN pg_type t ON t.oid = atttypid JOIN pg_class c ON c.oid = attrelid
-      JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = 'public' AND relname = 't'::varchar;
-    EXPLAIN SELECT * FROM pg_index, pg_class c WHERE c.oid = indexrelid AND indrelid = 'pg_am'::regclass;
-    EXPLAIN SELECT * FROM information_schema.columns WHERE table_name IN ('t', 'u');
-    """);
+            EXPLAIN SELECT * FROM pg_attribute a LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum
+              JOIN pg_type t ON t.oid = atttypid JOIN pg_class c ON c.oid = attrelid
+              JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = 'public' AND relname = 't'::varchar;
+            EXPLAIN SELECT * FROM pg_index, pg_class c WHERE c.oid = indexrelid AND indrelid = 'pg_am'::regclass;
+            EXPLAIN SELECT * FROM information_schema.columns WHERE table_name IN ('t', 'u');
+            """);
 
     assertThat(plan)
         .contains("Lookup pg_class by relname")

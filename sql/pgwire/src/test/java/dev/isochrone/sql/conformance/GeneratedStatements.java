@@ -75,10 +75,8 @@ public final class GeneratedStatements {
     }
     return new Answer(
         answer.lines().stream()
-            .map(
-                line ->
-                    line.replace("numeric(8,2)", "numeric")
-                        .replace("character varying(2)", "varchar"))
+            .map(line ->
+                line.replace("numeric(8,2)", "numeric").replace("character varying(2)", "varchar"))
             .toList(),
         answer.message());
   }

@@ -84,12 +84,10 @@ class GeneratedTest {
                 "regexp_match(t, p, '%s')",
                 "regexp_split_to_array(t, p, '%s')");
         List<String> texts =
-            Stream.generate(
-                    () ->
-                        String.join(
-                            "",
-                            choose.some(
-                                7, () -> choose.of("a", "a", "a", "b", "b", "B", " ", "\n"))))
+            Stream.generate(() ->
+                    String.join(
+                        "",
+                        choose.some(7, () -> choose.of("a", "a", "a", "b", "b", "B", " ", "\n"))))
                 .limit(12)
                 .toList();
         String sql =

@@ -33,7 +33,8 @@ class InvertedIndexTest {
         CREATE INDEX ON t USING gin (tags, j, to_tsvector('english', coalesce(body, '')));
         CREATE EXTENSION pg_trgm; CREATE INDEX ON t USING gin (body gin_trgm_ops);
         INSERT INTO t SELECT g, 1, ARRAY['all', 't' || g, 'p' || g / 100], jsonb_build_object('k' || g, g), 'cats w' || g
-          FROM generate_series(1, 3000) g""");
+          FROM generate_series(1, 3000) g\
+        """);
     String matches = "to_tsvector('english'::regconfig, coalesce(body, '')) @@ ";
     for (String rest :
         List.of(

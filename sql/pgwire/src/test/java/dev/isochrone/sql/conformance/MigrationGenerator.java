@@ -101,15 +101,14 @@ public record MigrationGenerator(Choices choose) {
     String table = choose.of(TABLES);
     return Pattern.compile("\\b[TUCDNK]\\b|#")
         .matcher(statement)
-        .replaceAll(
-            found ->
-                switch (found.group()) {
-                  case "T" -> table;
-                  case "U" -> choose.of(TABLES);
-                  case "C", "D" -> choose.of("a", "a", "b", "c");
-                  case "N" -> "n" + choose.below(4);
-                  case "K" -> "k" + choose.below(1_000);
-                  default -> String.valueOf(choose.below(7));
-                });
+        .replaceAll(found ->
+            switch (found.group()) {
+              case "T" -> table;
+              case "U" -> choose.of(TABLES);
+              case "C", "D" -> choose.of("a", "a", "b", "c");
+              case "N" -> "n" + choose.below(4);
+              case "K" -> "k" + choose.below(1_000);
+              default -> String.valueOf(choose.below(7));
+            });
   }
 }

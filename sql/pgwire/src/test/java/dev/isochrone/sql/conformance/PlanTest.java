@@ -85,7 +85,8 @@ WITH d AS (DELETE FROM orders) DELETE FROM customers | 2 for the commit
         .endsWith(
 """
 Regions: eu-west (here), us-east
-Round trips between regions: 0, and 1 for each batch of rows""");
+Round trips between regions: 0, and 1 for each batch of rows\
+""");
     assertThat(run("EXPLAIN UPDATE orders SET customer = 1 WHERE id = 1"))
         .endsWith("Round trips between regions: 1, and 1 for the commit");
   }

@@ -30,7 +30,8 @@ final class QueryGenerator {
       CREATE INDEX ON b (n);
       CREATE TABLE c (id int UNIQUE, x int, a_id int REFERENCES a ON DELETE SET NULL, s text, d date);
       CREATE INDEX ON c (d);
-      CREATE VIEW v AS SELECT a.id, b.x, a.s, b.n FROM a LEFT JOIN b ON b.a_id = a.id""";
+      CREATE VIEW v AS SELECT a.id, b.x, a.s, b.n FROM a LEFT JOIN b ON b.a_id = a.id\
+      """;
 
   /** Types whose values can be mixed in an expression. */
   enum Kind {
@@ -125,11 +126,10 @@ final class QueryGenerator {
 
   static List<Column> columnsOf(String table, String prefix) {
     return Stream.of(requireNonNull(COLUMNS.get(table)).split(" "))
-        .map(
-            c ->
-                new Column(
-                    prefix + c.substring(0, c.length() - 2),
-                    Kind.withInitial(c.charAt(c.length() - 1))))
+        .map(c ->
+            new Column(
+                prefix + c.substring(0, c.length() - 2),
+                Kind.withInitial(c.charAt(c.length() - 1))))
         .toList();
   }
 

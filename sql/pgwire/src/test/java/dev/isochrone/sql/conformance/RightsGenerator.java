@@ -16,7 +16,8 @@ final class RightsGenerator {
       CREATE SCHEMA s; GRANT USAGE ON SCHEMA s TO PUBLIC;
       CREATE TABLE t (id int PRIMARY KEY, a int, b int); INSERT INTO t VALUES (1, 1, 1), (2, 2, 1), (3, 3, 2);
       CREATE TABLE s.u (id int PRIMARY KEY, a int, b int); INSERT INTO s.u TABLE t;
-      CREATE VIEW v AS SELECT id, a FROM t""";
+      CREATE VIEW v AS SELECT id, a FROM t\
+      """;
 
   private final Choices choose;
 
@@ -45,14 +46,13 @@ final class RightsGenerator {
         Answer theirs = pair.postgres(sql);
         story.add(sql);
         assertThat(pair.ours(sql).lines())
-            .as(
-                () ->
-                    String.join(
-                            ";\n",
-                            Iterables.filter(
-                                story, each -> each.matches("(GRANT|REVOKE|ALTER|CREATE|DROP).*")))
-                        + "\n"
-                        + story.subList(Math.max(0, story.size() - 3), story.size()))
+            .as(() ->
+                String.join(
+                        ";\n",
+                        Iterables.filter(
+                            story, each -> each.matches("(GRANT|REVOKE|ALTER|CREATE|DROP).*")))
+                    + "\n"
+                    + story.subList(Math.max(0, story.size() - 3), story.size()))
             .isEqualTo(theirs.lines());
         refused += theirs.lines().contains("ERROR 42501") ? 1 : 0;
       }

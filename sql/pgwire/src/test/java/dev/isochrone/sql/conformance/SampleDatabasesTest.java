@@ -23,7 +23,8 @@ class SampleDatabasesTest {
       """
       SELECT table_name::text, column_name::text, data_type::text, is_nullable::text, character_maximum_length::int
       FROM information_schema.columns WHERE table_schema = 'public';
-      SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE connamespace = 'public'::regnamespace""";
+      SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE connamespace = 'public'::regnamespace\
+      """;
 
   @Test
   void chinook_loaded_answersAsPostgres() throws Exception {
@@ -46,7 +47,8 @@ class SampleDatabasesTest {
         SELECT p.name, json_agg(t.name ORDER BY t.track_id) FROM playlist p LEFT JOIN playlist_track USING (playlist_id)
           LEFT JOIN track t USING (track_id) GROUP BY p.playlist_id;
         DELETE FROM artist WHERE artist_id = 1;
-        UPDATE track SET unit_price = unit_price * 1.1 WHERE genre_id = 2 RETURNING track_id, unit_price""");
+        UPDATE track SET unit_price = unit_price * 1.1 WHERE genre_id = 2 RETURNING track_id, unit_price\
+        """);
   }
 
   @Test
@@ -64,7 +66,8 @@ class SampleDatabasesTest {
         SELECT c.customer_id, o.* FROM customers c, LATERAL (SELECT order_id, freight FROM orders
           WHERE customer_id = c.customer_id ORDER BY freight DESC, 1 LIMIT 2) o;
         INSERT INTO order_details VALUES (10248, 11, 1, 1, 0);
-        INSERT INTO order_details VALUES (1, 11, 1, 1, 0)""");
+        INSERT INTO order_details VALUES (1, 11, 1, 1, 0)\
+        """);
   }
 
   private static String read(String property) throws IOException {

@@ -19,10 +19,9 @@ public record Searches(Choices random, Function<String, List<String>> sql) {
     run("CREATE INDEX ON indexed USING gin (tags, v); CREATE INDEX ON indexed (n)");
     compare(
         IntStream.range(0, rows)
-            .mapToObj(
-                id ->
-                    "(%s, %s, %s, '%s', %s, %s)"
-                        .formatted(id, id % 3, tags(), json(2), vector(), text()))
+            .mapToObj(id ->
+                "(%s, %s, %s, '%s', %s, %s)"
+                    .formatted(id, id % 3, tags(), json(2), vector(), text()))
             .collect(Collectors.joining(", ", "INSERT INTO @t VALUES ", "")));
     run("CREATE INDEX CONCURRENTLY ON indexed USING gin (j)");
     run(

@@ -88,7 +88,8 @@ class SpillTest {
             session.run(
                 """
                 SELECT count(b.s), sum(a.g) FROM generate_series(1, 300000) a (g)
-                  LEFT JOIN (SELECT g, repeat('x', 50) || g AS s FROM generate_series(1, 150000) g OFFSET 0) b ON b.g = a.g * 7 % 200000"""))
+                  LEFT JOIN (SELECT g, repeat('x', 50) || g AS s FROM generate_series(1, 150000) g OFFSET 0) b ON b.g = a.g * 7 % 200000\
+                """))
         .containsExactly("228572|45000150000");
     assertThat(space.writtenBytes()).isGreaterThan(4 << 20);
     assertThat(space.readBytes()).isLessThan(2 * space.writtenBytes());
@@ -101,7 +102,8 @@ class SpillTest {
     assertThat(
             session.run(
                 """
-                SELECT count(b) FROM generate_series(2, 200001) a LEFT JOIN generate_series(1, 100000) b ON b = a / 2"""))
+                SELECT count(b) FROM generate_series(2, 200001) a LEFT JOIN generate_series(1, 100000) b ON b = a / 2\
+                """))
         .containsExactly("200000");
 
     // Each key has a row of 9 bytes, two outer rows of 4, a question of 4 and an answer of 10.
@@ -113,7 +115,8 @@ class SpillTest {
     session.run(
         """
         CREATE TABLE t AS SELECT g, nullif(g * 7 % 40000, 14) AS k FROM generate_series(1, 30000) g;
-        SET isochrone.push_down = off""");
+        SET isochrone.push_down = off\
+        """);
     String sums =
         "SELECT count(*), count(b.g), sum(a.g::bigint * b.k) FROM (SELECT g, k FROM t) a LEFT JOIN t b ON b.g = a.k";
     List<String> queries =
@@ -170,7 +173,8 @@ class SpillTest {
                 """
                 SELECT count(*), sum(n) FROM (
                   SELECT b.g AS n FROM generate_series(1, 1000000000000) a (g)
-                    LEFT JOIN generate_series(1, 80000) b (g) ON b.g = a.g % 80000 + 1 LIMIT 480000) q"""))
+                    LEFT JOIN generate_series(1, 80000) b (g) ON b.g = a.g % 80000 + 1 LIMIT 480000) q\
+                """))
         .containsExactly("480000|19200240000");
     assertThat(space.writtenBytes()).isPositive();
   }
@@ -209,11 +213,10 @@ class SpillTest {
     assertThat(directory).isEmptyDirectory();
     assertThat(openFiles())
         .singleElement()
-        .satisfies(
-            file ->
-                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
-                    .hasSizeGreaterThan(50_000)
-                    .doesNotContain("secret"));
+        .satisfies(file ->
+            assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+                .hasSizeGreaterThan(50_000)
+                .doesNotContain("secret"));
     session.run("ROLLBACK");
     assertThat(openFiles()).isEmpty();
   }

@@ -168,7 +168,8 @@ class DriverTest {
         CREATE FUNCTION travel() RETURNS trigger LANGUAGE plpgsql AS
           'BEGIN PERFORM set_config(''TimeZone'', ''Asia/Tokyo'', true); RETURN NEW; END';
         CREATE TRIGGER travel BEFORE INSERT ON times FOR EACH ROW WHEN (NEW.k = 2)
-          EXECUTE FUNCTION travel()""");
+          EXECUTE FUNCTION travel()\
+        """);
 
     copyIn(
         "times",

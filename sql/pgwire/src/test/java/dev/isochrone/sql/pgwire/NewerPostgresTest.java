@@ -36,7 +36,8 @@ class NewerPostgresTest {
         """
         CREATE TABLE t (id uuid PRIMARY KEY DEFAULT uuidv7(), n int);
         CREATE INDEX ON t (uuid_extract_timestamp(id));
-        INSERT INTO t (n) SELECT generate_series(1, 500)""");
+        INSERT INTO t (n) SELECT generate_series(1, 500)\
+        """);
 
     assertThat(
             run(
@@ -57,9 +58,10 @@ class NewerPostgresTest {
     assertThat(
             run(
                 """
-        SET TIME ZONE 'UTC';
-        SELECT string_agg(concat(uuid_extract_version(id), '/', uuid_extract_timestamp(id)), ', ') FROM unnest(ARRAY[
-          'C232AB00-9414-11EC-B3C8-9F6BDECED846', '017F22E2-79B0-7CC3-98C4-DC0C0C07398F', uuidv4(), '017F22E2-79B0-7CC3-08C4-DC0C0C07398F']) id"""))
+                SET TIME ZONE 'UTC';
+                SELECT string_agg(concat(uuid_extract_version(id), '/', uuid_extract_timestamp(id)), ', ') FROM unnest(ARRAY[
+                  'C232AB00-9414-11EC-B3C8-9F6BDECED846', '017F22E2-79B0-7CC3-98C4-DC0C0C07398F', uuidv4(), '017F22E2-79B0-7CC3-08C4-DC0C0C07398F']) id\
+                """))
         .isEqualTo("1/2022-02-22 19:22:22+00, 7/2022-02-22 19:22:22+00, 4/, /");
   }
 
@@ -72,13 +74,15 @@ class NewerPostgresTest {
         CREATE FUNCTION uuidv7(at timestamptz DEFAULT NULL) RETURNS uuid LANGUAGE sql AS 'SELECT md5(''own'')::uuid';
         CREATE TABLE late (id uuid DEFAULT uuidv7());
         CREATE VIEW late_view AS SELECT uuidv7() AS id;
-        INSERT INTO early DEFAULT VALUES; INSERT INTO late DEFAULT VALUES""");
+        INSERT INTO early DEFAULT VALUES; INSERT INTO late DEFAULT VALUES\
+        """);
 
     assertThat(
             run(
                 """
-        SELECT string_agg((id = md5('own')::uuid)::text, ' ') FROM unnest(ARRAY[
-          (TABLE early), (TABLE early_view), pg_catalog.uuidv7(), (TABLE late), (TABLE late_view), uuidv7()]) id"""))
+                SELECT string_agg((id = md5('own')::uuid)::text, ' ') FROM unnest(ARRAY[
+                  (TABLE early), (TABLE early_view), pg_catalog.uuidv7(), (TABLE late), (TABLE late_view), uuidv7()]) id\
+                """))
         .isEqualTo("false false false true true true");
     assertThatThrownBy(() -> run("DROP FUNCTION uuidv7")).hasMessageContaining("depend");
   }
@@ -88,7 +92,8 @@ class NewerPostgresTest {
     run(
         """
         CREATE TABLE t (a int CONSTRAINT old_a_not_null NOT NULL, b int GENERATED ALWAYS AS (2 * a), c int GENERATED ALWAYS AS (-a) VIRTUAL);
-        CREATE ROLE app; GRANT MAINTAIN ON t TO app; GRANT SELECT,MAINTAIN ON t TO app; REVOKE MAINTAIN ON t FROM app""");
+        CREATE ROLE app; GRANT MAINTAIN ON t TO app; GRANT SELECT,MAINTAIN ON t TO app; REVOKE MAINTAIN ON t FROM app\
+        """);
 
     assertThat(run("INSERT INTO t VALUES (3) RETURNING t::text")).isEqualTo("(3,6,-3)");
     assertThat(run("SELECT relacl FROM pg_class WHERE relname = 't'")).contains("app=r/");

@@ -249,18 +249,18 @@ abstract class ProtocolCases {
       quoteCharacter = '`',
       textBlock =
           """
-      t (k, k) FROM STDIN | 42701
-      t (x) FROM STDIN | 42703
-      t FROM STDIN (FORMAT xml) | 22023
-      t FROM STDIN (COLOR 1) | 42601
-      t FROM STDIN (HEADER, HEADER) | 42601
-      t FROM STDIN (QUOTE 'a') | 0A000
-      t FROM STDIN (DELIMITER 'a') | 22023
-      t FROM STDIN (DELIMITER ';;') | 0A000
-      t FROM STDIN (FORMAT binary, NULL '') | 42601
-      t FROM STDIN (FORMAT csv, FORCE_QUOTE *) | 0A000
-      t TO STDOUT (HEADER match) | 0A000
-      """)
+          t (k, k) FROM STDIN | 42701
+          t (x) FROM STDIN | 42703
+          t FROM STDIN (FORMAT xml) | 22023
+          t FROM STDIN (COLOR 1) | 42601
+          t FROM STDIN (HEADER, HEADER) | 42601
+          t FROM STDIN (QUOTE 'a') | 0A000
+          t FROM STDIN (DELIMITER 'a') | 22023
+          t FROM STDIN (DELIMITER ';;') | 0A000
+          t FROM STDIN (FORMAT binary, NULL '') | 42601
+          t FROM STDIN (FORMAT csv, FORCE_QUOTE *) | 0A000
+          t TO STDOUT (HEADER match) | 0A000
+          """)
   void copy_withWrongOptions_failsBeforeAnyData(String statement, String state) throws IOException {
     assertThat(client.query("COPY " + statement)).isEqualTo("E(" + state + ") Z(I)");
   }

@@ -13,9 +13,8 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProtocolTest extends ProtocolCases {
   private final TestServer server =
-      TestServer.start(
-          (user, peer, tls, password) ->
-              new Authenticator.Login(user, new MemoryStore(), () -> {}));
+      TestServer.start((user, peer, tls, password) ->
+          new Authenticator.Login(user, new MemoryStore(), () -> {}));
 
   @Override
   RawClient logIn() throws IOException {

@@ -197,11 +197,10 @@ class SqlServerTest {
     RawClient client = session();
     client.query("CREATE TABLE t (k int PRIMARY KEY); SET statement_timeout = '" + timeout + "'");
     Duration delay = Duration.ofMillis(delayMillis);
-    store.beforeWrite(
-        () -> {
-          nanos.addAndGet(Duration.ofMillis(4_900).toNanos());
-          throw errorOf(Refusal.later(RefusalCode.TRANSACTION_CONFLICT, "refused", delay));
-        });
+    store.beforeWrite(() -> {
+      nanos.addAndGet(Duration.ofMillis(4_900).toNanos());
+      throw errorOf(Refusal.later(RefusalCode.TRANSACTION_CONFLICT, "refused", delay));
+    });
 
     assertThat(client.query("INSERT INTO t VALUES (1)")).isEqualTo("E(" + state + ") Z(I)");
     assertThat(Duration.ofNanos(nanos.get())).isEqualTo(Duration.ofMillis(4_900L * commits));
@@ -221,12 +220,11 @@ class SqlServerTest {
     RawClient client = session();
     client.query("CREATE TABLE t (k int PRIMARY KEY); SET statement_timeout = '2s'");
     AtomicInteger failures = new AtomicInteger(3);
-    store.interleave(
-        () -> {
-          if (failures.getAndDecrement() > 0) {
-            throw errorOf(Refusal.of(RefusalCode.NOT_READY, "no leader"));
-          }
-        });
+    store.interleave(() -> {
+      if (failures.getAndDecrement() > 0) {
+        throw errorOf(Refusal.of(RefusalCode.NOT_READY, "no leader"));
+      }
+    });
     // After the commit, it takes three seconds to begin a transaction.
     store.beforeWrite(
         () -> store.interleave(() -> nanos.addAndGet(Duration.ofSeconds(3).toNanos())));
@@ -244,12 +242,11 @@ class SqlServerTest {
     client.query("CREATE TABLE t (k int PRIMARY KEY); SET statement_timeout = '5s'");
     AtomicInteger failures = new AtomicInteger(1);
     store.beforeStatement(() -> nanos.addAndGet(Duration.ofSeconds(4).toNanos()));
-    store.beforeWrite(
-        () -> {
-          if (failures.getAndDecrement() > 0) {
-            throw errorOf(Refusal.of(RefusalCode.NOT_READY, "no leader"));
-          }
-        });
+    store.beforeWrite(() -> {
+      if (failures.getAndDecrement() > 0) {
+        throw errorOf(Refusal.of(RefusalCode.NOT_READY, "no leader"));
+      }
+    });
 
     assertThat(client.query("TABLE t; TABLE t; INSERT INTO t VALUES (1); SELECT"))
         .endsWith("C(SELECT 1) Z(I)");
@@ -369,13 +366,12 @@ class SqlServerTest {
 
     assertThat(registry.get("isochrone_connections").gauge().value()).isEqualTo(1);
     assertThat(Stream.of("done", "failed", "repeated"))
-        .map(
-            outcome ->
-                registry
-                    .get("isochrone_sql_statements")
-                    .tag("outcome", outcome)
-                    .functionCounter()
-                    .count())
+        .map(outcome ->
+            registry
+                .get("isochrone_sql_statements")
+                .tag("outcome", outcome)
+                .functionCounter()
+                .count())
         .containsExactly(2.0, 1.0, 0.0);
   }
 }

@@ -146,13 +146,10 @@ public record ClusterView(
       Predicate<PartitionReplica> isShown, boolean isBrief, IntPredicate isCounted) {
     List<ReplicaStatus> statuses =
         monitoring.stats().get().entrySet().stream()
-            .flatMap(
-                stats ->
-                    replicas.find(stats.getKey()).filter(isShown).stream()
-                        .map(
-                            replica ->
-                                status(
-                                    stats.getKey(), replica, stats.getValue(), isBrief, isCounted)))
+            .flatMap(stats ->
+                replicas.find(stats.getKey()).filter(isShown).stream()
+                    .map(replica ->
+                        status(stats.getKey(), replica, stats.getValue(), isBrief, isCounted)))
             .toList();
     return new NodeStatus(
         localNode.region().region(),
@@ -255,9 +252,8 @@ public record ClusterView(
         gateway.leader(partition).map(NodeEntry::client),
         monitoring.leaderless().apply(partition),
         monitoring.silentMembers().apply(partition).entrySet().stream()
-            .map(
-                member ->
-                    new ReplicaStatus.Silent(new NodeId(member.getKey().name()), member.getValue()))
+            .map(member ->
+                new ReplicaStatus.Silent(new NodeId(member.getKey().name()), member.getValue()))
             .toList(),
         replica.isLeader()
             ? replica.checkWritable().or(this::checkFence).or(replica::checkGive)
@@ -270,10 +266,8 @@ public record ClusterView(
 
   private List<ReplicaStatus.StandingStill> standingStill(int partition) {
     return monitoring.laggingMembers().apply(partition).entrySet().stream()
-        .map(
-            member ->
-                new ReplicaStatus.StandingStill(
-                    new NodeId(member.getKey().name()), member.getValue()))
+        .map(member ->
+            new ReplicaStatus.StandingStill(new NodeId(member.getKey().name()), member.getValue()))
         .toList();
   }
 
@@ -299,26 +293,20 @@ public record ClusterView(
     Set<OriginPartition> slowest = isBrief ? slowestOrigins(metadata) : Set.of();
     return metadata.parts().cursors().entrySet().stream()
         .filter(cursor -> !cursor.getValue().isMerged())
-        .filter(
-            cursor ->
-                !isBrief
-                    || cursor.getValue().isFreezeWithheld()
-                    || slowest.contains(cursor.getKey()))
-        .flatMap(
-            cursor ->
-                regionOf(cursor.getKey().origin()).stream()
-                    .map(
-                        region ->
-                            new ReplicaStatus.Arrived(
-                                region,
-                                cursor.getKey(),
-                                cursor.getValue().sequence(),
-                                cursor.getValue().verifiedFrontier(),
-                                lag(cursor.getValue().frontier()),
-                                OriginFrontier.receivedFreeze(
-                                    metadata.parts(), cursor.getKey().origin()),
-                                cursor.getValue().isFreezeWithheld(),
-                                OriginFrontier.resolved(metadata, cursor.getKey().origin()))))
+        .filter(cursor ->
+            !isBrief || cursor.getValue().isFreezeWithheld() || slowest.contains(cursor.getKey()))
+        .flatMap(cursor ->
+            regionOf(cursor.getKey().origin()).stream()
+                .map(region ->
+                    new ReplicaStatus.Arrived(
+                        region,
+                        cursor.getKey(),
+                        cursor.getValue().sequence(),
+                        cursor.getValue().verifiedFrontier(),
+                        lag(cursor.getValue().frontier()),
+                        OriginFrontier.receivedFreeze(metadata.parts(), cursor.getKey().origin()),
+                        cursor.getValue().isFreezeWithheld(),
+                        OriginFrontier.resolved(metadata, cursor.getKey().origin()))))
         .toList();
   }
 
@@ -341,16 +329,12 @@ public record ClusterView(
     Directory directory = gateway.directory();
     return metadata.parts().rowCounts().entrySet().stream()
         .filter(count -> isCounted.test(count.getKey().tableId()))
-        .flatMap(
-            count ->
-                directory.table(count.getKey().tableId()).stream()
-                    .flatMap(
-                        table ->
-                            directory.regionName(count.getKey().origin()).stream()
-                                .map(
-                                    origin ->
-                                        new ReplicaStatus.RowCount(
-                                            table.name(), origin, count.getValue()))))
+        .flatMap(count ->
+            directory.table(count.getKey().tableId()).stream()
+                .flatMap(table ->
+                    directory.regionName(count.getKey().origin()).stream()
+                        .map(origin ->
+                            new ReplicaStatus.RowCount(table.name(), origin, count.getValue()))))
         .toList();
   }
 

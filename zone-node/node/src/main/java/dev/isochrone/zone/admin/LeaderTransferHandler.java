@@ -92,11 +92,10 @@ public record LeaderTransferHandler(
   private Optional<Endpoint> leader(Optional<PartitionReplica> replica) {
     return replica
         .flatMap(PartitionReplica::leader)
-        .flatMap(
-            member ->
-                localNode.region().nodes().values().stream()
-                    .filter(node -> PartitionReplica.member(node.id()).equals(member))
-                    .findAny())
+        .flatMap(member ->
+            localNode.region().nodes().values().stream()
+                .filter(node -> PartitionReplica.member(node.id()).equals(member))
+                .findAny())
         .map(NodeEntry::client);
   }
 }

@@ -57,9 +57,8 @@ public final class LoadSamples {
     long requests = now.requests() - before.requests();
     Map<Region, Double> links = new HashMap<>();
     now.linkBytes()
-        .forEach(
-            (peer, bytes) ->
-                links.put(peer, (bytes - before.linkBytes().getOrDefault(peer, 0L)) / seconds));
+        .forEach((peer, bytes) ->
+            links.put(peer, (bytes - before.linkBytes().getOrDefault(peer, 0L)) / seconds));
     samples.add(
         new NodeSample(
             view.clock().now().millis(),

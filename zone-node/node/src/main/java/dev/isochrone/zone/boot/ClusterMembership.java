@@ -330,13 +330,12 @@ public final class ClusterMembership implements AutoCloseable {
         cache
             .firstAnswer()
             .completeOnTimeout(null, FIRST_ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
-            .thenCompose(
-                answered ->
-                    cache
-                        .newest()
-                        .filter(copy -> !isNew)
-                        .map(copy -> new CloneCheck(data, channels).run(copy.directory()))
-                        .orElse(CompletableFuture.completedFuture(Optional.empty())))
+            .thenCompose(answered ->
+                cache
+                    .newest()
+                    .filter(copy -> !isNew)
+                    .map(copy -> new CloneCheck(data, channels).run(copy.directory()))
+                    .orElse(CompletableFuture.completedFuture(Optional.empty())))
             .thenAcceptAsync(
                 clone ->
                     clone.ifPresentOrElse(

@@ -78,13 +78,12 @@ public record NodeContext(
             .region(config.region())
             .map(RegionEntry::nodes)
             .flatMap(nodes -> Optional.ofNullable(nodes.get(config.node())))
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "the directory has no node "
-                            + config.node()
-                            + " in region "
-                            + config.region()));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "the directory has no node "
+                        + config.node()
+                        + " in region "
+                        + config.region()));
     config.refuseRamDisk();
     DataDirectory data = DataDirectory.open(config.dataDir(), config.node(), config.region());
     checkTables(directory, /* isNewCluster= */ data.cluster().isEmpty());
@@ -128,11 +127,10 @@ public record NodeContext(
         .filter(
             region -> region.nodes().values().stream().allMatch(node -> node.raft().isPresent()))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the directory has no region "
-                        + config.region()
-                        + " in which every node has an endpoint for Raft"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the directory has no region "
+                    + config.region()
+                    + " in which every node has an endpoint for Raft"));
   }
 }

@@ -294,12 +294,11 @@ public final class ZoneNode implements AutoCloseable {
   public void kill() {
     watchdog.close();
     mover.ifPresent(LogMover::close);
-    features.kill(
-        () -> {
-          parts.keys().close();
-          replicas.kill();
-          linkThreads.close();
-        });
+    features.kill(() -> {
+      parts.keys().close();
+      replicas.kill();
+      linkThreads.close();
+    });
     closeParts();
   }
 

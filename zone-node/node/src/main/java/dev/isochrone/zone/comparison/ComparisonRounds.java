@@ -163,10 +163,9 @@ public final class ComparisonRounds {
    */
   public List<ReplicaStatus.Link> addTo(int partition, List<ReplicaStatus.Link> links) {
     return links.stream()
-        .map(
-            link ->
-                link.withWrongCopies(
-                    Optional.ofNullable(results.get(new Copies(partition, link.peer())))))
+        .map(link ->
+            link.withWrongCopies(
+                Optional.ofNullable(results.get(new Copies(partition, link.peer())))))
         .toList();
   }
 }

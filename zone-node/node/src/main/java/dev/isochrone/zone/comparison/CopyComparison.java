@@ -154,19 +154,16 @@ final class CopyComparison {
             .filter(RowList::hasMore)
             .map(list -> list.rows().get(list.rows().size() - 1).key())
             .min(StoredKey::compareTo);
-    last.ifPresent(
-        key ->
-            todo.push(
-                new Step(span.atOrAbove(span.keys().after(key).from()), /* isListed= */ true)));
+    last.ifPresent(key ->
+        todo.push(new Step(span.atOrAbove(span.keys().after(key).from()), /* isListed= */ true)));
     Map<StoredKey, RowSummary> unmatched = new LinkedHashMap<>();
     upTo(last, copies).forEach(row -> unmatched.put(row.key(), row));
     upTo(last, homes)
-        .forEach(
-            atHome -> {
-              RowSummary atCopy = unmatched.remove(atHome.key());
-              rows += atHome.isDeleted() || atHome.otherHome().isPresent() ? 0 : 1;
-              add(atHome, atCopy == null ? RowSummary.absent(atHome.key()) : atCopy, homes, copies);
-            });
+        .forEach(atHome -> {
+          RowSummary atCopy = unmatched.remove(atHome.key());
+          rows += atHome.isDeleted() || atHome.otherHome().isPresent() ? 0 : 1;
+          add(atHome, atCopy == null ? RowSummary.absent(atHome.key()) : atCopy, homes, copies);
+        });
     unmatched.forEach((key, atCopy) -> add(RowSummary.absent(key), atCopy, homes, copies));
   }
 

@@ -39,9 +39,8 @@ public record SiblingSummary(
       SiblingSet set = SiblingCodec.decode(row.key(), row.row().record());
       SortedMap<Stamp, Long> hashes = new TreeMap<>();
       set.versions()
-          .forEach(
-              (stamp, version) ->
-                  hashes.put(stamp, RowSummary.hashOf(RecordCodec.encode(row.key(), version))));
+          .forEach((stamp, version) ->
+              hashes.put(stamp, RowSummary.hashOf(RecordCodec.encode(row.key(), version))));
       return new SiblingSummary(hashes, set.seenByWriters(), policy == ConflictPolicy.LWW);
     } catch (FormatException e) {
       throw StoreException.damaged(ColumnFamily.ROWS, e);

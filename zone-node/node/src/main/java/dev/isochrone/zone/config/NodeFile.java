@@ -434,10 +434,9 @@ public record NodeFile(
         .flatMap(region -> region.nodes().values().stream())
         .filter(node -> node.id().equals(config.node()))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    cluster + " has no node " + config.node() + " in region " + config.region()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                cluster + " has no node " + config.node() + " in region " + config.region()));
   }
 
   private ZoneNodeConfig config(Path file) {

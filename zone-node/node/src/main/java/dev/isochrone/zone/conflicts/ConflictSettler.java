@@ -100,9 +100,8 @@ public record ConflictSettler(
           new Mutation.RoutedBy(row.home().ruleVersion(), row.home().epoch(), row.homeVersion());
       return leader
           .propose(new RowCommand.Settle(id, order.settlement(), routedBy))
-          .thenApply(
-              outcome ->
-                  outcome.map(done -> new ConflictResult(found.header(), Optional.of(settled))));
+          .thenApply(outcome ->
+              outcome.map(done -> new ConflictResult(found.header(), Optional.of(settled))));
     } catch (RefusedException e) {
       return CompletableFuture.completedFuture(Outcome.refused(e.refusal()));
     }

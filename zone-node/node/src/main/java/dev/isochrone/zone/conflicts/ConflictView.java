@@ -100,10 +100,9 @@ public final class ConflictView {
             replicas
                 .findReadable(partition)
                 .filter(PartitionReplica::isCurrent)
-                .map(
-                    replica ->
-                        new ReplicaConflicts(
-                            replica, localNode.region().layout().partition(partition))));
+                .map(replica ->
+                    new ReplicaConflicts(
+                        replica, localNode.region().layout().partition(partition))));
   }
 
   /**
@@ -243,16 +242,15 @@ public final class ConflictView {
         named
             .filter(domains::contains)
             .map(name -> gateway.directory().domains().get(name))
-            .orElseThrow(
-                () ->
-                    Refusal.of(
-                            RefusalCode.INVALID_REQUEST,
-                            "domain: the conflicts of "
-                                + table.label()
-                                + " stay in the domains "
-                                + domains
-                                + "; name one of them")
-                        .asException());
+            .orElseThrow(() ->
+                Refusal.of(
+                        RefusalCode.INVALID_REQUEST,
+                        "domain: the conflicts of "
+                            + table.label()
+                            + " stay in the domains "
+                            + domains
+                            + "; name one of them")
+                    .asException());
     if (!domain.regions().contains(localNode.region().region())) {
       throw Refusal.notHome(domain.regions().first(), 0).asException();
     }

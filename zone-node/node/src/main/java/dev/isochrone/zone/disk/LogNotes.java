@@ -96,13 +96,12 @@ public final class LogNotes {
    * deleted. The controllers still expect what they had.
    */
   public synchronized void abandon(Map<Integer, LogPosition> reached, int log) throws IOException {
-    reached.forEach(
-        (partition, position) -> {
-          notes.setProperty(LOG + partition, Integer.toString(log));
-          notes.remove(LEAVING + partition);
-          notes.setProperty(REACHED + partition, position.toString());
-          notes.setProperty(DELETING + partition, "yes");
-        });
+    reached.forEach((partition, position) -> {
+      notes.setProperty(LOG + partition, Integer.toString(log));
+      notes.remove(LEAVING + partition);
+      notes.setProperty(REACHED + partition, position.toString());
+      notes.setProperty(DELETING + partition, "yes");
+    });
     write();
   }
 

@@ -95,35 +95,31 @@ public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subje
     if (belongsToSubject(uri)) {
       return invalid(KEY_OF_SUBJECT);
     }
-    return withKeys(
-        now -> {
-          List<DataKey> keys =
-              now.wrapped().keySet().stream()
-                  .flatMap(id -> own.keyring().find(id).stream())
-                  .toList();
-          if (keys.size() < now.wrapped().size()) {
-            return refused(notReady("this node has not unwrapped all keys of its region"));
-          }
-          return then(
-              own.wrap(keys, uri),
-              wrapped ->
-                  store(new RegionKeys(now.version() + 1, uri, wrapped, now.primary()), without));
-        });
+    return withKeys(now -> {
+      List<DataKey> keys =
+          now.wrapped().keySet().stream().flatMap(id -> own.keyring().find(id).stream()).toList();
+      if (keys.size() < now.wrapped().size()) {
+        return refused(notReady("this node has not unwrapped all keys of its region"));
+      }
+      return then(
+          own.wrap(keys, uri),
+          wrapped ->
+              store(new RegionKeys(now.version() + 1, uri, wrapped, now.primary()), without));
+    });
   }
 
   /** Removes the keys that are older than all that any node's disk may need. */
   public CompletableFuture<Outcome<Long>> retire() {
-    return withKeys(
-        now ->
-            then(
-                survey(Optional.empty(), now.version(), Set.of()),
-                states -> {
-                  int needed =
-                      states.stream().mapToInt(KeyState::oldest).reduce(now.primary(), Math::min);
-                  return needed <= now.wrapped().firstKey()
-                      ? unchanged(now)
-                      : servers.store(now.retiringBefore(needed));
-                }));
+    return withKeys(now ->
+        then(
+            survey(Optional.empty(), now.version(), Set.of()),
+            states -> {
+              int needed =
+                  states.stream().mapToInt(KeyState::oldest).reduce(now.primary(), Math::min);
+              return needed <= now.wrapped().firstKey()
+                  ? unchanged(now)
+                  : servers.store(now.retiringBefore(needed));
+            }));
   }
 
   /** Erased subjects count, because their keys are about to be destroyed. */
@@ -150,25 +146,23 @@ public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subje
       Optional<RegionKeys> trial, long version, Set<String> without) {
     return servers
         .survey(trial)
-        .thenApply(
-            nodes -> {
-              List<KeyState> states = new ArrayList<>();
-              List<String> problems = new ArrayList<>();
-              nodes.forEach(
-                  (node, answer) -> {
-                    var unused = answer.map(states::add);
-                    String problem =
-                        answer.fold(
-                            state -> problem(state, version),
-                            refusal -> "it does not answer: " + refusal.message());
-                    if (!problem.isEmpty() && !without.contains(node.name())) {
-                      problems.add("node " + node + ": " + problem);
-                    }
-                  });
-              return problems.isEmpty()
-                  ? Outcome.done(states)
-                  : Outcome.refused(notReady(String.join("; ", problems)));
-            });
+        .thenApply(nodes -> {
+          List<KeyState> states = new ArrayList<>();
+          List<String> problems = new ArrayList<>();
+          nodes.forEach((node, answer) -> {
+            var unused = answer.map(states::add);
+            String problem =
+                answer.fold(
+                    state -> problem(state, version),
+                    refusal -> "it does not answer: " + refusal.message());
+            if (!problem.isEmpty() && !without.contains(node.name())) {
+              problems.add("node " + node + ": " + problem);
+            }
+          });
+          return problems.isEmpty()
+              ? Outcome.done(states)
+              : Outcome.refused(notReady(String.join("; ", problems)));
+        });
   }
 
   private static String problem(KeyState state, long version) {

@@ -102,12 +102,11 @@ public final class NodeKeys implements AutoCloseable {
     NodeKeys keys = new NodeKeys(data, config.services(), source);
     Optional<RegionKeys> saved = source.get();
     CountDownLatch changed = new CountDownLatch(1);
-    onChange.accept(
-        () -> {
-          if (!source.get().equals(saved)) {
-            changed.countDown();
-          }
-        });
+    onChange.accept(() -> {
+      if (!source.get().equals(saved)) {
+        changed.countDown();
+      }
+    });
     try {
       keys.load();
     } catch (IOException e) {

@@ -97,11 +97,10 @@ public record RowEraser(
     int homeVersion = directory.overrides().versions().current();
     return threads
         .run(() -> read(directory, table, ScanRange.of(prefix), resume))
-        .thenCompose(
-            read ->
-                read.fold(
-                    slice -> write(slice, homeVersion, deadline),
-                    refusal -> completedFuture(Outcome.refused(refusal))));
+        .thenCompose(read ->
+            read.fold(
+                slice -> write(slice, homeVersion, deadline),
+                refusal -> completedFuture(Outcome.refused(refusal))));
   }
 
   public CompletableFuture<Outcome<Erased>> write(
@@ -116,10 +115,9 @@ public record RowEraser(
         .writes()
         .replicated()
         .write(slice.leader, slice.traces.get(0).row, WriteConcern.EVERY_COPY, write, deadline)
-        .thenApply(
-            written ->
-                written.map(
-                    version -> new Erased(rows, version.stamp().at(), homeVersion, slice.next)));
+        .thenApply(written ->
+            written.map(
+                version -> new Erased(rows, version.stamp().at(), homeVersion, slice.next)));
   }
 
   private Slice read(

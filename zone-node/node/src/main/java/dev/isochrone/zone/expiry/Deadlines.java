@@ -46,11 +46,10 @@ record Deadlines(ColumnView view, RowSealer sealer) {
     }
     return documents(row).stream()
         .map(view::show)
-        .mapToLong(
-            document ->
-                document.fields().get(column) instanceof Value.Timestamp time
-                    ? millis(time.micros())
-                    : NEVER)
+        .mapToLong(document ->
+            document.fields().get(column) instanceof Value.Timestamp time
+                ? millis(time.micros())
+                : NEVER)
         .max()
         .orElse(NEVER);
   }

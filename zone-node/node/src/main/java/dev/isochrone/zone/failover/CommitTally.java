@@ -75,9 +75,8 @@ final class CommitTally {
 
   List<CommitWrites> commits() {
     return writes.entrySet().stream()
-        .map(
-            each ->
-                new CommitWrites(each.getKey().commit(), each.getKey().tableId(), each.getValue()))
+        .map(each ->
+            new CommitWrites(each.getKey().commit(), each.getKey().tableId(), each.getValue()))
         .toList();
   }
 }

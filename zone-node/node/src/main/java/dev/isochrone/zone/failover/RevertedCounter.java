@@ -77,9 +77,8 @@ public record RevertedCounter(
 
   private long applied() {
     return replica.metadata().parts().cursors().entrySet().stream()
-        .filter(
-            cursor ->
-                cursor.getKey().origin().equals(failed.origin()) && !cursor.getValue().isMerged())
+        .filter(cursor ->
+            cursor.getKey().origin().equals(failed.origin()) && !cursor.getValue().isMerged())
         .mapToLong(cursor -> cursor.getValue().sequence())
         .sum();
   }

@@ -58,23 +58,21 @@ public record FeedPart(
 
   /** Encodes the part for the node that has asked. */
   public Bytes encode() {
-    return FORMAT.encode(
-        out -> {
-          out.varint(changes.size());
-          for (StoredChange change : changes) {
-            change.position().encode(out);
-            out.bytes(change.key().bytes())
-                .bytes(change.before().map(StoredRow::record).orElse(Bytes.EMPTY))
-                .bytes(change.after().record());
-          }
-          out.varint(reaches.size());
-          reaches.forEach(
-              (origin, reach) -> {
-                reach.bound.encode(out.origin(origin));
-                reach.seen.encode(out.hlc(reach.frontier));
-              });
-          next.ifPresent(row -> row.encode(out));
-        });
+    return FORMAT.encode(out -> {
+      out.varint(changes.size());
+      for (StoredChange change : changes) {
+        change.position().encode(out);
+        out.bytes(change.key().bytes())
+            .bytes(change.before().map(StoredRow::record).orElse(Bytes.EMPTY))
+            .bytes(change.after().record());
+      }
+      out.varint(reaches.size());
+      reaches.forEach((origin, reach) -> {
+        reach.bound.encode(out.origin(origin));
+        reach.seen.encode(out.hlc(reach.frontier));
+      });
+      next.ifPresent(row -> row.encode(out));
+    });
   }
 
   public static FeedPart decode(Bytes bytes) throws FormatException {

@@ -37,17 +37,16 @@ record FeedPatches(Visibility visibility) {
     return visibility
         .spanAround(token.since())
         .filter(span -> !span.wasOpen())
-        .map(
-            span ->
-                new FeedToken(
-                        token.tableId(),
-                        token.scope(),
-                        span.from(),
-                        span.from(),
-                        token.homeVersion(),
-                        token.positions())
-                    .withSafeOrigins(token.safeOrigins())
-                    .rewound())
+        .map(span ->
+            new FeedToken(
+                    token.tableId(),
+                    token.scope(),
+                    span.from(),
+                    span.from(),
+                    token.homeVersion(),
+                    token.positions())
+                .withSafeOrigins(token.safeOrigins())
+                .rewound())
         .orElse(token);
   }
 
@@ -113,14 +112,13 @@ record FeedPatches(Visibility visibility) {
     return patchInPass(token)
         .filter(span -> span.to().isAfter(page.upTo()))
         .or(() -> visibility.spanAround(page.upTo()).filter(span -> !span.wasOpen()))
-        .map(
-            span ->
-                new FeedPage(
-                    page.changes(),
-                    page.token(),
-                    beforeEnd(span),
-                    /* isResolved= */ false,
-                    page.served()))
+        .map(span ->
+            new FeedPage(
+                page.changes(),
+                page.token(),
+                beforeEnd(span),
+                /* isResolved= */ false,
+                page.served()))
         .orElse(page);
   }
 

@@ -63,12 +63,11 @@ record FeedRows(
         place
             .partitionKey()
             .map(key -> List.of(key.home()))
-            .orElseGet(
-                () ->
-                    TableHomes.of(directory, table).stream()
-                        .filter(home -> directory.mayHold(table, home.region(), region))
-                        .filter(home -> !scope.withoutHomes().contains(home.region()))
-                        .toList());
+            .orElseGet(() ->
+                TableHomes.of(directory, table).stream()
+                    .filter(home -> directory.mayHold(table, home.region(), region))
+                    .filter(home -> !scope.withoutHomes().contains(home.region()))
+                    .toList());
     return new FeedRows(directory, region, table, scope, place, homes);
   }
 
@@ -94,12 +93,11 @@ record FeedRows(
                 .filter(this::isHeldBy)
                 .findFirst()
                 .map(holder -> Refusal.notHome(holder, 0))
-                .orElseGet(
-                    () ->
-                        Refusal.of(
-                            RefusalCode.NOT_SUPPORTED,
-                            "no region holds all rows of %s; watch within a partition key"
-                                .formatted(table.label()))));
+                .orElseGet(() ->
+                    Refusal.of(
+                        RefusalCode.NOT_SUPPORTED,
+                        "no region holds all rows of %s; watch within a partition key"
+                            .formatted(table.label()))));
   }
 
   private boolean isHeldBy(Region other) {
@@ -119,11 +117,10 @@ record FeedRows(
     return place
         .partitionKey()
         .map(key -> List.of(layout.owner(key.slot())))
-        .orElseGet(
-            () ->
-                layout.partitions().stream()
-                    .filter(partition -> partition.slots().stream().anyMatch(this::isInShard))
-                    .toList());
+        .orElseGet(() ->
+            layout.partitions().stream()
+                .filter(partition -> partition.slots().stream().anyMatch(this::isInShard))
+                .toList());
   }
 
   /** The slots that may have rows. */
@@ -153,10 +150,9 @@ record FeedRows(
   /** Whether rows have come from a home that the feed leaves out, after a home version. */
   boolean hasGainedRowsAfter(int version) {
     return homes.stream()
-        .anyMatch(
-            home ->
-                scope.withoutHomes().stream()
-                    .anyMatch(left -> home.former().getOrDefault(left, 0) > version));
+        .anyMatch(home ->
+            scope.withoutHomes().stream()
+                .anyMatch(left -> home.former().getOrDefault(left, 0) > version));
   }
 
   /** The regions that may have written the rows, now or earlier. */

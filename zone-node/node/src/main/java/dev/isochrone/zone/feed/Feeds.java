@@ -127,12 +127,10 @@ public record Feeds(
     }
     return in(regions.next())
         .read(request)
-        .thenCompose(
-            there ->
-                there.fold(
-                    page -> completedFuture(there),
-                    why ->
-                        readInAny(regions, request, why.kind() == RefusalKind.LATER ? why : last)));
+        .thenCompose(there ->
+            there.fold(
+                page -> completedFuture(there),
+                why -> readInAny(regions, request, why.kind() == RefusalKind.LATER ? why : last)));
   }
 
   private Feeds in(Region other) {
@@ -154,20 +152,19 @@ public record Feeds(
       TimeLimit end,
       int round) {
     return readOnce(request, follows, start, closeUpTo)
-        .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof Outcome.Done<Round> done)
-                  || !done.value().page.changes().isEmpty()
-                  || done.value().isLast
-                  || end.isExpired()) {
-                return completedFuture(outcome.map(Round::page));
-              }
-              FeedStart next = FeedStart.after(done.value().page.token());
-              HlcTimestamp held = done.value().heldUpTo;
-              boolean isQuick = round <= QUICK_ROUNDS || held.isAfter(closeUpTo);
-              return CompletableFuture.runAsync(() -> {}, isQuick ? QUICK : SLOW)
-                  .thenCompose(waited -> read(request, follows, next, held, end, round + 1));
-            });
+        .thenCompose(outcome -> {
+          if (!(outcome instanceof Outcome.Done<Round> done)
+              || !done.value().page.changes().isEmpty()
+              || done.value().isLast
+              || end.isExpired()) {
+            return completedFuture(outcome.map(Round::page));
+          }
+          FeedStart next = FeedStart.after(done.value().page.token());
+          HlcTimestamp held = done.value().heldUpTo;
+          boolean isQuick = round <= QUICK_ROUNDS || held.isAfter(closeUpTo);
+          return CompletableFuture.runAsync(() -> {}, isQuick ? QUICK : SLOW)
+              .thenCompose(waited -> read(request, follows, next, held, end, round + 1));
+        });
   }
 
   /** A request ends at a replacement, because its caller has chosen the columns by its token. */
@@ -206,16 +203,15 @@ public record Feeds(
       var round = readParts(request, rows, token, closeUpTo);
       return replaced.isEmpty()
           ? round
-          : round.thenApply(
-              read ->
-                  read.fold(
-                      last ->
-                          next.isPresent()
-                              ? leadTo(next.get(), rows, start, last)
-                              : limit(last, replaced.get()),
-                      why ->
-                          Outcome.refused(
-                              why.code() == RefusalCode.HISTORY_GONE ? ReplacedTable.ENDED : why)));
+          : round.thenApply(read ->
+              read.fold(
+                  last ->
+                      next.isPresent()
+                          ? leadTo(next.get(), rows, start, last)
+                          : limit(last, replaced.get()),
+                  why ->
+                      Outcome.refused(
+                          why.code() == RefusalCode.HISTORY_GONE ? ReplacedTable.ENDED : why)));
     } catch (RefusedException e) {
       return completedFuture(Outcome.refused(e.refusal()));
     }
@@ -311,13 +307,10 @@ public record Feeds(
     return (next.id().equals(node.node())
             ? readPart(query)
             : otherNodes.readPart(region, next, query))
-        .thenCompose(
-            first ->
-                first instanceof Outcome.Refused<FeedPart> refused
-                        && !isFinal(first)
-                        && nodes.hasNext()
-                    ? ask(nodes, query).thenApply(other -> better(refused, other))
-                    : completedFuture(first));
+        .thenCompose(first ->
+            first instanceof Outcome.Refused<FeedPart> refused && !isFinal(first) && nodes.hasNext()
+                ? ask(nodes, query).thenApply(other -> better(refused, other))
+                : completedFuture(first));
   }
 
   private static Outcome<FeedPart> better(
@@ -331,14 +324,11 @@ public record Feeds(
 
   /** Reads the part of this node's replica. */
   public CompletableFuture<Outcome<FeedPart>> readPart(PartQuery query) {
-    return threads.run(
-        () -> {
-          PartitionReplica replica =
-              replicas
-                  .findReadable(query.partition())
-                  .orElseThrow(ReplicaFeed.UNSETTLED::asException);
-          return new ReplicaFeed(gateway, replica, query).read();
-        });
+    return threads.run(() -> {
+      PartitionReplica replica =
+          replicas.findReadable(query.partition()).orElseThrow(ReplicaFeed.UNSETTLED::asException);
+      return new ReplicaFeed(gateway, replica, query).read();
+    });
   }
 
   private Round merge(
@@ -427,10 +417,9 @@ public record Feeds(
 
   private static Optional<Document> newestDocument(LocalRowReader.RowContent row) {
     return row.document()
-        .or(
-            () ->
-                Streams.findLast(
-                    row.siblings().stream().flatMap(sibling -> sibling.document().stream())));
+        .or(() ->
+            Streams.findLast(
+                row.siblings().stream().flatMap(sibling -> sibling.document().stream())));
   }
 
   private static Executor after(int millis) {

@@ -40,22 +40,21 @@ public final class GroupStalls {
   synchronized void update(Directory directory, Map<TableSpec, Position> groups, HlcTimestamp now) {
     Map<Integer, Seen> next = new HashMap<>();
     List<Stall> found = new ArrayList<>();
-    groups.forEach(
-        (group, slowest) -> {
-          Optional<ReplacedRow> row = slowest.findToken().flatMap(FeedToken::replaced);
-          Seen first =
-              Optional.ofNullable(seen.get(group.id()))
-                  .filter(last -> last.upTo().equals(slowest.upTo()) && last.row().equals(row))
-                  .orElse(new Seen(slowest.upTo(), row, now));
-          next.put(group.id(), first);
-          Duration unmoved = Duration.ofMillis(now.millis() - first.at().millis());
-          Optional<String> gap = findGap(directory, slowest, now);
-          if (gap.isPresent() && unmoved.compareTo(Stalls.PATIENCE) >= 0) {
-            found.add(dead(group.name(), gap.get(), unmoved));
-          } else if (unmoved.compareTo(UNMOVED_MAX) > 0) {
-            found.add(unattended(group.name(), unmoved));
-          }
-        });
+    groups.forEach((group, slowest) -> {
+      Optional<ReplacedRow> row = slowest.findToken().flatMap(FeedToken::replaced);
+      Seen first =
+          Optional.ofNullable(seen.get(group.id()))
+              .filter(last -> last.upTo().equals(slowest.upTo()) && last.row().equals(row))
+              .orElse(new Seen(slowest.upTo(), row, now));
+      next.put(group.id(), first);
+      Duration unmoved = Duration.ofMillis(now.millis() - first.at().millis());
+      Optional<String> gap = findGap(directory, slowest, now);
+      if (gap.isPresent() && unmoved.compareTo(Stalls.PATIENCE) >= 0) {
+        found.add(dead(group.name(), gap.get(), unmoved));
+      } else if (unmoved.compareTo(UNMOVED_MAX) > 0) {
+        found.add(unattended(group.name(), unmoved));
+      }
+    });
     seen = next;
     stalls = List.copyOf(found);
   }

@@ -37,21 +37,20 @@ public record PartQuery(
 
   /** Encodes the query. The replica's region stands for the domain. */
   public Bytes encode() {
-    return FORMAT.encode(
-        out -> {
-          out.u32(partition)
-              .u64(layoutVersion)
-              .u32(homeVersion)
-              .bytes(scope.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY))
-              .u8(scope.shard().index())
-              .u8(scope.shard().count())
-              .u8(scope.order() == FeedOrder.TRANSACTION ? 1 : 0)
-              .bytes(token.encode())
-              .u32(limit.changesMax())
-              .u32(limit.bytesMax())
-              .hlc(closeUpTo);
-          scope.withoutHomes().forEach(home -> out.string(home.name()));
-        });
+    return FORMAT.encode(out -> {
+      out.u32(partition)
+          .u64(layoutVersion)
+          .u32(homeVersion)
+          .bytes(scope.prefix().map(KeyTuple::encode).orElse(Bytes.EMPTY))
+          .u8(scope.shard().index())
+          .u8(scope.shard().count())
+          .u8(scope.order() == FeedOrder.TRANSACTION ? 1 : 0)
+          .bytes(token.encode())
+          .u32(limit.changesMax())
+          .u32(limit.bytesMax())
+          .hlc(closeUpTo);
+      scope.withoutHomes().forEach(home -> out.string(home.name()));
+    });
   }
 
   public static PartQuery decode(Bytes bytes) throws FormatException {

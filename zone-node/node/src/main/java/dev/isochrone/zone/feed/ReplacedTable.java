@@ -39,10 +39,9 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
             : Optional.of(predecessors.at(Feeds.momentOf(start)));
     return table
         .filter(predecessors::isReadable)
-        .map(
-            kept ->
-                new ReplacedTable(
-                    kept, kept.dropped().orElseThrow().at().max(successor.load().loadedAt())));
+        .map(kept ->
+            new ReplacedTable(
+                kept, kept.dropped().orElseThrow().at().max(successor.load().loadedAt())));
   }
 
   /**
@@ -55,13 +54,12 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
     return kept.dropped()
         .filter(any -> predecessors.isReadable(kept))
         .map(drop -> predecessors.at(Optional.of(drop.at())))
-        .filter(
-            next ->
-                !next.load().loadedAt().isAfter(kept.dropped().orElseThrow().at())
-                    && next.load().loadedAt().isAfter(kept.load().loadedAt())
-                    && next.partitionKeyColumns() == kept.partitionKeyColumns()
-                    && next.placement().locality().isHomed()
-                    && !next.load().hasLostMoves());
+        .filter(next ->
+            !next.load().loadedAt().isAfter(kept.dropped().orElseThrow().at())
+                && next.load().loadedAt().isAfter(kept.load().loadedAt())
+                && next.partitionKeyColumns() == kept.partitionKeyColumns()
+                && next.placement().locality().isHomed()
+                && !next.load().hasLostMoves());
   }
 
   /**
@@ -82,12 +80,11 @@ record ReplacedTable(TableSpec table, HlcTimestamp end) {
                   next.id(), token.scope(), time, time, token.homeVersion(), token.positions())
               .withSafeOrigins(
                   token.safeOrigins().stream()
-                      .filter(
-                          origin ->
-                              rows.directory()
-                                  .origin(origin)
-                                  .filter(it -> rows.mayBeWrittenBy(it.region()))
-                                  .isEmpty())
+                      .filter(origin ->
+                          rows.directory()
+                              .origin(origin)
+                              .filter(it -> rows.mayBeWrittenBy(it.region()))
+                              .isEmpty())
                       .collect(Collectors.toSet()))
               .rewound()
               .atRow(Optional.of(first));

@@ -221,13 +221,12 @@ final class ReplicaFeed {
     SortedSet<Region> failed = new TreeSet<>();
     for (Home home : rows.homes()) {
       home.former()
-          .forEach(
-              (former, version) -> {
-                if (rows.homeVersions().isForced(former, version) && !hasFreeze(former, version)) {
-                  heirs.add(home.region());
-                  failed.add(former);
-                }
-              });
+          .forEach((former, version) -> {
+            if (rows.homeVersions().isForced(former, version) && !hasFreeze(former, version)) {
+              heirs.add(home.region());
+              failed.add(former);
+            }
+          });
     }
     if (!heirs.isEmpty() && !heirs.contains(rows.region())) {
       throw Refusal.notCaughtUp(rows.region(), heirs.first(), 0).asException();

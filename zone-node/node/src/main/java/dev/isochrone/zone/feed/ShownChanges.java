@@ -57,10 +57,8 @@ public record ShownChanges(ShownRows before, ShownRows after, boolean isReplacem
         isReplacement
             ? showReplacement(stored)
             : after.show(stored, (rows, view) -> translate(rows, view::show, view::show));
-    return shown.map(
-        rows ->
-            new FeedPage(
-                rows.toList(), page.token(), page.upTo(), page.isResolved(), page.served()));
+    return shown.map(rows ->
+        new FeedPage(rows.toList(), page.token(), page.upTo(), page.isResolved(), page.served()));
   }
 
   private Outcome<Stream<RowChange>> showReplacement(Outcome<Stream<RowChange>> stored) {
@@ -74,17 +72,16 @@ public record ShownChanges(ShownRows before, ShownRows after, boolean isReplacem
 
   private static Stream<RowChange> translate(
       Stream<RowChange> rows, UnaryOperator<Document> ofOld, UnaryOperator<Document> ofNew) {
-    return rows.map(
-        row ->
-            new RowChange(
-                row.key(),
-                row.before().map(ofOld),
-                row.after().map(ofNew),
-                row.version(),
-                row.time(),
-                row.region(),
-                row.siblings().stream()
-                    .map(it -> new Sibling(it.version(), it.document().map(ofNew)))
-                    .toList()));
+    return rows.map(row ->
+        new RowChange(
+            row.key(),
+            row.before().map(ofOld),
+            row.after().map(ofNew),
+            row.version(),
+            row.time(),
+            row.region(),
+            row.siblings().stream()
+                .map(it -> new Sibling(it.version(), it.document().map(ofNew)))
+                .toList()));
   }
 }

@@ -98,14 +98,13 @@ public final class FailureDetector {
     }
     nextTarget()
         .filter(target -> !unanswered.containsKey(target))
-        .ifPresent(
-            target -> {
-              probes.add(probe(target, target));
-              rumours
-                  .suspicionOf(target)
-                  .filter(any -> !rumours.isSuspected(target))
-                  .ifPresent(suspicion -> unanswered.put(target, new Unanswered(0, suspicion)));
-            });
+        .ifPresent(target -> {
+          probes.add(probe(target, target));
+          rumours
+              .suspicionOf(target)
+              .filter(any -> !rumours.isSuspected(target))
+              .ifPresent(suspicion -> unanswered.put(target, new Unanswered(0, suspicion)));
+        });
     return probes;
   }
 
@@ -158,12 +157,11 @@ public final class FailureDetector {
   /** On each ring, the next node that is neither suspected nor the neighbour on an earlier ring. */
   private Set<NodeId> neighbours() {
     Set<NodeId> neighbours = new LinkedHashSet<>();
-    rings.forEach(
-        ring ->
-            ring.stream()
-                .filter(node -> !rumours.isSuspected(node) && !neighbours.contains(node))
-                .findFirst()
-                .ifPresent(neighbours::add));
+    rings.forEach(ring ->
+        ring.stream()
+            .filter(node -> !rumours.isSuspected(node) && !neighbours.contains(node))
+            .findFirst()
+            .ifPresent(neighbours::add));
     return neighbours;
   }
 

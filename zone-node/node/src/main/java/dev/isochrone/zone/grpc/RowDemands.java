@@ -198,13 +198,12 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
   /** All homes of the table, or those in one of its domains. */
   private Set<Region> homesIn(TableSpec table, String domain) {
     return directory.homes(table).stream()
-        .filter(
-            home ->
-                domain.isEmpty()
-                    || directory
-                        .domain(table, home)
-                        .filter(its -> its.name().name().equals(domain))
-                        .isPresent())
+        .filter(home ->
+            domain.isEmpty()
+                || directory
+                    .domain(table, home)
+                    .filter(its -> its.name().name().equals(domain))
+                    .isPresent())
         .collect(Collectors.toSet());
   }
 
@@ -247,10 +246,9 @@ public record RowDemands(Directory directory, PhysicalClock clock) {
     return directory
         .table(id)
         .filter(table -> table.dropped().isPresent())
-        .filter(
-            table ->
-                Stream.of(table, table.undropped())
-                    .anyMatch(named -> name(name).equals(Optional.of(named.name()))))
+        .filter(table ->
+            Stream.of(table, table.undropped())
+                .anyMatch(named -> name(name).equals(Optional.of(named.name()))))
         .map(TableSpec::undropped)
         .map(this::table)
         .orElseGet(() -> tableIfCurrent(name, id));

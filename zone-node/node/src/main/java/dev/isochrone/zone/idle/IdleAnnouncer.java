@@ -51,13 +51,12 @@ public record IdleAnnouncer(
             .get(0)
             .group()
             .confirmLeadership()
-            .thenAccept(
-                confirmation -> {
-                  boolean isOfLog = sharing.get(0).groupId().equals(log);
-                  if (confirmation == Confirmation.CONFIRMED && isOfLog) {
-                    send(log, sharing, until);
-                  }
-                });
+            .thenAccept(confirmation -> {
+              boolean isOfLog = sharing.get(0).groupId().equals(log);
+              if (confirmation == Confirmation.CONFIRMED && isOfLog) {
+                send(log, sharing, until);
+              }
+            });
   }
 
   private void send(GroupId log, List<PartitionReplica> sharing, HlcTimestamp until) {

@@ -46,14 +46,13 @@ public final class IdlePeriods {
     HlcTimestamp until = notice.until().isAfter(now) ? now : notice.until();
     notice
         .since()
-        .forEach(
-            (partition, since) -> {
-              Period period = new Period(since, until);
-              byPartition.merge(
-                  new OriginPartition(notice.origin(), partition),
-                  new Recent(period, period),
-                  (known, first) -> known.with(period));
-            });
+        .forEach((partition, since) -> {
+          Period period = new Period(since, until);
+          byPartition.merge(
+              new OriginPartition(notice.origin(), partition),
+              new Recent(period, period),
+              (known, first) -> known.with(period));
+        });
   }
 
   /**

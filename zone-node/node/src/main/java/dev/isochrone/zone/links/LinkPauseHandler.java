@@ -115,11 +115,10 @@ public record LinkPauseHandler(
                 (before, outcome) -> addIfAcknowledged(before, partition.id(), outcome));
       }
     }
-    return acknowledged.thenApply(
-        all -> {
-          applyPauses.run();
-          return Outcome.done(all);
-        });
+    return acknowledged.thenApply(all -> {
+      applyPauses.run();
+      return Outcome.done(all);
+    });
   }
 
   private static NavigableSet<Integer> addIfAcknowledged(

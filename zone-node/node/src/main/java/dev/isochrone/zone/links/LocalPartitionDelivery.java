@@ -144,11 +144,10 @@ public record LocalPartitionDelivery(
             ? List.of()
             : found.values().stream().flatMap(each -> each.toOptional().stream()).toList();
     return PartitionReplica.advance(ready, command)
-        .thenCompose(
-            refusal ->
-                refusal.isPresent()
-                    ? refusedAll(advances, refusal.get())
-                    : answer(found, advances, command).whenComplete());
+        .thenCompose(refusal ->
+            refusal.isPresent()
+                ? refusedAll(advances, refusal.get())
+                : answer(found, advances, command).whenComplete());
   }
 
   private AdvanceAnswers answer(
@@ -162,12 +161,11 @@ public record LocalPartitionDelivery(
       int partition = each.getKey();
       Outcome<Progress> progress =
           each.getValue()
-              .flatMap(
-                  replica ->
-                      ifSameSlots(
-                          replica,
-                          partition,
-                          Outcome.done(progress(replica, cursors(replica), origin))));
+              .flatMap(replica ->
+                  ifSameSlots(
+                      replica,
+                      partition,
+                      Outcome.done(progress(replica, cursors(replica), origin))));
       boolean isHandingOver =
           progress.equals(Outcome.<Progress>refused(RegionReceiver.HANDING_OVER));
       if (isHandingOver || !progress.equals(answered)) {
@@ -234,12 +232,10 @@ public record LocalPartitionDelivery(
         .classify(batch, replica.metadata())
         .map(remote -> new RowCommand.Remote(batch, remote.late(), layoutVersion))
         .fold(replica::receive, FutureOutcomes::<ApplyResult.Received>refused)
-        .thenApply(
-            outcome ->
-                outcome.map(
-                    received ->
-                        applied(received.cursor())
-                            .withResolved(promise(replica, batch.source().origin().origin()))));
+        .thenApply(outcome ->
+            outcome.map(received ->
+                applied(received.cursor())
+                    .withResolved(promise(replica, batch.source().origin().origin()))));
   }
 
   /**

@@ -217,11 +217,10 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
   private Set<Origin> pausedPeers() {
     PartitionMetadata metadata = replica.metadata();
     return metadata.parts().peers().entrySet().stream()
-        .filter(
-            peer ->
-                peer.getValue().paused()
-                    || metadata.parts().departures().isSealed(peer.getKey())
-                    || metadata.lineage().loss().isPresent())
+        .filter(peer ->
+            peer.getValue().paused()
+                || metadata.parts().departures().isSealed(peer.getKey())
+                || metadata.lineage().loss().isPresent())
         .map(Map.Entry<Origin, PeerProgress>::getKey)
         .collect(Collectors.toSet());
   }
@@ -318,20 +317,19 @@ public final class PartitionLinks implements PartitionReplica.Listener, AutoClos
         .metadata()
         .parts()
         .peers()
-        .forEach(
-            (peer, progress) -> {
-              boolean isGettingCopy = progress.lacksRows() && streaming.contains(peer);
-              if (progress.state() == PeerProgress.State.ACTIVE
-                  && !isGettingCopy
-                  && lags.isBeyond(limits, progress.acknowledged())) {
-                LOG.warn(
-                    "partition {}: {} lacks too many changes, and gets a copy of all rows when it"
-                        + " is back",
-                    source.source().origin().partition(),
-                    peer);
-                outbox.dropChanges(peer);
-              }
-            });
+        .forEach((peer, progress) -> {
+          boolean isGettingCopy = progress.lacksRows() && streaming.contains(peer);
+          if (progress.state() == PeerProgress.State.ACTIVE
+              && !isGettingCopy
+              && lags.isBeyond(limits, progress.acknowledged())) {
+            LOG.warn(
+                "partition {}: {} lacks too many changes, and gets a copy of all rows when it"
+                    + " is back",
+                source.source().origin().partition(),
+                peer);
+            outbox.dropChanges(peer);
+          }
+        });
   }
 
   /**

@@ -77,10 +77,9 @@ record PeerLagReport(PartitionReplica replica, HybridClock clock, Ticker ticker,
     Origin self = metadata.identity().orElseThrow().self().origin();
     long rows =
         metadata.parts().rowCounts().entrySet().stream()
-            .filter(
-                count ->
-                    count.getKey().origin().equals(self)
-                        || isMultiMaster(count.getKey().tableId(), metadata))
+            .filter(count ->
+                count.getKey().origin().equals(self)
+                    || isMultiMaster(count.getKey().tableId(), metadata))
             .mapToLong(Map.Entry::getValue)
             .sum();
     if (progress.state() == PeerProgress.State.NEEDS_BOOTSTRAP) {

@@ -86,10 +86,9 @@ public final class OfflineReplica {
   private static List<OriginPartition> notedPartitions(
       DataDirectory node, Optional<RegionEntry> saved) {
     return saved.stream()
-        .flatMap(
-            region ->
-                region.layout().partitions().stream()
-                    .map(partition -> new OriginPartition(region.origin(), partition.id())))
+        .flatMap(region ->
+            region.layout().partitions().stream()
+                .map(partition -> new OriginPartition(region.origin(), partition.id())))
         .filter(self -> node.logNotes().log(self.partition()).isPresent())
         .toList();
   }

@@ -21,9 +21,8 @@ public final class ContextTokenCodec {
   /** The token for a client that has read all siblings of the row. */
   public static ContextToken encode(StoredKey key, CausalContext causalContext) {
     return new ContextToken(
-        FORMAT.encode(
-            out ->
-                RecordCodec.context(out.u32(key.tableId()).u64(fingerprint(key)), causalContext)));
+        FORMAT.encode(out ->
+            RecordCodec.context(out.u32(key.tableId()).u64(fingerprint(key)), causalContext)));
   }
 
   /** Decodes a token; fails if it belongs to another row. */

@@ -57,13 +57,12 @@ record PastReads(
         request.levelFor(row.table()).moment().orElseGet(() -> moments.snapshot(span.get()));
     return moments
         .await(moment, replica, span)
-        .thenCompose(
-            waited -> {
-              Optional<Refusal> refusal = span.get().check(moment);
-              return refusal.isPresent()
-                  ? CompletableFuture.completedFuture(Outcome.refused(refusal.get()))
-                  : threads.run(() -> read(row, request, replica, moment));
-            });
+        .thenCompose(waited -> {
+          Optional<Refusal> refusal = span.get().check(moment);
+          return refusal.isPresent()
+              ? CompletableFuture.completedFuture(Outcome.refused(refusal.get()))
+              : threads.run(() -> read(row, request, replica, moment));
+        });
   }
 
   private ReadAnswer read(

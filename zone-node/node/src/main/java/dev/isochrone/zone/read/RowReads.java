@@ -135,11 +135,10 @@ public final class RowReads {
         return refused(refusal.get());
       }
       return read(strong, deadline)
-          .thenCompose(
-              read ->
-                  read.fold(
-                      answer -> pastReads.list(row, request, answer.header()),
-                      FutureOutcomes::refused));
+          .thenCompose(read ->
+              read.fold(
+                  answer -> pastReads.list(row, request, answer.header()),
+                  FutureOutcomes::refused));
     } catch (RefusedException e) {
       return refused(e.refusal());
     }
@@ -378,15 +377,14 @@ public final class RowReads {
     }
     Region home = row.home().region();
     return readPastNearby(row, read)
-        .thenCompose(
-            near -> {
-              if (near instanceof Outcome.Done || router.localLeader(row, home).isPresent()) {
-                return CompletableFuture.completedFuture(near);
-              }
-              return mayGoHome(row, request)
-                  ? passOn(home, row, read)
-                  : refused(followerReads.notCaughtUp(row));
-            });
+        .thenCompose(near -> {
+          if (near instanceof Outcome.Done || router.localLeader(row, home).isPresent()) {
+            return CompletableFuture.completedFuture(near);
+          }
+          return mayGoHome(row, request)
+              ? passOn(home, row, read)
+              : refused(followerReads.notCaughtUp(row));
+        });
   }
 
   private CompletableFuture<Outcome<ReadAnswer>> readPastNearby(LocatedRow row, PendingRead read) {
@@ -470,8 +468,7 @@ public final class RowReads {
             ? rows.readAtHome(
                 row, replica, new Visibility(row.table()).hiddenFrom(request.levelFor(row.table())))
             : rows.read(row, replica);
-    return read.map(
-        content ->
-            content.toAnswer(answers.header(row, request.header(), content.version(), staleness)));
+    return read.map(content ->
+        content.toAnswer(answers.header(row, request.header(), content.version(), staleness)));
   }
 }

@@ -61,9 +61,8 @@ public final class HistoryUpkeep implements NodeFeature {
             partition ->
                 replicas
                     .find(partition)
-                    .map(
-                        own ->
-                            calls.ask(partition, own.groupId(), replicas.region().nodes().values()))
+                    .map(own ->
+                        calls.ask(partition, own.groupId(), replicas.region().nodes().values()))
                     .orElse(List.of()),
             node.ticker(),
             node.work());
@@ -125,13 +124,12 @@ public final class HistoryUpkeep implements NodeFeature {
 
     for (HistoryLog log : logs) {
       HlcTimestamp end = transactionalWindowEnd(directory, log.applied(), now);
-      log.expire(
-          id ->
-              directory
-                  .table(id)
-                  .filter(table -> table.attributes().isTransactional())
-                  .map(table -> withWholePatches(table, end))
-                  .orElse(now));
+      log.expire(id ->
+          directory
+              .table(id)
+              .filter(table -> table.attributes().isTransactional())
+              .map(table -> withWholePatches(table, end))
+              .orElse(now));
     }
   }
 
@@ -152,10 +150,9 @@ public final class HistoryUpkeep implements NodeFeature {
     HomeVersions versions = directory.overrides().versions();
     return directory.regions().values().stream()
         .filter(region -> !region.origin().equals(applied.identity().get().self().origin()))
-        .filter(
-            region ->
-                !versions.isFailedOver(region.region())
-                    || versions.openCut(region.region()).isPresent())
+        .filter(region ->
+            !versions.isFailedOver(region.region())
+                || versions.openCut(region.region()).isPresent())
         .map(region -> OriginFrontier.resolved(applied, region.origin()))
         .reduce(now, HlcTimestamp::min);
   }

@@ -70,17 +70,15 @@ final class LeaderSpreading {
         led.entrySet().stream()
             .map(log -> new Transfer(log.getKey(), plan.getOrDefault(log.getKey(), self)))
             .filter(transfer -> led.getOrDefault(transfer.log(), Set.of()).contains(transfer.to()))
-            .filter(
-                transfer -> {
-                  Long last = transfers.get(transfer);
-                  return last == null || now - last >= RETRY_INTERVAL.toNanos();
-                })
+            .filter(transfer -> {
+              Long last = transfers.get(transfer);
+              return last == null || now - last >= RETRY_INTERVAL.toNanos();
+            })
             .findFirst();
-    next.ifPresent(
-        transfer -> {
-          transfers.put(transfer, now);
-          sinceNanos = now;
-        });
+    next.ifPresent(transfer -> {
+      transfers.put(transfer, now);
+      sinceNanos = now;
+    });
     return next;
   }
 

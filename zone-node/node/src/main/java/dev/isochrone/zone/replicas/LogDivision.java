@@ -83,11 +83,8 @@ final class LogDivision {
       proposals.put(
           log,
           takeTimes(partitions)
-              .thenCompose(
-                  areTaken ->
-                      areTaken
-                          ? shared.leave(partitions)
-                          : CompletableFuture.completedFuture(null)));
+              .thenCompose(areTaken ->
+                  areTaken ? shared.leave(partitions) : CompletableFuture.completedFuture(null)));
     }
   }
 
@@ -119,9 +116,8 @@ final class LogDivision {
     return end.isPresent()
         && replicas
             .apply(partition)
-            .filter(
-                replica ->
-                    !end.get().isAfter(replica.durable()) || SharedLog.isUnborn(replica.group()))
+            .filter(replica ->
+                !end.get().isAfter(replica.durable()) || SharedLog.isUnborn(replica.group()))
             .isPresent();
   }
 }

@@ -164,32 +164,29 @@ public final class LogMover implements AutoCloseable {
         || (group.status().role() instanceof MemberStatus.Leader leader
             && 2 * (leader.followers().size() + 1) > group.members().size()
             && leader.followers().keySet().stream()
-                .allMatch(
-                    member ->
-                        ask(region, log, copy.taker(), member).join() instanceof Outcome.Done<?>));
+                .allMatch(member ->
+                    ask(region, log, copy.taker(), member).join() instanceof Outcome.Done<?>));
   }
 
   private void spreadLeaders(RegionEntry region) {
     SortedMap<Integer, Set<NodeId>> led = new TreeMap<>();
     region.layout().partitions().stream()
         .filter(partition -> partition.log() == partition.id())
-        .forEach(
-            partition ->
-                findFollowers(partition.log()).ifPresent(nodes -> led.put(partition.log(), nodes)));
+        .forEach(partition ->
+            findFollowers(partition.log()).ifPresent(nodes -> led.put(partition.log(), nodes)));
     leaders
         .next(region.layout(), led)
-        .ifPresent(
-            transfer -> {
-              LOG.info(
-                  "this node leads {} logs; {} shall lead log {}",
-                  led.size(),
-                  transfer.to(),
-                  transfer.log());
-              var unused =
-                  replicas
-                      .find(transfer.log())
-                      .map(replica -> replica.transferLeadership(transfer.to()));
-            });
+        .ifPresent(transfer -> {
+          LOG.info(
+              "this node leads {} logs; {} shall lead log {}",
+              led.size(),
+              transfer.to(),
+              transfer.log());
+          var unused =
+              replicas
+                  .find(transfer.log())
+                  .map(replica -> replica.transferLeadership(transfer.to()));
+        });
   }
 
   /**
@@ -199,15 +196,14 @@ public final class LogMover implements AutoCloseable {
   private Optional<Set<NodeId>> findFollowers(int log) {
     return replicas
         .find(log)
-        .flatMap(
-            replica ->
-                replica.status().role() instanceof MemberStatus.Leader leader
-                    ? Optional.of(
-                        leader.followers().keySet().stream()
-                            .map(member -> new NodeId(member.name()))
-                            .filter(replicas.disks()::hasRoom)
-                            .collect(Collectors.toSet()))
-                    : Optional.empty());
+        .flatMap(replica ->
+            replica.status().role() instanceof MemberStatus.Leader leader
+                ? Optional.of(
+                    leader.followers().keySet().stream()
+                        .map(member -> new NodeId(member.name()))
+                        .filter(replicas.disks()::hasRoom)
+                        .collect(Collectors.toSet()))
+                : Optional.empty());
   }
 
   private void run(RegionEntry region, int log) throws IOException {
@@ -304,10 +300,8 @@ public final class LogMover implements AutoCloseable {
         && replicas.logs().sharing(log).stream()
             .filter(PartitionEntry::isForked)
             .map(child -> histories.ask(child.id(), group.id(), node))
-            .anyMatch(
-                answers ->
-                    answers.isEmpty()
-                        || answers.get(0).status().applied().equals(HlcTimestamp.MIN));
+            .anyMatch(answers ->
+                answers.isEmpty() || answers.get(0).status().applied().equals(HlcTimestamp.MIN));
   }
 
   /** Reports the end of a log's move, unless the last report is still on its way. */
@@ -320,11 +314,10 @@ public final class LogMover implements AutoCloseable {
 
   private CompletableFuture<Optional<String>> checkReady(int log, MemberId member) {
     return ask(replicas.region(), log, member)
-        .thenApply(
-            answer ->
-                answer instanceof Outcome.Refused<Set<MemberId>> refused
-                    ? Optional.of(refused.refusal().message())
-                    : Optional.empty());
+        .thenApply(answer ->
+            answer instanceof Outcome.Refused<Set<MemberId>> refused
+                ? Optional.of(refused.refusal().message())
+                : Optional.empty());
   }
 
   /** Tells the controllers that the move has ended, if a majority still confirms this leader. */
@@ -332,11 +325,10 @@ public final class LogMover implements AutoCloseable {
     Set<MemberId> target =
         move.to().stream().map(PartitionReplica::member).collect(Collectors.toSet());
     return TermsService.confirmed(group)
-        .thenCompose(
-            members ->
-                members.equals(target)
-                    ? calls.endMove(log, move.version())
-                    : CompletableFuture.completedFuture(null));
+        .thenCompose(members ->
+            members.equals(target)
+                ? calls.endMove(log, move.version())
+                : CompletableFuture.completedFuture(null));
   }
 
   // Leaving a group
@@ -397,11 +389,10 @@ public final class LogMover implements AutoCloseable {
             .toList();
     return answers.stream()
         .map(CompletableFuture::join)
-        .anyMatch(
-            answer ->
-                answer instanceof Outcome.Done<Set<MemberId>> done
-                    && !done.value().isEmpty()
-                    && !done.value().contains(member));
+        .anyMatch(answer ->
+            answer instanceof Outcome.Done<Set<MemberId>> done
+                && !done.value().isEmpty()
+                && !done.value().contains(member));
   }
 
   private CompletableFuture<Outcome<Set<MemberId>>> ask(

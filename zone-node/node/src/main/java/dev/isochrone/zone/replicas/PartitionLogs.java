@@ -376,11 +376,10 @@ final class PartitionLogs {
   static List<Member> members(RegionEntry region, List<NodeId> nodes) {
     return region.nodes().values().stream()
         .filter(node -> nodes.contains(node.id()))
-        .map(
-            node -> {
-              Endpoint raft = node.raft().orElseThrow(); // Checked by NodeContext.region.
-              return new Member(PartitionReplica.member(node.id()), raft.host(), raft.port());
-            })
+        .map(node -> {
+          Endpoint raft = node.raft().orElseThrow(); // Checked by NodeContext.region.
+          return new Member(PartitionReplica.member(node.id()), raft.host(), raft.port());
+        })
         .toList();
   }
 }

@@ -483,19 +483,15 @@ public final class ReplicaManager implements LocalReplicas {
     SortedMap<Integer, LogPosition> applied = new TreeMap<>();
     Set<NodeId> answering = new TreeSet<>();
     published()
-        .forEach(
-            (partition, open) -> {
-              LogPosition last = open.replica().metadata().applied();
-              if (last.isAfter(LogPosition.START)) {
-                applied.put(partition, last);
-              }
-              if (open.replica().status().role() instanceof MemberStatus.Leader leader) {
-                leader
-                    .followers()
-                    .keySet()
-                    .forEach(member -> answering.add(new NodeId(member.name())));
-              }
-            });
+        .forEach((partition, open) -> {
+          LogPosition last = open.replica().metadata().applied();
+          if (last.isAfter(LogPosition.START)) {
+            applied.put(partition, last);
+          }
+          if (open.replica().status().role() instanceof MemberStatus.Leader leader) {
+            leader.followers().keySet().forEach(member -> answering.add(new NodeId(member.name())));
+          }
+        });
     return new ControllerLink.Report(applied, answering, context.config().memory().logsMax());
   }
 
@@ -648,17 +644,14 @@ public final class ReplicaManager implements LocalReplicas {
     return openReplicas.entrySet().stream()
         .filter(open -> firstOfLog(open.getKey()) == open.getKey())
         // A restart brings a follower no key. A leader without it must make way, though.
-        .filter(
-            open ->
-                !lacksKey
-                    || open.getValue().replica().status().role() instanceof MemberStatus.Leader)
+        .filter(open ->
+            !lacksKey || open.getValue().replica().status().role() instanceof MemberStatus.Leader)
         // The others stop a member that has left its group.
         .filter(open -> !dismissed.contains(open.getKey()))
-        .filter(
-            open ->
-                region
-                    .target(region.layout().partition(open.getKey()).log())
-                    .contains(context.config().node()))
+        .filter(open ->
+            region
+                .target(region.layout().partition(open.getKey()).log())
+                .contains(context.config().node()))
         .map(open -> open.getValue().watchdogTarget())
         .toList();
   }
@@ -681,9 +674,8 @@ public final class ReplicaManager implements LocalReplicas {
         sharing.stream().allMatch(open -> open.replica().isLeader()),
         sharing.stream().anyMatch(open -> open.replica().queue().entriesInFlight() > 0),
         sharing.stream()
-            .anyMatch(
-                open ->
-                    mayAwaitFlush(open.replica()) && open.safeguards().overdue().flush().isZero()),
+            .anyMatch(open ->
+                mayAwaitFlush(open.replica()) && open.safeguards().overdue().flush().isZero()),
         sharing.stream().mapToLong(open -> open.replica().store().slotSum().awaitedSteps()).sum());
   }
 

@@ -100,10 +100,9 @@ public final class SplitRunner {
     Layout layout = SlotChanges.withPlannedChild(region.layout(), region.moves());
     return layout.partition(log).isMerging()
         || find(region)
-            .filter(
-                transfer ->
-                    log == layout.partition(transfer.giver()).log()
-                        || log == layout.partition(transfer.taker()).log())
+            .filter(transfer ->
+                log == layout.partition(transfer.giver()).log()
+                    || log == layout.partition(transfer.taker()).log())
             .isPresent();
   }
 
@@ -123,9 +122,8 @@ public final class SplitRunner {
    */
   public Optional<Integer> findHandOver(RegionEntry region) {
     return SlotChanges.findCopy(region.moves())
-        .filter(
-            copy ->
-                copy.equals(transfer) && (mayFork || sync.filter(RowSync::isCaughtUp).isPresent()))
+        .filter(copy ->
+            copy.equals(transfer) && (mayFork || sync.filter(RowSync::isCaughtUp).isPresent()))
         .filter(copy -> replicas.apply(copy.giver()).filter(PartitionReplica::canGive).isPresent())
         .filter(any -> !isDiskFull.getAsBoolean())
         .map(copy -> region.layout().partition(Math.min(copy.giver(), copy.taker())).log());
@@ -149,13 +147,11 @@ public final class SplitRunner {
     return SplitPlan.lastChild(layout)
         .map(child -> new Transfer(child.parent(), child.id(), child.isForked()))
         .filter(split -> layout.contains(split.giver()))
-        .filter(
-            split ->
-                progress(split.giver())
-                    .filter(
-                        parent ->
-                            parent.partitions() <= split.taker() || parent.transfer().isPresent())
-                    .isPresent());
+        .filter(split ->
+            progress(split.giver())
+                .filter(
+                    parent -> parent.partitions() <= split.taker() || parent.transfer().isPresent())
+                .isPresent());
   }
 
   private Optional<SplitProgress> progress(int partition) {
@@ -235,15 +231,12 @@ public final class SplitRunner {
         && replicas
             .apply(child.id())
             // The parent first, because a fork changes it last.
-            .filter(
-                own ->
-                    replicas
-                        .apply(child.parent())
-                        .filter(
-                            parent ->
-                                parent.groupId().equals(own.groupId())
-                                    && isYetToFork(parent, child.id()))
-                        .isEmpty())
+            .filter(own ->
+                replicas
+                    .apply(child.parent())
+                    .filter(parent ->
+                        parent.groupId().equals(own.groupId()) && isYetToFork(parent, child.id()))
+                    .isEmpty())
             .filter(own -> own.durable().equals(LogPosition.START))
             .isPresent();
   }
@@ -269,14 +262,13 @@ public final class SplitRunner {
       endCopy();
       sync =
           givenSlots(region, giver)
-              .map(
-                  slots ->
-                      new RowSync(
-                          giver,
-                          transfer.giver(),
-                          taker,
-                          slots,
-                          () -> SplitProgress.token(taker.term(), ++syncSteps)));
+              .map(slots ->
+                  new RowSync(
+                      giver,
+                      transfer.giver(),
+                      taker,
+                      slots,
+                      () -> SplitProgress.token(taker.term(), ++syncSteps)));
     }
     log(transfer.taker(), "copies rows while partition " + transfer.giver() + " serves them");
     return sync.flatMap(running -> running.next(giver.canGive()))

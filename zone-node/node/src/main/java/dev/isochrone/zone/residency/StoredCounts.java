@@ -101,11 +101,10 @@ public final class StoredCounts {
         table
             .placement()
             .residency()
-            .or(
-                () ->
-                    Succession.home(directory, table, key)
-                        .flatMap(home -> directory.domain(table, home))
-                        .map(ResidencyDomain::name));
+            .or(() ->
+                Succession.home(directory, table, key)
+                    .flatMap(home -> directory.domain(table, home))
+                    .map(ResidencyDomain::name));
     boolean isInside =
         domain.isPresent()
             && domain.equals(directory.domain(table, region).map(ResidencyDomain::name));

@@ -110,14 +110,13 @@ public record LocatedRow(
     return header
         .routedBy()
         .filter(by -> !header.isRoutedFor(home().ruleVersion(), home().epoch()))
-        .map(
-            by ->
-                Refusal.of(
-                    RefusalCode.RULE_CHANGED,
-                    "the request was not routed by the current home rule of "
-                        + table.label()
-                        + " (version "
-                        + home().ruleVersion()
-                        + "); refresh the directory"));
+        .map(by ->
+            Refusal.of(
+                RefusalCode.RULE_CHANGED,
+                "the request was not routed by the current home rule of "
+                    + table.label()
+                    + " (version "
+                    + home().ruleVersion()
+                    + "); refresh the directory"));
   }
 }

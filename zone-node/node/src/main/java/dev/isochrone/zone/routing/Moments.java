@@ -57,11 +57,10 @@ public final class Moments {
       SqlTables.select(table -> new Visibility(table).lastStep().isAfter(HlcTimestamp.MIN));
 
   private final Function<Directory, HlcTimestamp> lastStep =
-      new LastResult<>(
-          directory ->
-              STAGED.of(directory.tables().values()).values().stream()
-                  .map(table -> new Visibility(table).lastStep())
-                  .reduce(HlcTimestamp.MIN, HlcTimestamp::max));
+      new LastResult<>(directory ->
+          STAGED.of(directory.tables().values()).values().stream()
+              .map(table -> new Visibility(table).lastStep())
+              .reduce(HlcTimestamp.MIN, HlcTimestamp::max));
 
   private final HybridClock clock;
   private final SafeTime safeTime;
@@ -98,10 +97,9 @@ public final class Moments {
     /** Rows that have moved don't name a removed region as their former home. */
     private Stream<Cut> cutsOfRemovedRegions() {
       return directory.overrides().versions().cuts().stream()
-          .filter(
-              cut ->
-                  directory.region(cut.region()).isEmpty()
-                      && directory.overrides().byTable().containsKey(table.id()));
+          .filter(cut ->
+              directory.region(cut.region()).isEmpty()
+                  && directory.overrides().byTable().containsKey(table.id()));
     }
   }
 

@@ -21,9 +21,8 @@ public record Predecessors(Directory directory, TableSpec successor) {
     }
     return directory.sqlTables().kept().stream()
         .filter(this::isReadable)
-        .filter(
-            kept ->
-                !kept.load().loadedAt().isAfter(moment.get()) && endOf(kept).isAfter(moment.get()))
+        .filter(kept ->
+            !kept.load().loadedAt().isAfter(moment.get()) && endOf(kept).isAfter(moment.get()))
         .min(Comparator.comparing(Predecessors::endOf))
         .orElse(successor);
   }

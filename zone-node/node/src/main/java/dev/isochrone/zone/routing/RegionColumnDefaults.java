@@ -56,9 +56,8 @@ public final class RegionColumnDefaults {
   public static Optional<ReadRequest> fill(
       Directory directory, ReadRequest request, Region region) {
     return tableWithRegionColumn(directory, request.table())
-        .map(
-            table ->
-                request.of(complete(table, request.key(), callerRegion(request.header(), region))));
+        .map(table ->
+            request.of(complete(table, request.key(), callerRegion(request.header(), region))));
   }
 
   /** The key with its region column filled in. */

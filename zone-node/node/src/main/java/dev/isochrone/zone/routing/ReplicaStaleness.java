@@ -81,14 +81,12 @@ public final class ReplicaStaleness {
   public Collection<Region> writersOf(TableSpec table) {
     Directory current = directory.get();
     return current.regions().keySet().stream()
-        .filter(
-            region ->
-                current.mayHold(table, region)
-                    || current
-                        .relocation()
-                        .filter(
-                            open -> open.isSending() && open.others(table.id()).contains(region))
-                        .isPresent())
+        .filter(region ->
+            current.mayHold(table, region)
+                || current
+                    .relocation()
+                    .filter(open -> open.isSending() && open.others(table.id()).contains(region))
+                    .isPresent())
         .toList();
   }
 
@@ -221,13 +219,9 @@ public final class ReplicaStaleness {
     return header
         .sessionToken()
         .filter(token -> row.isHomed() && token.homeEpoch() > row.homeVersion())
-        .filter(
-            token ->
-                !isCaughtUp(
-                    row.directory().regions().keySet(),
-                    leader,
-                    token.seen(),
-                    /* confirmed= */ true))
+        .filter(token ->
+            !isCaughtUp(
+                row.directory().regions().keySet(), leader, token.seen(), /* confirmed= */ true))
         .map(token -> HomeRefusals.ROUTED_BEFORE_FREEZE);
   }
 

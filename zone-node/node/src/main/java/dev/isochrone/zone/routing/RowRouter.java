@@ -87,9 +87,8 @@ public final class RowRouter {
   public Outcome<LocatedRow> locate(ReadRequest read) {
     Directory current = directory.get();
     return TableLookup.find(current, localRegion.region(), read.table(), read.header().routedBy())
-        .flatMap(
-            named ->
-                locate(current, new Predecessors(current, named).at(read.moment()), read.key()));
+        .flatMap(named ->
+            locate(current, new Predecessors(current, named).at(read.moment()), read.key()));
   }
 
   private Outcome<LocatedRow> locate(Directory current, TableSpec table, KeyForm form) {
@@ -165,12 +164,11 @@ public final class RowRouter {
         request.header().withRouting(by.withSchemaVersion(named.versions().schema()));
     return forwarder
         .read(target(row, region), request.withHeader(header), deadline)
-        .thenApply(
-            outcome ->
-                (outcome instanceof Outcome.Refused<ReadAnswer> refused
-                        && refused.refusal().code() == RefusalCode.RULE_CHANGED)
-                    ? Outcome.refused(BEHIND_LEADER)
-                    : outcome);
+        .thenApply(outcome ->
+            (outcome instanceof Outcome.Refused<ReadAnswer> refused
+                    && refused.refusal().code() == RefusalCode.RULE_CHANGED)
+                ? Outcome.refused(BEHIND_LEADER)
+                : outcome);
   }
 
   private RequestForwarder.Target target(LocatedRow row, Region region) {
@@ -198,10 +196,8 @@ public final class RowRouter {
         table
             .placement()
             .residency()
-            .or(
-                () ->
-                    home.flatMap(known -> directory.domain(table, known))
-                        .map(ResidencyDomain::name));
+            .or(() ->
+                home.flatMap(known -> directory.domain(table, known)).map(ResidencyDomain::name));
     return Optional.of(
         new Residency.Decision(Residency.Permission.MUST_NOT_HOLD, domain).refusal(region));
   }
@@ -225,13 +221,12 @@ public final class RowRouter {
    */
   public Optional<Refusal> checkTransit(LocatedRow row, Region region, RequestId request) {
     return checkResidency(row)
-        .map(
-            reason ->
-                Refusal.notHome(
-                    region,
-                    row.home().epoch(),
-                    reason.message(),
-                    replicas(region, row.place().slot(), request).get(0).client()));
+        .map(reason ->
+            Refusal.notHome(
+                region,
+                row.home().epoch(),
+                reason.message(),
+                replicas(region, row.place().slot(), request).get(0).client()));
   }
 
   /**
@@ -242,11 +237,10 @@ public final class RowRouter {
     List<NodeEntry> nodes = new ArrayList<>();
     directory()
         .region(region)
-        .ifPresent(
-            entry ->
-                entry.layout().owner(slot).replicas().stream()
-                    .map(node -> entry.nodes().get(node))
-                    .forEach(nodes::add));
+        .ifPresent(entry ->
+            entry.layout().owner(slot).replicas().stream()
+                .map(node -> entry.nodes().get(node))
+                .forEach(nodes::add));
     Collections.rotate(nodes, request.hashCode());
     return nodes;
   }

@@ -26,10 +26,9 @@ record SafeTime(RowRouter router, ReplicaStaleness staleness) {
     // The disks of a replica in doubt may be older ones, and lack writes of its own region.
     if (replica.isInDoubt()
         || rows.homes().stream()
-            .anyMatch(
-                home ->
-                    ownership.mayHaveLostVersions(rows.table(), home)
-                        || staleness.lacksLoad(rows.table(), home, replica))) {
+            .anyMatch(home ->
+                ownership.mayHaveLostVersions(rows.table(), home)
+                    || staleness.lacksLoad(rows.table(), home, replica))) {
       return HlcTimestamp.MIN;
     } else if (rows.table().isMultiMaster()) {
       return staleness.hasCopy(staleness.writersOf(rows.table()), replica)

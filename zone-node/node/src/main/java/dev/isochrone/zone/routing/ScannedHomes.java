@@ -55,15 +55,12 @@ public final class ScannedHomes {
           withMovedKeys(directory, table, value, ofValue.home(), ofValue.former().keySet()));
     }
     return TableHomes.byRule(directory, table, prefix)
-        .map(
-            byRule ->
-                overrides
-                    .findRuleHome(table, byRule)
-                    .map(
-                        heir ->
-                            withMovedKeys(
-                                directory, table, value, heir.home(), heir.former().keySet()))
-                    .orElseGet(() -> withMovedKeys(directory, table, value, byRule, Set.of())));
+        .map(byRule ->
+            overrides
+                .findRuleHome(table, byRule)
+                .map(heir ->
+                    withMovedKeys(directory, table, value, heir.home(), heir.former().keySet()))
+                .orElseGet(() -> withMovedKeys(directory, table, value, byRule, Set.of())));
   }
 
   /**
@@ -78,9 +75,8 @@ public final class ScannedHomes {
             && directory.mayHold(table, reader)
             && (range.prefix().isEmpty() || !isHomeFirst(table));
     return isNarrowed
-        ? all.map(
-            homes ->
-                new TreeSet<>(Sets.filter(homes, home -> directory.mayHold(table, home, reader))))
+        ? all.map(homes ->
+            new TreeSet<>(Sets.filter(homes, home -> directory.mayHold(table, home, reader))))
         : all;
   }
 
@@ -145,12 +141,11 @@ public final class ScannedHomes {
         overrides.byTable().getOrDefault(table.id(), Collections.emptySortedMap());
     Map<Bytes, Region> homes = new LinkedHashMap<>();
     values(directory, table)
-        .forEach(
-            (value, byRule) -> {
-              Bytes token = overrides.tokenOfValue(table, new KeyPart.Text(value));
-              MovedHome own = moved.get(token);
-              homes.put(token, own == null ? homeOfRegion(overrides, table, byRule) : own.home());
-            });
+        .forEach((value, byRule) -> {
+          Bytes token = overrides.tokenOfValue(table, new KeyPart.Text(value));
+          MovedHome own = moved.get(token);
+          homes.put(token, own == null ? homeOfRegion(overrides, table, byRule) : own.home());
+        });
     return homes;
   }
 

@@ -77,12 +77,11 @@ public final class KeyMerge<S, R> {
       ready.remove(next.getKey());
     }
     position = bound;
-    reached.forEach(
-        (source, key) -> {
-          if (key.equals(bound.orElseThrow())) {
-            unread.add(source);
-          }
-        });
+    reached.forEach((source, key) -> {
+      if (key.equals(bound.orElseThrow())) {
+        unread.add(source);
+      }
+    });
     unread.forEach(reached::remove);
     return page;
   }

@@ -103,12 +103,11 @@ record LocatedScan(
   Optional<Region> regionOfDomain() {
     return home()
         .map(Home::region)
-        .or(
-            () ->
-                request
-                    .domain()
-                    .map(name -> directory.domains().get(name))
-                    .map(domain -> domain.regions().first()));
+        .or(() ->
+            request
+                .domain()
+                .map(name -> directory.domains().get(name))
+                .map(domain -> domain.regions().first()));
   }
 
   /** Refuses a region through which the scanned rows must not pass. */

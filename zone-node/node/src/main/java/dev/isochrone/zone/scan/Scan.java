@@ -313,9 +313,8 @@ public final class Scan implements AutoCloseable {
     return params
         .sealer()
         .open(key, version)
-        .map(
-            document ->
-                new EncodedRow(KeyTuple.withoutMark(key.tuple()), document, version.version()));
+        .map(document ->
+            new EncodedRow(KeyTuple.withoutMark(key.tuple()), document, version.version()));
   }
 
   /** Converts a failed read of the store to a refusal that lets the client try another replica. */

@@ -112,11 +112,10 @@ public final class ScanManager implements AutoCloseable {
         : router
             .locate(request)
             .flatMap(router.moments()::fix)
-            .map(
-                scan ->
-                    scan.isMerged()
-                        ? Optional.of(ScanParts.of(scan, router.layout()))
-                        : Optional.empty());
+            .map(scan ->
+                scan.isMerged()
+                    ? Optional.of(ScanParts.of(scan, router.layout()))
+                    : Optional.empty());
   }
 
   /**
@@ -169,28 +168,26 @@ public final class ScanManager implements AutoCloseable {
             ? serving
                 .replica()
                 .confirmLeadership(scan.level().consistency())
-                .thenCompose(
-                    refusal ->
-                        refusal.isPresent()
-                            ? CompletableFuture.completedFuture(refusal)
-                            : awaitDecided(scan, serving.replica()))
+                .thenCompose(refusal ->
+                    refusal.isPresent()
+                        ? CompletableFuture.completedFuture(refusal)
+                        : awaitDecided(scan, serving.replica()))
                 .thenApply(refusal -> refusal.or(() -> fence.check(homeVersion)))
             : router.moments().await(scan, serving.replica()).thenApply(any -> Optional.empty());
     CompletableFuture<Outcome<Scan>> opened = new CompletableFuture<>();
     var unused =
-        confirmation.whenComplete(
-            (refusal, failure) -> {
-              boolean isAccepted =
-                  failure == null
-                      && refusal.isEmpty()
-                      && execute(() -> opened.complete(read(scan, serving, onEnd)));
-              if (!isAccepted) {
-                scanPermits.release();
-                opened.complete(
-                    Outcome.refused(
-                        failure == null ? refusal.orElseGet(ScanManager::stopping) : stopping()));
-              }
-            });
+        confirmation.whenComplete((refusal, failure) -> {
+          boolean isAccepted =
+              failure == null
+                  && refusal.isEmpty()
+                  && execute(() -> opened.complete(read(scan, serving, onEnd)));
+          if (!isAccepted) {
+            scanPermits.release();
+            opened.complete(
+                Outcome.refused(
+                    failure == null ? refusal.orElseGet(ScanManager::stopping) : stopping()));
+          }
+        });
     return opened;
   }
 
@@ -291,14 +288,13 @@ public final class ScanManager implements AutoCloseable {
       return false;
     }
     boolean isAccepted =
-        execute(
-            () -> {
-              try {
-                task.run();
-              } finally {
-                taskPermits.release();
-              }
-            });
+        execute(() -> {
+          try {
+            task.run();
+          } finally {
+            taskPermits.release();
+          }
+        });
     if (!isAccepted) {
       taskPermits.release();
     }

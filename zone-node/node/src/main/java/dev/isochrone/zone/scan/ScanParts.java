@@ -47,10 +47,8 @@ public record ScanParts(ScanRequest whole, int tableId, List<ScanRequest.Part> p
     return new ScanRequest.Part(
         entry.id(),
         entry.slots().stream()
-            .map(
-                slots ->
-                    StoredKeyRange.ofSlots(
-                        tableId, new Slot(slots.first()), new Slot(slots.last())))
+            .map(slots ->
+                StoredKeyRange.ofSlots(tableId, new Slot(slots.first()), new Slot(slots.last())))
             .toList());
   }
 

@@ -43,11 +43,8 @@ public final class ScanRedirects {
     Optional<NodeEntry> named =
         refusal
             .endpoint()
-            .flatMap(
-                endpoint ->
-                    rows.directory()
-                        .region(region)
-                        .map(entry -> entry.nodes().get(endpoint.node())));
+            .flatMap(endpoint ->
+                rows.directory().region(region).map(entry -> entry.nodes().get(endpoint.node())));
     List<NodeEntry> replicas =
         scans
             .locate(rest)

@@ -72,24 +72,18 @@ final class ScanRouter {
     }
     Region servingRegion = directory.servingRegion(table, localRegion());
     return RangePlacement.place(directory, table, request.range(), servingRegion)
-        .map(
-            rangeLocation ->
-                new LocatedScan(
-                    directory,
-                    request,
-                    table,
-                    rangeLocation,
-                    firstSegment(request, rangeLocation)));
+        .map(rangeLocation ->
+            new LocatedScan(
+                directory, request, table, rangeLocation, firstSegment(request, rangeLocation)));
   }
 
   private ScanSegment firstSegment(ScanRequest request, RangeLocation place) {
     return request
         .part()
         .map(part -> new ScanSegment(part.partition(), place.keys(), Optional.empty()))
-        .orElseGet(
-            () ->
-                ScanSegment.first(
-                    layout(), place, request.resume().filter(any -> request.order().isEmpty())));
+        .orElseGet(() ->
+            ScanSegment.first(
+                layout(), place, request.resume().filter(any -> request.order().isEmpty())));
   }
 
   /** A slot of the partition that has the scan's next rows. */
@@ -118,11 +112,10 @@ final class ScanRouter {
     return request
         .resume()
         .filter(token -> !token.matches(table.id(), request.range()) || !hasOrderOf(request, token))
-        .map(
-            token ->
-                Refusal.of(
-                    RefusalCode.INVALID_REQUEST,
-                    "resume_token: belongs to a scan of another table or range, or in another order"));
+        .map(token ->
+            Refusal.of(
+                RefusalCode.INVALID_REQUEST,
+                "resume_token: belongs to a scan of another table or range, or in another order"));
   }
 
   private static boolean hasOrderOf(ScanRequest request, ResumeToken token) {
@@ -140,12 +133,11 @@ final class ScanRouter {
             .or(() -> checkDirectoryAndRouting(scan))
             .or(() -> checkDomain(scan))
             .or(() -> checkConsistency(scan))
-            .or(
-                () ->
-                    context
-                        .gateway()
-                        .replicaStaleness()
-                        .validateSession(scan.request().header(), scan.level()))
+            .or(() ->
+                context
+                    .gateway()
+                    .replicaStaleness()
+                    .validateSession(scan.request().header(), scan.level()))
             .or(() -> checkLocalCopy(scan))
             .or(() -> checkResidency(scan))
             .or(() -> checkCompleteness(scan));
@@ -208,12 +200,11 @@ final class ScanRouter {
     return isHomeRequired(scan.level().consistency())
         ? scan.home().map(Home::region).orElseThrow() // Checked by checkConsistency.
         : scan.home()
-            .map(
-                home ->
-                    context
-                        .gateway()
-                        .directory()
-                        .servingRegion(scan.table(), home.region(), localRegion()))
+            .map(home ->
+                context
+                    .gateway()
+                    .directory()
+                    .servingRegion(scan.table(), home.region(), localRegion()))
             .orElseGet(
                 () -> context.gateway().directory().servingRegion(scan.table(), localRegion()));
   }
@@ -285,10 +276,9 @@ final class ScanRouter {
     }
     List<Region> complete =
         directory.regions().keySet().stream()
-            .filter(
-                region ->
-                    directory.holdsDomain(scan.table(), region)
-                        && scan.checkResidency(region).isEmpty())
+            .filter(region ->
+                directory.holdsDomain(scan.table(), region)
+                    && scan.checkResidency(region).isEmpty())
             .toList();
     String message =
         localRegion()
@@ -363,21 +353,19 @@ final class ScanRouter {
     return scan.request()
         .header()
         .routedBy()
-        .filter(
-            by ->
-                by.ruleVersion() != rule
-                    || scan.home()
-                        .filter(home -> !scan.request().header().isRoutedFor(rule, home.epoch()))
-                        .isPresent())
-        .map(
-            by ->
-                Refusal.of(
-                    RefusalCode.RULE_CHANGED,
-                    "the request was not routed by the current home rule of "
-                        + scan.table().label()
-                        + " (version "
-                        + rule
-                        + "); refresh the directory"));
+        .filter(by ->
+            by.ruleVersion() != rule
+                || scan.home()
+                    .filter(home -> !scan.request().header().isRoutedFor(rule, home.epoch()))
+                    .isPresent())
+        .map(by ->
+            Refusal.of(
+                RefusalCode.RULE_CHANGED,
+                "the request was not routed by the current home rule of "
+                    + scan.table().label()
+                    + " (version "
+                    + rule
+                    + "); refresh the directory"));
   }
 
   /** Lets a scan wait if it needs a home that departs, or was routed to that region's heir. */
@@ -385,12 +373,11 @@ final class ScanRouter {
     return scan.home()
         .filter(
             home -> isHomeRequired(scan.level().consistency()) || checkRouting(scan).isPresent())
-        .filter(
-            home ->
-                DepartingHomes.isDeparting(
-                    home.region(),
-                    context.gateway().directory(),
-                    context.replicas().find(scan.partition())))
+        .filter(home ->
+            DepartingHomes.isDeparting(
+                home.region(),
+                context.gateway().directory(),
+                context.replicas().find(scan.partition())))
         .map(home -> DepartureRefusals.HOME_MOVING);
   }
 
@@ -434,10 +421,9 @@ final class ScanRouter {
     StoreSnapshot snapshot = selection.snapshot();
     Optional<Refusal> overtaken =
         checkSlots(scan, snapshot.metadata())
-            .or(
-                () ->
-                    checkOwned(
-                        scan, snapshot.metadata())); // The next home's rows may just have arrived.
+            .or(() ->
+                checkOwned(
+                    scan, snapshot.metadata())); // The next home's rows may just have arrived.
     // The floor may just have risen past a tombstone that the snapshot lacks.
     overtaken = overtaken.or(() -> moments.check(scan, serving.replica()));
     if (DepartingHomes.isAtAnotherStage(scan.table(), scan.directory(), snapshot.metadata())) {
@@ -451,10 +437,9 @@ final class ScanRouter {
         new Scan.OpenSegment(
             scan.request()
                 .direction()
-                .map(
-                    direction ->
-                        new ScanSegment(
-                            scan.partition(), scan.keysInOrder(direction), Optional.empty()))
+                .map(direction ->
+                    new ScanSegment(
+                        scan.partition(), scan.keysInOrder(direction), Optional.empty()))
                 .orElse(scan.segment()),
             header(scan, snapshot.metadata(), staleness),
             selection,

@@ -65,11 +65,10 @@ record ScanStaleness(ScanManager.Context context) {
   /** Whether a replica has a copy of all rows that its region should have received. */
   boolean hasCopy(LocatedScan scan, PartitionReplica replica) {
     return homes(scan, directoryOf(scan)).stream()
-            .allMatch(
-                home ->
-                    replicaStaleness()
-                            .hasCopy(replicaStaleness().writersOf(scan.table(), home), replica)
-                        && !replicaStaleness().lacksLoad(scan.table(), home, replica))
+            .allMatch(home ->
+                replicaStaleness()
+                        .hasCopy(replicaStaleness().writersOf(scan.table(), home), replica)
+                    && !replicaStaleness().lacksLoad(scan.table(), home, replica))
         && !DepartingHomes.mayLackRows(scan.table(), context.gateway().directory(), replica);
   }
 
@@ -91,9 +90,8 @@ record ScanStaleness(ScanManager.Context context) {
   Optional<Refusal> checkOwned(LocatedScan scan, PartitionMetadata metadata) {
     return scan.home()
         .filter(home -> isHomed(scan))
-        .flatMap(
-            home ->
-                new Ownership(localRegion(), scan.directory(), metadata).check(scan.table(), home))
+        .flatMap(home ->
+            new Ownership(localRegion(), scan.directory(), metadata).check(scan.table(), home))
         .or(scan.table()::checkReadable);
   }
 
@@ -110,9 +108,8 @@ record ScanStaleness(ScanManager.Context context) {
         .map(Home::region)
         .filter(region -> !region.equals(localRegion()))
         .findFirst()
-        .map(
-            region ->
-                Refusal.notCaughtUp(localRegion(), region, scan.home().map(Home::epoch).orElse(0)));
+        .map(region ->
+            Refusal.notCaughtUp(localRegion(), region, scan.home().map(Home::epoch).orElse(0)));
   }
 
   private static boolean isHeirWithAllRows(Home home, TableSpec table, Directory directory) {
@@ -225,14 +222,12 @@ record ScanStaleness(ScanManager.Context context) {
     Optional<Region> inDomain = scan.regionOfDomain();
     return scan.home()
         .map(List::of)
-        .orElseGet(
-            () ->
-                TableHomes.of(directory, scan.table()).stream()
-                    .filter(
-                        home ->
-                            inDomain.isEmpty()
-                                || directory.mayHold(scan.table(), home.region(), inDomain.get()))
-                    .toList());
+        .orElseGet(() ->
+            TableHomes.of(directory, scan.table()).stream()
+                .filter(home ->
+                    inDomain.isEmpty()
+                        || directory.mayHold(scan.table(), home.region(), inDomain.get()))
+                .toList());
   }
 
   /** A scan of a table can last long, so each of its segments looks the homes up again. */

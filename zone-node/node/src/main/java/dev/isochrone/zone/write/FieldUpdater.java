@@ -74,11 +74,10 @@ public record FieldUpdater(Supplier<Directory> directory, RowReads reads, RowWri
             request.header(), request.table(), request.rows().get(0).key(), Optional.empty());
     return reads
         .read(read, deadline)
-        .thenCompose(
-            outcome ->
-                outcome.fold(
-                    row -> write(request, fields, row, deadline),
-                    refusal -> CompletableFuture.completedFuture(Outcome.refused(refusal))));
+        .thenCompose(outcome ->
+            outcome.fold(
+                row -> write(request, fields, row, deadline),
+                refusal -> CompletableFuture.completedFuture(Outcome.refused(refusal))));
   }
 
   private CompletableFuture<Outcome<WriteAnswer>> write(

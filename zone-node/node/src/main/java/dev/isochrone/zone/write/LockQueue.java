@@ -372,11 +372,8 @@ public final class LockQueue {
     }
     TransactionId owner = newOwner.get();
     return acquireForPlainWrite(owner, locked.get())
-        .thenCompose(
-            isGranted ->
-                isGranted
-                    ? write.get()
-                    : CompletableFuture.completedFuture(Outcome.<T>refused(LOCKED)))
+        .thenCompose(isGranted ->
+            isGranted ? write.get() : CompletableFuture.completedFuture(Outcome.<T>refused(LOCKED)))
         .whenComplete((outcome, failure) -> release(owner));
   }
 

@@ -268,19 +268,18 @@ public final class ReplicatedWrites {
             row.table().attributes().isTransactional() ? version.stamp().at() : HlcTimestamp.MIN);
     return replica
         .awaitPeers(quorum, answerBy)
-        .thenApply(
-            reached -> {
-              if (reached.size() >= required) {
-                return Outcome.done(version);
-              }
-              return Outcome.refused(
-                  replica.isLeader()
-                      ? Refusal.of(RefusalCode.TOO_FEW_REGIONS, tooFew(peers, reached))
-                      : Refusal.of(
-                          RefusalCode.OUTCOME_UNKNOWN,
-                          "the write happened, but another node took over the partition before"
-                              + " enough regions had it"));
-            });
+        .thenApply(reached -> {
+          if (reached.size() >= required) {
+            return Outcome.done(version);
+          }
+          return Outcome.refused(
+              replica.isLeader()
+                  ? Refusal.of(RefusalCode.TOO_FEW_REGIONS, tooFew(peers, reached))
+                  : Refusal.of(
+                      RefusalCode.OUTCOME_UNKNOWN,
+                      "the write happened, but another node took over the partition before"
+                          + " enough regions had it"));
+        });
   }
 
   /** The other regions that hold the rows that this one writes. */

@@ -100,10 +100,9 @@ public final class RowWrites {
    */
   public CompletableFuture<Outcome<WriteAnswer>> write(WriteRequest request, TimeLimit deadline) {
     return RegionColumnDefaults.fill(router.directory(), request, router.localRegion())
-        .map(
-            writeRequest ->
-                RegionColumnDefaults.withCompleteKey(
-                    writeRequest, locateAndWrite(writeRequest, deadline)))
+        .map(writeRequest ->
+            RegionColumnDefaults.withCompleteKey(
+                writeRequest, locateAndWrite(writeRequest, deadline)))
         .orElseGet(() -> locateAndWrite(request, deadline));
   }
 

@@ -179,10 +179,9 @@ class ClusterMembershipTest {
         CompletableFuture<Directory> directory = directory(membership);
         await()
             .atMost(DEADLINE)
-            .until(
-                () ->
-                    Files.exists(dir.resolve("directory"))
-                        && controller.registrations.get() >= before + 2);
+            .until(() ->
+                Files.exists(dir.resolve("directory"))
+                    && controller.registrations.get() >= before + 2);
         assertThat(directory).isNotDone();
 
         if (start == 1) {
@@ -349,10 +348,9 @@ class ClusterMembershipTest {
     try (ClusterMembership membership = open()) {
       assertThatThrownBy(membership::awaitDirectory)
           .isInstanceOf(RefusedException.class)
-          .satisfies(
-              thrown ->
-                  assertThat(((RefusedException) thrown).refusal().message())
-                      .contains("eu-west-a", OTHER_DISK.message(), "start it with the old one"));
+          .satisfies(thrown ->
+              assertThat(((RefusedException) thrown).refusal().message())
+                  .contains("eu-west-a", OTHER_DISK.message(), "start it with the old one"));
     }
     assertThat(disk().isAccepted()).isFalse();
   }
@@ -369,14 +367,13 @@ class ClusterMembershipTest {
   private static CompletableFuture<Directory> directory(ClusterMembership membership) {
     CompletableFuture<Directory> directory = new CompletableFuture<>();
     Thread waiting =
-        new Thread(
-            () -> {
-              try {
-                directory.complete(membership.awaitDirectory());
-              } catch (InterruptedException | RefusedException e) {
-                directory.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            directory.complete(membership.awaitDirectory());
+          } catch (InterruptedException | RefusedException e) {
+            directory.completeExceptionally(e);
+          }
+        });
     waiting.setDaemon(true);
     waiting.start();
     return directory;

@@ -138,10 +138,9 @@ class FirstStartTest {
       NodeContext.fixed(config(id, id.name()), directory).data().accept(TwoRegions.CLUSTER);
     }
 
-    assertThatThrownBy(
-            () ->
-                CompletableFuture.anyOf(start(A, A.name()), start(B, B.name()))
-                    .get(1, TimeUnit.MINUTES))
+    assertThatThrownBy(() ->
+            CompletableFuture.anyOf(start(A, A.name()), start(B, B.name()))
+                .get(1, TimeUnit.MINUTES))
         .cause()
         .isInstanceOfSatisfying(
             RefusedException.class,
@@ -187,20 +186,18 @@ class FirstStartTest {
   private CompletableFuture<NodeId> start(NodeId id, String disk) {
     CompletableFuture<NodeId> started = new CompletableFuture<>();
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                ZoneNodeConfig config = config(id, disk);
-                NodeContext context = NodeContext.fixed(config, directory);
-                FirstStart.await(config, context, Ticker.system(), checks::add);
-                running.put(
-                    id,
-                    ZoneNode.start(config, context, clocks(), parts -> new NoSql(), failures::add));
-                started.complete(id);
-              } catch (IOException | InterruptedException | RefusedException e) {
-                started.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            ZoneNodeConfig config = config(id, disk);
+            NodeContext context = NodeContext.fixed(config, directory);
+            FirstStart.await(config, context, Ticker.system(), checks::add);
+            running.put(
+                id, ZoneNode.start(config, context, clocks(), parts -> new NoSql(), failures::add));
+            started.complete(id);
+          } catch (IOException | InterruptedException | RefusedException e) {
+            started.completeExceptionally(e);
+          }
+        });
     thread.setDaemon(true);
     thread.start();
     return started;
@@ -213,19 +210,17 @@ class FirstStartTest {
   private ZoneNodeConfig config(NodeId id, String disk) {
     ZoneNodeConfig config =
         ZoneNodeConfig.of(id, TwoRegions.EU, dir.resolve(disk))
-            .with(
-                draft ->
-                    draft.engine =
-                        new ZoneNodeConfig.EngineConfig(
-                            16L << 20, /* allowRamDisk= */ true, /* converts= */ false));
+            .with(draft ->
+                draft.engine =
+                    new ZoneNodeConfig.EngineConfig(
+                        16L << 20, /* allowRamDisk= */ true, /* converts= */ false));
     Optional<Path> keys = Optional.of(keysFile(id)).filter(Files::exists);
-    return config.with(
-        draft ->
-            draft.security =
-                new SecurityConfig(
-                    Optional.empty(),
-                    AuditConfig.DEFAULT,
-                    new EncryptionConfig(KeyServiceConfig.DEFAULT, keys, false)));
+    return config.with(draft ->
+        draft.security =
+            new SecurityConfig(
+                Optional.empty(),
+                AuditConfig.DEFAULT,
+                new EncryptionConfig(KeyServiceConfig.DEFAULT, keys, false)));
   }
 
   private Path keysFile(NodeId id) {

@@ -84,11 +84,10 @@ class NodeFileTest {
 
     assertThatThrownBy(config::refuseRamDisk).isInstanceOf(IOException.class);
     assertThatCode(
-            config.with(
-                    draft ->
-                        draft.engine =
-                            new ZoneNodeConfig.EngineConfig(
-                                16L << 20, /* allowRamDisk= */ true, /* converts= */ false))
+            config.with(draft ->
+                draft.engine =
+                    new ZoneNodeConfig.EngineConfig(
+                        16L << 20, /* allowRamDisk= */ true, /* converts= */ false))
                 ::refuseRamDisk)
         .doesNotThrowAnyException();
   }
@@ -234,12 +233,11 @@ class NodeFileTest {
     "'listen: {clientele: ''0.0.0.0:7402''}',known keys: client. internal. raft"
   })
   void read_unreachableAddress_isRefusedWithNextStep(String yaml, String reason) {
-    assertThatThrownBy(
-            () ->
-                readJoining(
-                    "join: {controllers: ['127.0.1.9:7401'], zone: a}\n"
-                        + yaml.replace("\\n", "\n")
-                        + "\n"))
+    assertThatThrownBy(() ->
+            readJoining(
+                "join: {controllers: ['127.0.1.9:7401'], zone: a}\n"
+                    + yaml.replace("\\n", "\n")
+                    + "\n"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(reason.replace("client. internal. raft", "client, internal, raft"));
   }

@@ -37,12 +37,11 @@ class GatewayDiskReadsTest {
     Thread caller = Thread.currentThread();
     try (GatewayFixture node = GatewayFixture.open()) {
       node.historyReads = threads;
-      node.engine.diskReads.add(
-          () -> {
-            begun.complete(true);
-            assertThat(Thread.currentThread()).isNotSameAs(caller);
-            released.join();
-          });
+      node.engine.diskReads.add(() -> {
+        begun.complete(true);
+        assertThat(Thread.currentThread()).isNotSameAs(caller);
+        released.join();
+      });
       node.engine.diskReads.add(() -> {});
       var held = node.read("FR/1", level, header);
       assertThat(begun).succeedsWithin(DEADLINE);
@@ -80,10 +79,9 @@ class GatewayDiskReadsTest {
           task -> {
             throw new RejectedExecutionException();
           };
-      node.engine.diskReads.add(
-          () -> {
-            throw new StoreException(StoreException.Problem.DAMAGED, "a block");
-          });
+      node.engine.diskReads.add(() -> {
+        throw new StoreException(StoreException.Problem.DAMAGED, "a block");
+      });
 
       assertThat(GatewayFixture.refusal(node.read("FR/1", Consistency.STRONG, header())).code())
           .isEqualTo(RefusalCode.CORRUPT);

@@ -157,18 +157,17 @@ public final class GatewayFixture implements AutoCloseable {
   /** Gives the node a directory in which the cities have one copy, and a region was removed. */
   void learnOfRemoval(Departure removal) {
     SortedMap<TableName, TableSpec> tables = new TreeMap<>(directory.tables());
-    tables.replaceAll(
-        (name, table) ->
-            table.placement().locality().isHomed()
-                ? new TableSpec(
-                    table.id(),
-                    name,
-                    table.key(),
-                    table.partitionKeyColumns(),
-                    table.columns(),
-                    table.placement().with(new Copies(1)),
-                    table.versions())
-                : table);
+    tables.replaceAll((name, table) ->
+        table.placement().locality().isHomed()
+            ? new TableSpec(
+                table.id(),
+                name,
+                table.key(),
+                table.partitionKeyColumns(),
+                table.columns(),
+                table.placement().with(new Copies(1)),
+                table.versions())
+            : table);
     directory =
         new Directory(
             directory.version() + 1,

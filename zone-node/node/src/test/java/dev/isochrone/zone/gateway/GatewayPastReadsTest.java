@@ -249,12 +249,11 @@ class GatewayPastReadsTest {
       return scans
           .open(request, refusal -> {})
           .join()
-          .flatMap(
-              scan -> {
-                try (scan) {
-                  return scan.next();
-                }
-              });
+          .flatMap(scan -> {
+            try (scan) {
+              return scan.next();
+            }
+          });
     }
   }
 

@@ -79,14 +79,13 @@ class GatewayResidencyTest {
 
     assertThat(node.forwarder.targets).isEmpty();
     assertThat(refusals)
-        .allSatisfy(
-            refusal -> {
-              assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_HOME);
-              assertThat(refusal.kind()).isEqualTo(RefusalKind.ELSEWHERE);
-              assertThat(refusal.region()).contains(ASIA);
-              assertThat(refusal.endpoint()).contains(endpoint(new NodeId("ap-south-a"), 7_420));
-              assertThat(refusal.message()).contains("domain asia", "ap-south-a", "localhost:7420");
-            });
+        .allSatisfy(refusal -> {
+          assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_HOME);
+          assertThat(refusal.kind()).isEqualTo(RefusalKind.ELSEWHERE);
+          assertThat(refusal.region()).contains(ASIA);
+          assertThat(refusal.endpoint()).contains(endpoint(new NodeId("ap-south-a"), 7_420));
+          assertThat(refusal.message()).contains("domain asia", "ap-south-a", "localhost:7420");
+        });
   }
 
   /** The Java client forbids forwarding. Without an endpoint it refreshes its directory first. */

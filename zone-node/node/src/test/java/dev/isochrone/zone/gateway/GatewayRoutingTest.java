@@ -80,12 +80,11 @@ class GatewayRoutingTest {
     Refusal read = refusal(node.read(DELHI, Consistency.STRONG, header().withoutForwarding()));
 
     assertThat(List.of(write, read))
-        .allSatisfy(
-            refusal -> {
-              assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_HOME);
-              assertThat(refusal.region()).contains(ASIA);
-              assertThat(refusal.homeEpoch()).isEqualTo(1);
-            });
+        .allSatisfy(refusal -> {
+          assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_HOME);
+          assertThat(refusal.region()).contains(ASIA);
+          assertThat(refusal.homeEpoch()).isEqualTo(1);
+        });
     assertThat(node.forwarder.targets).isEmpty();
   }
 

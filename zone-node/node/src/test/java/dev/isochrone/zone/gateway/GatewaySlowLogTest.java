@@ -123,10 +123,8 @@ class GatewaySlowLogTest {
     assertThat(loggedMessages())
         .anyMatch(line -> line.startsWith("slow request 7f3a-5: put of partition 0, 0 hops: done"))
         .anyMatch(line -> line.startsWith("slow request 7f3a-6: put: NO_HOME after "))
-        .anyMatch(
-            line ->
-                line.startsWith(
-                    "slow request mine: get_eventual at eventual of partition 0, 0 hops"))
+        .anyMatch(line ->
+            line.startsWith("slow request mine: get_eventual at eventual of partition 0, 0 hops"))
         .anyMatch(line -> line.startsWith("slow request given-4: delete of partition 0"))
         .hasSize(4)
         .noneMatch(line -> line.contains("2996944") || line.contains("XX"));

@@ -54,11 +54,10 @@ class RowDemandsTest {
                     scan.setConsistency(ReadLevelWire.toProto(ReadLevel.SNAPSHOT))
                         .setResumeToken(ProtoBytes.toProto(token.encode()))
                         .build())))
-        .allSatisfy(
-            demand -> {
-              assertThat(demand.actions()).contains(Action.READ);
-              assertThat(demand.actions().contains(Action.HISTORY)).isEqualTo(needsHistory);
-              assertThat(demand.detail()).startsWith("as of 1970-01-01T00:11:");
-            });
+        .allSatisfy(demand -> {
+          assertThat(demand.actions()).contains(Action.READ);
+          assertThat(demand.actions().contains(Action.HISTORY)).isEqualTo(needsHistory);
+          assertThat(demand.detail()).startsWith("as of 1970-01-01T00:11:");
+        });
   }
 }

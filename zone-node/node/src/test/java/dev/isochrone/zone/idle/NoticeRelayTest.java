@@ -108,12 +108,11 @@ class NoticeRelayTest {
     run(1_000);
 
     assertThat(nodes.values())
-        .allSatisfy(
-            reader -> {
-              assertThat(reader.periods.extend(writer.partition, before)).isEqualTo(before);
-              assertThat(reader.periods.extend(writer.partition, writer.lastChange))
-                  .isGreaterThan(writer.lastChange);
-            });
+        .allSatisfy(reader -> {
+          assertThat(reader.periods.extend(writer.partition, before)).isEqualTo(before);
+          assertThat(reader.periods.extend(writer.partition, writer.lastChange))
+              .isGreaterThan(writer.lastChange);
+        });
   }
 
   private void assertFresh() {

@@ -172,11 +172,10 @@ class OfflineReplicaTest {
       PartitionReplica replica = open(server, self, data.partition(SELF.partition()));
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(
-              () -> {
-                replica.tick();
-                return replica.isReadyForWrites();
-              });
+          .until(() -> {
+            replica.tick();
+            return replica.isReadyForWrites();
+          });
       for (int i = from; i < from + ROWS; i++) {
         write(replica, i, Optional.of(Bytes.wrap(new byte[] {1, 0})));
         if (i % 3 == 0) {

@@ -163,11 +163,10 @@ class RowSyncTest {
       here.changeLeader();
     }
     here.finish();
-    model.forEach(
-        (row, last) ->
-            assertThat(here.owner(row).store().newest(Entries.key(id(row))))
-                .as("row %s", row)
-                .isEqualTo(last));
+    model.forEach((row, last) ->
+        assertThat(here.owner(row).store().newest(Entries.key(id(row))))
+            .as("row %s", row)
+            .isEqualTo(last));
   }
 
   /** Writes a row so large that the copy has many steps, or removes it without a trace. */

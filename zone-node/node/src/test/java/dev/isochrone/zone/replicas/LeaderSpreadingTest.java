@@ -40,19 +40,17 @@ class LeaderSpreadingTest {
     NODES.forEach(node -> nodes.put(node, new LeaderSpreading(node, nanos::get)));
 
     for (int round = 0; round < 3 * layout.partitions().size(); round++) {
-      nodes.forEach(
-          (node, spreading) ->
-              spreading
-                  .next(layout, led(layout, leaders, node))
-                  .ifPresent(transfer -> leaders.put(transfer.log(), transfer.to())));
+      nodes.forEach((node, spreading) ->
+          spreading
+              .next(layout, led(layout, leaders, node))
+              .ifPresent(transfer -> leaders.put(transfer.log(), transfer.to())));
       nanos.addAndGet(LeaderSpreading.CALM.toNanos());
     }
 
     Map<Integer, NodeId> plan = LeaderSpreading.plan(layout);
     assertThat(largestShare(leaders)).isLessThanOrEqualTo(largestShare(plan));
-    nodes.forEach(
-        (node, spreading) ->
-            assertThat(spreading.next(layout, led(layout, leaders, node))).isEmpty());
+    nodes.forEach((node, spreading) ->
+        assertThat(spreading.next(layout, led(layout, leaders, node))).isEmpty());
   }
 
   @Test

@@ -83,16 +83,13 @@ class ScanInOrderTest {
           new ResumeToken(
               1, ScanRange.ALL, new ResumeToken.AfterKey(ScanDirection.ASCENDING, last.tuple()));
       for (ResumeToken token : List.of(ascending, new ResumeToken(1, ScanRange.ALL, last))) {
-        assertThatThrownBy(
-                () ->
-                    pages(
-                        node, ALL.withRest(ALL.limits(), Optional.of(token)), /* isPacked= */ true))
+        assertThatThrownBy(() ->
+                pages(node, ALL.withRest(ALL.limits(), Optional.of(token)), /* isPacked= */ true))
             .hasMessageContaining("another order");
       }
-      assertThatThrownBy(
-              () ->
-                  node.pages(request(ScanRange.ALL).withRest(ALL.limits(), Optional.of(ascending)))
-                      .next())
+      assertThatThrownBy(() ->
+              node.pages(request(ScanRange.ALL).withRest(ALL.limits(), Optional.of(ascending)))
+                  .next())
           .hasMessageContaining("another order");
     }
   }

@@ -113,10 +113,8 @@ class ScanManagerAcrossPartitionsTest {
       assertThat(scannedRows)
           .isEqualTo(
               node.model.entrySet().stream()
-                  .filter(
-                      row ->
-                          heldPartitions.contains(
-                              layout.owner(row.getKey().slot().orElseThrow()).id()))
+                  .filter(row ->
+                      heldPartitions.contains(layout.owner(row.getKey().slot().orElseThrow()).id()))
                   .map(row -> row.getValue())
                   .toList());
     }
@@ -137,14 +135,13 @@ class ScanManagerAcrossPartitionsTest {
       for (int pages = 1; pages < 40; pages += 13) {
         Context.CancellableContext caller = Context.current().withCancellation();
         int pageCount = pages;
-        caller.run(
-            () -> {
-              Iterator<dev.isochrone.api.v1.ScanPage> sent =
-                  node.pages(request(new ScanRequest.Limits(0, 3), Optional.empty()));
-              for (int i = 0; i < pageCount; i++) {
-                assertThat(sent.next().getRowCount()).isPositive();
-              }
-            });
+        caller.run(() -> {
+          Iterator<dev.isochrone.api.v1.ScanPage> sent =
+              node.pages(request(new ScanRequest.Limits(0, 3), Optional.empty()));
+          for (int i = 0; i < pageCount; i++) {
+            assertThat(sent.next().getRowCount()).isPositive();
+          }
+        });
         assertThat(node.scans.openCount()).isEqualTo(1);
 
         caller.cancel(null);

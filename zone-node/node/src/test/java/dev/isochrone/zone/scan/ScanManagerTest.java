@@ -409,11 +409,10 @@ class ScanManagerTest {
 
   private void awaitNoneOpen() {
     Awaitility.await()
-        .untilAsserted(
-            () -> {
-              assertThat(node.scans.openCount()).isZero();
-              assertThat(node.openSnapshots()).isZero();
-            });
+        .untilAsserted(() -> {
+          assertThat(node.scans.openCount()).isZero();
+          assertThat(node.openSnapshots()).isZero();
+        });
   }
 
   private StoredKey stored(int table) {

@@ -178,11 +178,10 @@ abstract class BankFixture {
 
   static List<Long> amounts(List<Transaction.Row> rows) {
     return rows.stream()
-        .map(
-            row ->
-                ((Value.Int64)
-                        Objects.requireNonNull(row.document().orElseThrow().fields().get("amount")))
-                    .value())
+        .map(row ->
+            ((Value.Int64)
+                    Objects.requireNonNull(row.document().orElseThrow().fields().get("amount")))
+                .value())
         .toList();
   }
 

@@ -462,14 +462,13 @@ class FailoverTracesTest extends BankFixture {
 
   private long conflicts(TwoBanks.Node region) {
     return region.replicas.stream()
-        .mapToLong(
-            replica ->
-                replica
-                    .records()
-                    .conflicts(1, Optional.empty(), 1_000)
-                    .toOptional()
-                    .orElseThrow()
-                    .size())
+        .mapToLong(replica ->
+            replica
+                .records()
+                .conflicts(1, Optional.empty(), 1_000)
+                .toOptional()
+                .orElseThrow()
+                .size())
         .sum();
   }
 }

@@ -437,11 +437,10 @@ class TransactionsTest extends BankFixture {
 
     assertThat(banks.asia.transactions.list())
         .singleElement()
-        .satisfies(
-            open -> {
-              assertThat(open.state()).isEqualTo(OpenTransaction.State.IN_DOUBT);
-              assertThat(open.reason()).contains("partition 0 of eu-west");
-            });
+        .satisfies(open -> {
+          assertThat(open.state()).isEqualTo(OpenTransaction.State.IN_DOUBT);
+          assertThat(open.reason()).contains("partition 0 of eu-west");
+        });
     assertThat(banks.asia.replicas.get(0).checkSplittable()).isPresent();
     banks.heal();
     assertThat(balances(ann, chen)).containsExactly(9L, 11L);

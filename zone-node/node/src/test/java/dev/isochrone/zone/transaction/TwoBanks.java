@@ -252,11 +252,10 @@ final class TwoBanks implements AutoCloseable {
                 opened -> this));
       }
       if (sharesLog) {
-        log.start(
-            (state, transfer) -> {
-              sharedState = state;
-              return new SingleMemberGroup<>(state, member, logs);
-            });
+        log.start((state, transfer) -> {
+          sharedState = state;
+          return new SingleMemberGroup<>(state, member, logs);
+        });
       }
     }
 
@@ -341,11 +340,10 @@ final class TwoBanks implements AutoCloseable {
           .propose(batch)
           .join()
           .toOptional()
-          .ifPresent(
-              applied -> {
-                links.onApplied(peer.region.origin(), applied.cursor());
-                links.onResolved(peer.region.origin(), applied.resolved());
-              });
+          .ifPresent(applied -> {
+            links.onApplied(peer.region.origin(), applied.cursor());
+            links.onResolved(peer.region.origin(), applied.resolved());
+          });
     }
 
     boolean isClean() {
@@ -635,16 +633,15 @@ final class TwoBanks implements AutoCloseable {
     Layout layout = directory.region(home).orElseThrow().layout();
     TableSpec table = directory.table(ACCOUNTS).orElseThrow();
     return LongStream.range(0, Long.MAX_VALUE)
-        .filter(
-            id ->
-                layout
-                        .owner(
-                            Placement.place(directory, table, Key.of(home.name(), id))
-                                .toOptional()
-                                .orElseThrow()
-                                .slot())
-                        .id()
-                    == partition)
+        .filter(id ->
+            layout
+                    .owner(
+                        Placement.place(directory, table, Key.of(home.name(), id))
+                            .toOptional()
+                            .orElseThrow()
+                            .slot())
+                    .id()
+                == partition)
         .skip(n)
         .mapToObj(id -> home + "/" + id)
         .findFirst()
@@ -691,23 +688,22 @@ final class TwoBanks implements AutoCloseable {
                 .with(TableAttributes.DEFAULT.transactional()),
             new TableSpec(2, PLAIN, key, 2, List.of(), placement, TableSpec.Versions.FIRST));
     SortedMap<Region, RegionEntry> regions = new TreeMap<>(one.regions());
-    regions.replaceAll(
-        (name, region) -> {
-          List<NodeId> first = List.of(region.nodes().firstKey());
-          return new RegionEntry(
-              name,
-              region.origin(),
-              new Layout(
-                  1,
-                  List.of(
-                      new PartitionEntry(0, List.of(new SlotRange(0, 8_191)), first),
-                      new PartitionEntry(
-                          1,
-                          List.of(new SlotRange(8_192, Slot.COUNT - 1)),
-                          first,
-                          sharesLogs ? 0 : 1))),
-              region.nodes());
-        });
+    regions.replaceAll((name, region) -> {
+      List<NodeId> first = List.of(region.nodes().firstKey());
+      return new RegionEntry(
+          name,
+          region.origin(),
+          new Layout(
+              1,
+              List.of(
+                  new PartitionEntry(0, List.of(new SlotRange(0, 8_191)), first),
+                  new PartitionEntry(
+                      1,
+                      List.of(new SlotRange(8_192, Slot.COUNT - 1)),
+                      first,
+                      sharesLogs ? 0 : 1))),
+          region.nodes());
+    });
     return new Directory(1, one.cluster(), regions, one.tables());
   }
 

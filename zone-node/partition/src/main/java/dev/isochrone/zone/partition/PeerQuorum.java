@@ -32,11 +32,10 @@ public record PeerQuorum(List<Origin> peers, int required, long sequence, HlcTim
       Map<Origin, PeerProgress> progress, Map<Origin, HlcTimestamp> promised) {
     return peers.stream()
         .filter(peer -> !resolved.isAfter(promised.getOrDefault(peer, HlcTimestamp.MIN)))
-        .filter(
-            peer -> {
-              PeerProgress ofPeer = progress.get(peer);
-              return ofPeer != null && hasApplied(ofPeer);
-            })
+        .filter(peer -> {
+          PeerProgress ofPeer = progress.get(peer);
+          return ofPeer != null && hasApplied(ofPeer);
+        })
         .toList();
   }
 

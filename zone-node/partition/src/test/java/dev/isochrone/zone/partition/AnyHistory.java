@@ -299,12 +299,11 @@ final class AnyHistory {
     model
         .multiMaster()
         .row(key)
-        .ifPresent(
-            siblingSet ->
-                siblingSet.versions().values().stream()
-                    .filter(version -> version.version().compareTo(row.version()) < 0)
-                    .filter(version -> !row.context().covers(version.version().stamp()))
-                    .forEach(siblings::add));
+        .ifPresent(siblingSet ->
+            siblingSet.versions().values().stream()
+                .filter(version -> version.version().compareTo(row.version()) < 0)
+                .filter(version -> !row.context().covers(version.version().stamp()))
+                .forEach(siblings::add));
     return SiblingSet.of(siblings);
   }
 
@@ -333,9 +332,8 @@ final class AnyHistory {
   private Change withdrawal(Origin origin, long sequence) {
     List<ConflictRecord> conflictRecords =
         reportedConflicts.stream()
-            .filter(
-                conflictRecord ->
-                    conflictRecord.id().origin().equals(origin) || random.nextInt(30) == 0)
+            .filter(conflictRecord ->
+                conflictRecord.id().origin().equals(origin) || random.nextInt(30) == 0)
             .toList();
     return conflictRecords.isEmpty()
         ? conflict(origin, sequence, Entries.key(LWW_TABLE, 0))

@@ -56,11 +56,10 @@ class CompletedWritesTest {
     regions.converge(FAILED_OVER);
 
     assertThat(regions.all)
-        .allSatisfy(
-            region -> {
-              assertThat(region.losers()).isEmpty();
-              assertThat(region.metadata().digest()).isEqualTo(heir.metadata().digest());
-            });
+        .allSatisfy(region -> {
+          assertThat(region.losers()).isEmpty();
+          assertThat(region.metadata().digest()).isEqualTo(heir.metadata().digest());
+        });
   }
 
   @Test

@@ -227,10 +227,9 @@ class FailoverModelTest {
 
     List<Version> servedByThird() {
       Inherited third = inheritedBy(regions.third);
-      return select(
-          write ->
-              write.sequence() <= third.cursors().getOrDefault(write.region(), 0L)
-                  && third.rows().get(write.row()).orElseThrow().version().homeEpoch() == 1);
+      return select(write ->
+          write.sequence() <= third.cursors().getOrDefault(write.region(), 0L)
+              && third.rows().get(write.row()).orElseThrow().version().homeEpoch() == 1);
     }
 
     /** Whether the first home's copy had brought the heir's version of the row, or a later one. */

@@ -316,12 +316,11 @@ public final class MultiMasterHarness implements AutoCloseable {
     /** Removes the row if it is deleted. */
     public void forget(StoredKey key) {
       row(key)
-          .ifPresent(
-              row ->
-                  apply(
-                      new RetentionCommand.Remove(
-                          List.of(new RowKey(key, row.newest().version())), List.of()),
-                      HlcTimestamp.MIN));
+          .ifPresent(row ->
+              apply(
+                  new RetentionCommand.Remove(
+                      List.of(new RowKey(key, row.newest().version())), List.of()),
+                  HlcTimestamp.MIN));
     }
 
     /** Flushes the store, or crashes it and replays the log. */
@@ -353,14 +352,13 @@ public final class MultiMasterHarness implements AutoCloseable {
     public Optional<SiblingSet> row(StoredKey key) {
       return store
           .newest(key)
-          .map(
-              row -> {
-                try {
-                  return SiblingCodec.decode(key, row.record());
-                } catch (FormatException e) {
-                  throw new AssertionError(e);
-                }
-              });
+          .map(row -> {
+            try {
+              return SiblingCodec.decode(key, row.record());
+            } catch (FormatException e) {
+              throw new AssertionError(e);
+            }
+          });
     }
 
     public PartitionStore store() {

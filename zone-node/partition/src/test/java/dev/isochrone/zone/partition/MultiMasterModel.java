@@ -68,10 +68,9 @@ final class MultiMasterModel {
         deletion
             .context()
             .upTo()
-            .forEach(
-                (origin, at) ->
-                    forgotten =
-                        isKnown.test(origin) ? forgotten.with(new Stamp(at, origin)) : forgotten);
+            .forEach((origin, at) ->
+                forgotten =
+                    isKnown.test(origin) ? forgotten.with(new Stamp(at, origin)) : forgotten);
       }
     }
     rows.remove(key);

@@ -446,14 +446,13 @@ class MultiMasterStateTest {
   private Optional<ConflictRecord> conflict(Stamp loser) {
     Optional<StoredConflict> storedConflict =
         store.conflicts().find(new ConflictId(LWW_ROW, loser));
-    return storedConflict.map(
-        record -> {
-          try {
-            return ConflictCodec.decode(LWW_ROW, record.record());
-          } catch (FormatException e) {
-            throw new AssertionError(e);
-          }
-        });
+    return storedConflict.map(record -> {
+      try {
+        return ConflictCodec.decode(LWW_ROW, record.record());
+      } catch (FormatException e) {
+        throw new AssertionError(e);
+      }
+    });
   }
 
   private List<Change> outboxAfter(long after) {

@@ -153,12 +153,11 @@ final class PartitionModel {
     boolean isDropped = rule(chosen.key().tableId()).stream().anyMatch(ActiveRule::isDropped);
     newest(chosen.key())
         .filter(row -> row.version().equals(chosen.version()) && (isDropped || isTombstone(row)))
-        .ifPresent(
-            row -> {
-              versions.remove(chosen.key());
-              rule(chosen.key().tableId())
-                  .ifPresent(rule -> multiMaster.remove(chosen.key(), rule, this::isKnown));
-            });
+        .ifPresent(row -> {
+          versions.remove(chosen.key());
+          rule(chosen.key().tableId())
+              .ifPresent(rule -> multiMaster.remove(chosen.key(), rule, this::isKnown));
+        });
   }
 
   private boolean isKnown(Origin origin) {
@@ -387,12 +386,11 @@ final class PartitionModel {
       }
     }
     SortedMap<Origin, PeerProgress> peers = new TreeMap<>();
-    acknowledged.forEach(
-        (peer, sequence) ->
-            peers.put(
-                peer,
-                new PeerProgress(
-                    PeerProgress.State.ACTIVE, sequence, paused.contains(peer), Optional.empty())));
+    acknowledged.forEach((peer, sequence) ->
+        peers.put(
+            peer,
+            new PeerProgress(
+                PeerProgress.State.ACTIVE, sequence, paused.contains(peer), Optional.empty())));
     return new PartitionMetadata(
         applied,
         init.map(PreambleCommand.Init::identity),

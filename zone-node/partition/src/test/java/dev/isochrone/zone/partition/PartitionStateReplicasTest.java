@@ -171,9 +171,8 @@ class PartitionStateReplicasTest {
       List<StoredConflict> expected =
           model.multiMaster().conflicts().values().stream()
               .filter(conflict -> conflict.key().tableId() == table)
-              .map(
-                  conflictRecord ->
-                      new StoredConflict(conflictRecord.id(), ConflictCodec.encode(conflictRecord)))
+              .map(conflictRecord ->
+                  new StoredConflict(conflictRecord.id(), ConflictCodec.encode(conflictRecord)))
               .toList();
       List<StoredConflict> read = new ArrayList<>();
       List<StoredConflict> page = store.conflicts().list(table, Optional.empty(), 3);
@@ -182,9 +181,8 @@ class PartitionStateReplicasTest {
         page = store.conflicts().list(table, Optional.of(read.get(read.size() - 1).id()), 3);
       }
       assertThat(read).isEqualTo(expected);
-      expected.forEach(
-          storedConflict ->
-              assertThat(store.conflicts().find(storedConflict.id())).contains(storedConflict));
+      expected.forEach(storedConflict ->
+          assertThat(store.conflicts().find(storedConflict.id())).contains(storedConflict));
     }
 
     /**

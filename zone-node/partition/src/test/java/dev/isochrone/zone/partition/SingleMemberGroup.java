@@ -70,11 +70,10 @@ public final class SingleMemberGroup<P extends Proposal> implements Group<P> {
           new ProposeOutcome.Refused(ProposeOutcome.Reason.NOT_LEADER, settings.leader));
     }
     CompletableFuture<ProposeOutcome> outcome = new CompletableFuture<>();
-    settings.appends.execute(
-        () -> {
-          state.onAppend(proposal);
-          settings.applies.execute(() -> outcome.complete(apply(proposal)));
-        });
+    settings.appends.execute(() -> {
+      state.onAppend(proposal);
+      settings.applies.execute(() -> outcome.complete(apply(proposal)));
+    });
     return outcome;
   }
 

@@ -56,10 +56,8 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
             .flatMap(backend -> backend.locks().blockers().stream())
             .filter(id -> !(answers.get(id.node()) instanceof Outcome.Done<?>))
             .distinct()
-            .map(
-                id ->
-                    Backend.of(
-                        id, Backend.UNKNOWN, new LockState(List.of(id), List.of(), List.of())));
+            .map(id ->
+                Backend.of(id, Backend.UNKNOWN, new LockState(List.of(id), List.of(), List.of())));
     return new Listing(
         Stream.concat(known.backends().stream(), unknown).toList(), known.failures());
   }
@@ -147,14 +145,12 @@ record ClusterBackends(StoreContext context, Waiter waiter, Audited audited) imp
 
   private static <T> List<String> failuresOf(Map<NodeId, Outcome<T>> answers, String what) {
     List<String> failures = new ArrayList<>();
-    answers.forEach(
-        (node, answer) -> {
-          if (answer instanceof Outcome.Refused<?> refused) {
-            failures.add(
-                "the %s of node %s are unknown: %s"
-                    .formatted(what, node, refused.refusal().message()));
-          }
-        });
+    answers.forEach((node, answer) -> {
+      if (answer instanceof Outcome.Refused<?> refused) {
+        failures.add(
+            "the %s of node %s are unknown: %s".formatted(what, node, refused.refusal().message()));
+      }
+    });
     return failures;
   }
 }

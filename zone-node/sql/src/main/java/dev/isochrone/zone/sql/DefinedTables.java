@@ -167,12 +167,11 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
               IN_SESSION.formatted(table.label()))
           .asException();
     } else if (request.rows().stream()
-        .anyMatch(
-            row ->
-                row.patch()
-                        .filter(patch -> !patch.equals(Patch.assigning(patch.assigned())))
-                        .isPresent()
-                    || row.context().isPresent())) {
+        .anyMatch(row ->
+            row.patch()
+                    .filter(patch -> !patch.equals(Patch.assigning(patch.assigned())))
+                    .isPresent()
+                || row.context().isPresent())) {
       throw Refusal.of(
               RefusalCode.INVALID_REQUEST,
               "the rows of "

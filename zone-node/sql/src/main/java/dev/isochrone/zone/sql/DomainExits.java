@@ -26,11 +26,8 @@ public final class DomainExits {
   public static Optional<Refusal> check(NodeStores stores, Engine engine, TableName name) {
     Schema schema = engine.schemaOf(stores.tables()).around(name);
     Iterable<Table> connected =
-        Traverser.<Table>forGraph(
-                table ->
-                    keysOf(schema, table)
-                        .flatMap(key -> Stream.of(key.child(), key.parent()))
-                        .toList())
+        Traverser.<Table>forGraph(table ->
+                keysOf(schema, table).flatMap(key -> Stream.of(key.child(), key.parent())).toList())
             .breadthFirst(schema.table(name).filter(DomainExits::isDivided).stream().toList());
     return Streams.stream(connected)
         .flatMap(table -> findObstacle(schema, table).stream())
@@ -47,10 +44,9 @@ public final class DomainExits {
     return keysOf(schema, table)
         .filter(key -> !hasHomeColumns(key))
         .findFirst()
-        .map(
-            key ->
-                "the foreign key %s lacks the home columns, so rows could leave their domain without their parents or children; drop it, and add it again afterwards"
-                    .formatted(key.key().name()));
+        .map(key ->
+            "the foreign key %s lacks the home columns, so rows could leave their domain without their parents or children; drop it, and add it again afterwards"
+                .formatted(key.key().name()));
   }
 
   private static Stream<Reference> keysOf(Schema schema, Table table) {

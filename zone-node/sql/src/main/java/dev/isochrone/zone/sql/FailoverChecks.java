@@ -103,12 +103,11 @@ public final class FailoverChecks implements AutoCloseable {
     TableHomes.of(directory, table).stream()
         .map(Home::region)
         .sorted(Comparator.comparing(failed::contains))
-        .forEachOrdered(
-            home -> {
-              if (checkers.stream().noneMatch(other -> directory.mayHold(table, home, other))) {
-                checkers.add(home);
-              }
-            });
+        .forEachOrdered(home -> {
+          if (checkers.stream().noneMatch(other -> directory.mayHold(table, home, other))) {
+            checkers.add(home);
+          }
+        });
     return checkers;
   }
 
@@ -117,11 +116,10 @@ public final class FailoverChecks implements AutoCloseable {
     if (FormatFeature.VERIFIED_FAILOVERS.isOn(node.formatLevel())
         && isRunning.compareAndSet(false, true)) {
       try {
-        thread.execute(
-            () -> {
-              node.stalls().run("the verification after a failover", this::checkAll);
-              isRunning.set(false);
-            });
+        thread.execute(() -> {
+          node.stalls().run("the verification after a failover", this::checkAll);
+          isRunning.set(false);
+        });
       } catch (RejectedExecutionException e) {
         isRunning.set(false);
       }
@@ -131,15 +129,13 @@ public final class FailoverChecks implements AutoCloseable {
   /** The problems that need a person. */
   public List<Stall> listDamages() {
     return damages.values().stream()
-        .map(
-            each ->
-                new Stall(
-                    "table " + each.table() + " in " + node.region().region(),
-                    "after a failover or upgrade, %s has %s"
-                        .formatted(each.table(), each.problems()),
-                    Duration.ofNanos(node.ticker().nanos() - each.sinceNanos()),
-                    "'isochrone verify --indexes --foreign-keys' names the rows, and what to do",
-                    /* isFailure= */ true))
+        .map(each ->
+            new Stall(
+                "table " + each.table() + " in " + node.region().region(),
+                "after a failover or upgrade, %s has %s".formatted(each.table(), each.problems()),
+                Duration.ofNanos(node.ticker().nanos() - each.sinceNanos()),
+                "'isochrone verify --indexes --foreign-keys' names the rows, and what to do",
+                /* isFailure= */ true))
         .toList();
   }
 
@@ -220,14 +216,11 @@ public final class FailoverChecks implements AutoCloseable {
     stores.context().directory().tables().values().stream()
         .filter(
             table -> table.attributes().hasDefinition() && !table.attributes().links().isInternal())
-        .filter(
-            table ->
-                !events.equals(UPGRADE)
-                    || ObjectDefinition.rowHomesOf(table).filter(Locality::isInherited).isPresent())
-        .filter(
-            table ->
-                !saved.contains("after " + events)
-                    || saved.contains(String.valueOf(table.firstId())))
+        .filter(table ->
+            !events.equals(UPGRADE)
+                || ObjectDefinition.rowHomesOf(table).filter(Locality::isInherited).isPresent())
+        .filter(table ->
+            !saved.contains("after " + events) || saved.contains(String.valueOf(table.firstId())))
         .forEach(
             table -> unverified.put(table.firstId(), TimeLimit.in(Duration.ZERO, node.ticker())));
     save(events);
@@ -283,21 +276,18 @@ public final class FailoverChecks implements AutoCloseable {
         new ArrayList<>(Verification.ofIndexes(context, table, /* repairs= */ true));
     findings.stream()
         .filter(each -> each.repaired() > 0)
-        .forEach(
-            each ->
-                LOG.warn(
-                    "index {} had {} {} after a failover, and is repaired",
-                    each.name(),
-                    each.repaired(),
-                    each.problem().label()));
+        .forEach(each ->
+            LOG.warn(
+                "index {} had {} {} after a failover, and is repaired",
+                each.name(),
+                each.repaired(),
+                each.problem().label()));
     findings.addAll(Verification.ofForeignKeys(context, table));
     String problems =
         findings.stream()
             .filter(each -> each.remaining() > 0)
-            .map(
-                each ->
-                    "%s (%s in %s)"
-                        .formatted(each.problem().label(), each.remaining(), each.name()))
+            .map(each ->
+                "%s (%s in %s)".formatted(each.problem().label(), each.remaining(), each.name()))
             .collect(Collectors.joining(", "));
     damages.compute(
         table.spec().firstId(),

@@ -43,14 +43,12 @@ final class HomeTies {
   /** Whether the key of any table has become valid between two versions of the directory. */
   static boolean haveChanged(Directory before, Directory now) {
     return now.tables().values().stream()
-        .anyMatch(
-            table ->
-                before
-                    .table(table.id())
-                    .filter(
-                        old ->
-                            !old.versions().equals(table.versions())
-                                && !validatedAt(old).equals(validatedAt(table)))
-                    .isPresent());
+        .anyMatch(table ->
+            before
+                .table(table.id())
+                .filter(old ->
+                    !old.versions().equals(table.versions())
+                        && !validatedAt(old).equals(validatedAt(table)))
+                .isPresent());
   }
 }

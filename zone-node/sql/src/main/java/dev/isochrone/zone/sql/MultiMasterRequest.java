@@ -65,12 +65,10 @@ record MultiMasterRequest(
       }
       throw refusal
           .current()
-          .map(
-              row ->
-                  refusal.withCurrentRow(
-                      new Refusal.CurrentRow(
-                          row.version(),
-                          row.document().map(stored -> naming.show(view(), stored)))))
+          .map(row ->
+              refusal.withCurrentRow(
+                  new Refusal.CurrentRow(
+                      row.version(), row.document().map(stored -> naming.show(view(), stored)))))
           .orElse(refusal)
           .asException();
     }
@@ -130,12 +128,11 @@ record MultiMasterRequest(
           view()
               .fieldOf(each.getKey())
               .filter(own -> table.mergeTypeOf(own).isPresent())
-              .orElseThrow(
-                  () ->
-                      Refusal.of(
-                              RefusalCode.INVALID_DOCUMENT,
-                              each.getKey() + ": not a counter, set, max or min; set it instead")
-                          .asException());
+              .orElseThrow(() ->
+                  Refusal.of(
+                          RefusalCode.INVALID_DOCUMENT,
+                          each.getKey() + ": not a counter, set, max or min; set it instead")
+                      .asException());
       Value values = new Value.Listing(Patch.each(each.getValue()));
       // The members of a set must fit the column's type.
       added.put(

@@ -43,10 +43,9 @@ record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
     return Optional.of(
         own()
             .identity()
-            .orElseThrow(
-                () ->
-                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
-                        "the credentials of this session have ended")));
+            .orElseThrow(() ->
+                SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
+                    "the credentials of this session have ended")));
   }
 
   @Override

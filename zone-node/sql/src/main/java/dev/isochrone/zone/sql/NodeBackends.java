@@ -32,9 +32,8 @@ public record NodeBackends(NodeId node, NodeActivity activity, Coordinator coord
     List<Backend> all = new ArrayList<>(activity.describe(node.name()));
     all.forEach(session -> session.locks().owners().forEach(others::remove));
     others.keySet().retainAll(coordinator.open().keySet());
-    others.forEach(
-        (id, other) ->
-            all.add(Backend.of(id, "gRPC or internal", ConnectionTransactions.lockStateOf(other))));
+    others.forEach((id, other) ->
+        all.add(Backend.of(id, "gRPC or internal", ConnectionTransactions.lockStateOf(other))));
     return all;
   }
 }

@@ -25,10 +25,9 @@ record NodeBorder(Directory directory, Region here) implements Border {
         directory
             .table(planned.id())
             .map(TableSpec::placement)
-            .filter(
-                old ->
-                    old.rule().equals(planned.placement().rule())
-                        && old.domains().equals(planned.placement().domains()))
+            .filter(old ->
+                old.rule().equals(planned.placement().rule())
+                    && old.domains().equals(planned.placement().domains()))
             .isPresent();
     TableSpec table =
         keepsMoves ? planned : planned.as(Integer.MAX_VALUE, planned.name(), LoadState.NONE);

@@ -196,11 +196,10 @@ final class NodeCommit implements StagedCommit {
     }
     Optional<Integer> homeVersion =
         waiter.await(context.coordinator().holdUnused(table.id(), waiter.deadline())).toOptional();
-    homeVersion.ifPresent(
-        version -> {
-          held.add(table);
-          heldAt = Math.min(heldAt, version);
-        });
+    homeVersion.ifPresent(version -> {
+      held.add(table);
+      heldAt = Math.min(heldAt, version);
+    });
     return homeVersion.isPresent();
   }
 
@@ -225,12 +224,11 @@ final class NodeCommit implements StagedCommit {
     SqlErrors.throwIfRefused(
         context
             .findBehind(homes)
-            .map(
-                behind ->
-                    Refusal.of(
-                        RefusalCode.REGION_BUSY,
-                        "the change of %s needs %s, which is away or behind; see 'isochrone status'"
-                            .formatted(edited.label(), behind))));
+            .map(behind ->
+                Refusal.of(
+                    RefusalCode.REGION_BUSY,
+                    "the change of %s needs %s, which is away or behind; see 'isochrone status'"
+                        .formatted(edited.label(), behind))));
   }
 
   @Override
@@ -352,9 +350,8 @@ final class NodeCommit implements StagedCommit {
     List<Region> regions =
         domain.regions().stream()
             .filter(region -> !directory.overrides().versions().isFailedOver(region))
-            .filter(
-                region ->
-                    directory.region(region).filter(entry -> !entry.nodes().isEmpty()).isPresent())
+            .filter(region ->
+                directory.region(region).filter(entry -> !entry.nodes().isEmpty()).isPresent())
             .toList();
     if (regions.isEmpty()) {
       throw SqlErrors.of(
@@ -448,15 +445,14 @@ final class NodeCommit implements StagedCommit {
     // Most checks need no keys, so these are decoded only when they are read.
     Map<Boolean, List<EncodedWrite>> byKind =
         writes.stream().collect(Collectors.groupingBy(EncodedWrite::isPut));
-    byKind.forEach(
-        (isPut, some) -> {
-          List<Key> keys = Lists.transform(some, EncodedWrite::decodeKey);
-          if (isPut) {
-            grants.put(table, keys);
-          } else {
-            grants.delete(table, keys);
-          }
-        });
+    byKind.forEach((isPut, some) -> {
+      List<Key> keys = Lists.transform(some, EncodedWrite::decodeKey);
+      if (isPut) {
+        grants.put(table, keys);
+      } else {
+        grants.delete(table, keys);
+      }
+    });
     if (table.isRelocated()) { // The row may have another domain than its patch.
       for (EncodedWrite write : writes) {
         Region home =
@@ -473,10 +469,9 @@ final class NodeCommit implements StagedCommit {
     for (RegionEntry region : directory.regions().values()) {
       long bytes =
           patchBytes.entrySet().stream()
-              .filter(
-                  patch ->
-                      directory.mayHold(
-                          patch.getKey(), context.gateway().localRegion(), region.region()))
+              .filter(patch ->
+                  directory.mayHold(
+                      patch.getKey(), context.gateway().localRegion(), region.region()))
               .mapToLong(Map.Entry::getValue)
               .sum();
       if (bytes > UNCHECKED_BYTES_MAX && directory.overrides().versions().counts(region.region())) {
@@ -537,10 +532,8 @@ final class NodeCommit implements StagedCommit {
     boolean isFirst = !hasBegunToApply;
     hasBegunToApply = true;
     try (CommitWriter writer = new CommitWriter(context, steps().id(), toEnd)) {
-      patches.forEach(
-          (patch, writes) ->
-              writer.write(
-                  patch.target(), isFirst ? writes.iterator() : patch.read(context, toEnd)));
+      patches.forEach((patch, writes) ->
+          writer.write(patch.target(), isFirst ? writes.iterator() : patch.read(context, toEnd)));
       finish(writer);
     }
   }

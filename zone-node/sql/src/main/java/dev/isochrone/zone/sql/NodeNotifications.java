@@ -87,10 +87,8 @@ record NodeNotifications(
     var domains = Maps.filterKeys(stores.context().directory().domains(), names::contains).values();
     Optional<DomainName> found =
         domains.stream()
-            .filter(
-                inner ->
-                    domains.stream()
-                        .allMatch(outer -> outer.regions().containsAll(inner.regions())))
+            .filter(inner ->
+                domains.stream().allMatch(outer -> outer.regions().containsAll(inner.regions())))
             .map(ResidencyDomain::name)
             .findFirst();
     if (found.isEmpty() && !names.isEmpty()) {
@@ -130,9 +128,8 @@ record NodeNotifications(
 
   private static Document encode(List<Notification> notifications) {
     ByteWriter out = new ByteWriter().varint(notifications.size());
-    notifications.forEach(
-        each ->
-            out.u32(each.database()).u32(each.pid()).string(each.channel()).string(each.payload()));
+    notifications.forEach(each ->
+        out.u32(each.database()).u32(each.pid()).string(each.channel()).string(each.payload()));
     return Document.of(Map.of(FIELD, new Value.Binary(out.toBytes())));
   }
 

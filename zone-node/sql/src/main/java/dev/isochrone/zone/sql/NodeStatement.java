@@ -198,10 +198,8 @@ final class NodeStatement implements StoreStatement {
    */
   <T> Outcome<T> awaitRead(TableSpec table, Transaction.View in, Waiter.Attempt<T> read) {
     boolean isImpatient = attempts != null && !attempts.hasMetCopying;
-    in.giveUpOn(
-        refusal ->
-            Refusals.isClosed(refusal)
-                || (isImpatient && Refusals.is(RowHistory.COPYING, refusal)));
+    in.giveUpOn(refusal ->
+        Refusals.isClosed(refusal) || (isImpatient && Refusals.is(RowHistory.COPYING, refusal)));
     while (true) {
       Outcome<T> outcome =
           owner.closed.read(table, owner.waiter, () -> TableWaits.unlessClosed(locks().run(read)));

@@ -249,11 +249,10 @@ final class NodeStore implements Store {
                 .onlyLeader()
                 .flatMap(leader -> calls.sendQuery(leader, grants.caller(), statement))
             : calls.send(home, grants.caller(), statement, isWrite))
-        .map(
-            call ->
-                isWrite
-                    ? awaitWrite(home, call, waiter(checkCancelled))
-                    : waiter(checkCancelled).await(call))
+        .map(call ->
+            isWrite
+                ? awaitWrite(home, call, waiter(checkCancelled))
+                : waiter(checkCancelled).await(call))
         .map(outcome -> outcome.fold(this::accept, refusal -> Bytes.EMPTY));
   }
 

@@ -141,12 +141,11 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
         table.attributes().isTransactional()
             && FormatFeature.ORDERED_READS.isOn(owner.context.node().formatLevel())
             && ranges.stream()
-                .allMatch(
-                    range ->
-                        range
-                            .prefix()
-                            .filter(key -> key.parts().size() >= table.partitionKeyColumns())
-                            .isPresent());
+                .allMatch(range ->
+                    range
+                        .prefix()
+                        .filter(key -> key.parts().size() >= table.partitionKeyColumns())
+                        .isPresent());
     return isOrderCheap
         ? scan(
             RowScan.of(

@@ -262,15 +262,13 @@ final class NodeTransaction implements StoreTransaction {
   /** Leaves out the keys in other regions, and those that the caller may not read. */
   private List<PlacedKey> placeHere(Map<TableSpec, List<Key>> keys) {
     List<PlacedKey> placed = new ArrayList<>();
-    keys.forEach(
-        (table, some) -> {
-          context.requireCurrent(table);
-          placed.addAll(table(table).place(some));
-        });
-    placed.removeIf(
-        key ->
-            !key.place().home().region().equals(context.gateway().localRegion())
-                || !grants.canGet(key.table(), key.key()));
+    keys.forEach((table, some) -> {
+      context.requireCurrent(table);
+      placed.addAll(table(table).place(some));
+    });
+    placed.removeIf(key ->
+        !key.place().home().region().equals(context.gateway().localRegion())
+            || !grants.canGet(key.table(), key.key()));
     return placed;
   }
 

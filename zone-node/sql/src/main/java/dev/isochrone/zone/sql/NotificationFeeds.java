@@ -56,15 +56,13 @@ public final class NotificationFeeds implements AutoCloseable {
   public void tick() {
     listeners
         .earliest()
-        .ifPresent(
-            since -> {
-              for (TableSpec queue : NotificationRows.queuesIn(context.directory().sqlTables())) {
-                if (context.directory().mayHold(queue, context.gateway().localRegion())) {
-                  readers.computeIfAbsent(queue.id(), id -> new Reader(queue, since)).needed =
-                      linger();
-                }
-              }
-            });
+        .ifPresent(since -> {
+          for (TableSpec queue : NotificationRows.queuesIn(context.directory().sqlTables())) {
+            if (context.directory().mayHold(queue, context.gateway().localRegion())) {
+              readers.computeIfAbsent(queue.id(), id -> new Reader(queue, since)).needed = linger();
+            }
+          }
+        });
     readers.values().forEach(Reader::read);
   }
 
@@ -122,11 +120,10 @@ public final class NotificationFeeds implements AutoCloseable {
               .feeds()
               .apply(request)
               .thenAccept(this::onAnswer)
-              .exceptionally(
-                  fault -> {
-                    onLoss();
-                    return null;
-                  });
+              .exceptionally(fault -> {
+                onLoss();
+                return null;
+              });
     }
 
     private void onAnswer(Outcome<FeedPage> answer) {

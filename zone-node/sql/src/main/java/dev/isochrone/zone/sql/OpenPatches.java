@@ -136,12 +136,10 @@ final class OpenPatches {
 
   private void write(CommitWriter writer, TableSpec table, List<Optional<Key>> keys) {
     findHidden(table.id())
-        .ifPresent(
-            hidden ->
-                writer.write(
-                    hidden,
-                    Iterators.transform(
-                        keys.iterator(), key -> PatchTable.lockAt(key.orElseThrow()))));
+        .ifPresent(hidden ->
+            writer.write(
+                hidden,
+                Iterators.transform(keys.iterator(), key -> PatchTable.lockAt(key.orElseThrow()))));
   }
 
   /** Once locks are stored, the other patched tables stay open, too. */

@@ -111,13 +111,12 @@ final class OwnerLocks implements StoreLocks {
         context
             .locks()
             .find(transaction.id())
-            .orElseGet(
-                () ->
-                    new OwnerLocks(
-                        context,
-                        transaction.id(),
-                        new ConnectionTransactions(context.coordinator()),
-                        waiter));
+            .orElseGet(() ->
+                new OwnerLocks(
+                    context,
+                    transaction.id(),
+                    new ConnectionTransactions(context.coordinator()),
+                    waiter));
     if (!locks.isRegistered) {
       locks.register();
       locks.transactions.add(transaction);
@@ -286,15 +285,14 @@ final class OwnerLocks implements StoreLocks {
   }
 
   private void keepOnly(Map<OwnClaim, Set<LockMode>> kept) {
-    kept.forEach(
-        (own, modes) -> {
-          if (own.isLost()) {
-            lose();
-          }
-          if (modes.isEmpty()) {
-            byName.remove(own.get().name());
-          }
-        });
+    kept.forEach((own, modes) -> {
+      if (own.isLost()) {
+        lose();
+      }
+      if (modes.isEmpty()) {
+        byName.remove(own.get().name());
+      }
+    });
     boolean unused = Waiter.endsSoon(claims.keepOnly(kept));
     kept.keySet().forEach(tables::onReleased);
   }

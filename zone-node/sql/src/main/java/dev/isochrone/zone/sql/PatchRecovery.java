@@ -53,16 +53,15 @@ public final class PatchRecovery implements AutoCloseable {
           Set.copyOf(
               Sets.filter(
                   directory.regions().keySet(), region -> directory.mayHold(table, here, region)));
-      byDomain.forEach(
-          (other, its) -> {
-            if (!domain.containsAll(other) && !other.containsAll(domain)) {
-              throw SqlException.notSupported(
-                      "a migration or large transaction that writes both %s and %s"
-                          .formatted(its.visibleName(), table.label()))
-                  .withDetail("Their residency domains overlap only in part.")
-                  .withHint("Write them in separate transactions.");
-            }
-          });
+      byDomain.forEach((other, its) -> {
+        if (!domain.containsAll(other) && !other.containsAll(domain)) {
+          throw SqlException.notSupported(
+                  "a migration or large transaction that writes both %s and %s"
+                      .formatted(its.visibleName(), table.label()))
+              .withDetail("Their residency domains overlap only in part.")
+              .withHint("Write them in separate transactions.");
+        }
+      });
       byDomain.putIfAbsent(domain, table);
     }
   }
@@ -121,11 +120,10 @@ public final class PatchRecovery implements AutoCloseable {
     return TableWaits.ownerOf(patch.hidden())
         .flatMap(owner -> directory.origin(owner.origin()))
         .map(gateway -> directory.mayHold(patch.target(), gateway.region(), here))
-        .orElseGet(
-            () ->
-                patch.target().placement().isResidentByHome()
-                    ? context.scanClosed(patch.hidden(), waiter).hasNext()
-                    : directory.mayHold(patch.target(), here));
+        .orElseGet(() ->
+            patch.target().placement().isResidentByHome()
+                ? context.scanClosed(patch.hidden(), waiter).hasNext()
+                : directory.mayHold(patch.target(), here));
   }
 
   private void apply(String id, List<PatchTable> patches, Waiter waiter) {

@@ -179,9 +179,8 @@ final class PlainRows {
   Optional<Document> peek(PlacedKey key) {
     return key.directory()
         .region(context.gateway().localRegion())
-        .flatMap(
-            region ->
-                context.replicas().findReadable(region.layout().owner(key.place().slot()).id()))
+        .flatMap(region ->
+            context.replicas().findReadable(region.layout().owner(key.place().slot()).id()))
         .flatMap(
             any -> waiter.await(attempt(key, ReadLevel.EVENTUAL, waiter.deadline())).toOptional())
         .flatMap(ReadAnswer::document);
@@ -203,16 +202,15 @@ final class PlainRows {
 
   List<ReadAnswer> read(TableSpec table, List<Key> keys, Optional<ReadLevel> wanted) {
     Optional<ReadLevel> level =
-        wanted.map(
-            asked ->
-                atOneMoment(
-                    table,
-                    asked,
-                    () ->
-                        readAll(table, keys.subList(0, 1), Optional.of(ReadLevel.SNAPSHOT))
-                            .get(0)
-                            .moment()
-                            .orElseThrow()));
+        wanted.map(asked ->
+            atOneMoment(
+                table,
+                asked,
+                () ->
+                    readAll(table, keys.subList(0, 1), Optional.of(ReadLevel.SNAPSHOT))
+                        .get(0)
+                        .moment()
+                        .orElseThrow()));
     List<ReadAnswer> answers = new ArrayList<>(keys.size());
     Lists.partition(keys, GETS_MAX).forEach(some -> answers.addAll(readAll(table, some, level)));
     return answers;
@@ -232,9 +230,8 @@ final class PlainRows {
     if (traffic.isPresent()) {
       answers.stream()
           .collect(Collectors.groupingBy(answer -> answer.header().served().region()))
-          .forEach(
-              (region, some) ->
-                  note(region, some.stream().flatMap(answer -> answer.document().stream()), start));
+          .forEach((region, some) ->
+              note(region, some.stream().flatMap(answer -> answer.document().stream()), start));
     }
     return answers;
   }
@@ -271,17 +268,16 @@ final class PlainRows {
   private static <T> CompletableFuture<Outcome<List<T>>> all(
       List<CompletableFuture<Outcome<T>>> started) {
     return CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              List<T> values = new ArrayList<>(started.size());
-              for (CompletableFuture<Outcome<T>> each : started) {
-                Outcome<Boolean> added = each.join().map(values::add);
-                if (added instanceof Outcome.Refused<Boolean> refused) {
-                  return refused.as();
-                }
-              }
-              return Outcome.done(values);
-            });
+        .thenApply(done -> {
+          List<T> values = new ArrayList<>(started.size());
+          for (CompletableFuture<Outcome<T>> each : started) {
+            Outcome<Boolean> added = each.join().map(values::add);
+            if (added instanceof Outcome.Refused<Boolean> refused) {
+              return refused.as();
+            }
+          }
+          return Outcome.done(values);
+        });
   }
 
   void countPagesBy(ObjLongConsumer<Integer> counter) {
@@ -340,12 +336,9 @@ final class PlainRows {
     boolean hasWritten = !Objects.requireNonNull(seen.get()).seen().equals(CausalContext.EMPTY);
     ReadLevel level =
         wanted
-            .map(
-                asked ->
-                    atOneMoment(
-                        table,
-                        asked,
-                        () -> safeTime(table, isInPartitionKey ? range : ScanRange.ALL)))
+            .map(asked ->
+                atOneMoment(
+                    table, asked, () -> safeTime(table, isInPartitionKey ? range : ScanRange.ALL)))
             .orElse(
                 byDefault.equals(ReadLevel.EVENTUAL) && hasWritten
                     ? ReadLevel.of(Consistency.SESSION)
@@ -384,12 +377,11 @@ final class PlainRows {
         SqlErrors.valueOf(
             AwayRefusals.naming(
                 table,
-                waiter.repeat(
-                    deadline ->
-                        context
-                            .scans()
-                            .apply(request)
-                            .thenApply(outcome -> blameAwayHome(table, range, outcome)))));
+                waiter.repeat(deadline ->
+                    context
+                        .scans()
+                        .apply(request)
+                        .thenApply(outcome -> blameAwayHome(table, range, outcome)))));
     count(Stream.of(page.header().served()));
     noteLevel(level);
     note(
@@ -517,19 +509,18 @@ final class PlainRows {
   }
 
   private void note(Region region, Stream<Document> documents, long startNanos) {
-    traffic.ifPresent(
-        figures -> {
-          LongSummaryStatistics sizes = documents.mapToLong(PlainRows::sizeOf).summaryStatistics();
-          figures.add(
-              region,
-              new Traffic.Usage(
-                  1,
-                  sizes.getCount(),
-                  sizes.getCount(),
-                  0,
-                  sizes.getSum(),
-                  Duration.ofNanos(waiter.ticker().nanos() - startNanos)));
-        });
+    traffic.ifPresent(figures -> {
+      LongSummaryStatistics sizes = documents.mapToLong(PlainRows::sizeOf).summaryStatistics();
+      figures.add(
+          region,
+          new Traffic.Usage(
+              1,
+              sizes.getCount(),
+              sizes.getCount(),
+              0,
+              sizes.getSum(),
+              Duration.ofNanos(waiter.ticker().nanos() - startNanos)));
+    });
   }
 
   private static long sizeOf(Document document) {

@@ -236,12 +236,11 @@ public record StoreContext(
     if (homes(table, ScanRange.ALL).isEmpty()) {
       return Collections.emptyIterator();
     }
-    return new PagedRows(
-        (resume, rowsMax) ->
-            PagedRows.Page.of(
-                SqlErrors.valueOf(
-                    waiter.await(
-                        coordinator.scanClosed(table.id(), resume, rowsMax, waiter.deadline())))));
+    return new PagedRows((resume, rowsMax) ->
+        PagedRows.Page.of(
+            SqlErrors.valueOf(
+                waiter.await(
+                    coordinator.scanClosed(table.id(), resume, rowsMax, waiter.deadline())))));
   }
 
   /**
@@ -280,10 +279,9 @@ public record StoreContext(
   void requireDefinition(TableSpec table) {
     if (directory()
         .table(table.id())
-        .filter(
-            found ->
-                found.versions().schema() == table.versions().schema()
-                    || Compatibility.keepsWrites(table, found))
+        .filter(found ->
+            found.versions().schema() == table.versions().schema()
+                || Compatibility.keepsWrites(table, found))
         .isEmpty()) {
       throw outdated(table, "changed");
     }

@@ -178,24 +178,21 @@ final class TableWaits {
     if (obstacles.get().isEmpty()) {
       return;
     }
-    locks.whileWaiting(
-        waits -> {
-          TimeLimit search = TimeLimit.in(POLL, waiter.ticker());
-          for (List<TableSpec> closed = obstacles.get();
-              !closed.isEmpty();
-              closed = obstacles.get()) {
-            if (search.isExpired()) {
-              List<TransactionId> owners =
-                  closed.stream().flatMap(table -> ownerOf(table).stream()).distinct().toList();
-              Step.Ok unused =
-                  SqlErrors.valueOf(
-                      waiter.await(waits.get().await(owners, waiter.deadline()).future()));
-              search = TimeLimit.in(SEARCH_PERIOD, waiter.ticker());
-            }
-            waiter.checkCancelled().run();
-            waiter.pause(POLL);
-          }
-        });
+    locks.whileWaiting(waits -> {
+      TimeLimit search = TimeLimit.in(POLL, waiter.ticker());
+      for (List<TableSpec> closed = obstacles.get(); !closed.isEmpty(); closed = obstacles.get()) {
+        if (search.isExpired()) {
+          List<TransactionId> owners =
+              closed.stream().flatMap(table -> ownerOf(table).stream()).distinct().toList();
+          Step.Ok unused =
+              SqlErrors.valueOf(
+                  waiter.await(waits.get().await(owners, waiter.deadline()).future()));
+          search = TimeLimit.in(SEARCH_PERIOD, waiter.ticker());
+        }
+        waiter.checkCancelled().run();
+        waiter.pause(POLL);
+      }
+    });
   }
 
   private Waiter limited(Waiter waiter) {

@@ -66,10 +66,9 @@ public final class TenantMoves implements AutoCloseable {
           Refusal.of(RefusalCode.INVALID_REQUEST, "this node knows no such tenant"));
     }
     try {
-      thread.execute(
-          () ->
-              findFollowing(tableId)
-                  .ifPresent(table -> run(new TenantMove(new Tenant(table, key.get()), to))));
+      thread.execute(() ->
+          findFollowing(tableId)
+              .ifPresent(table -> run(new TenantMove(new Tenant(table, key.get()), to))));
       return Outcome.done(token);
     } catch (RejectedExecutionException e) {
       return Outcome.refused(

@@ -71,12 +71,9 @@ final class TransactionalTable extends NodeTable {
     return owner
         .statement()
         .readDirectly(table, guard, snapshot -> snapshot.get(keys))
-        .orElseGet(
-            () ->
-                documents(
-                    guard == Guard.LOCK
-                        ? lockAndRead(keys, RowLockMode.WRITE)
-                        : rows(keys, guard)));
+        .orElseGet(() ->
+            documents(
+                guard == Guard.LOCK ? lockAndRead(keys, RowLockMode.WRITE) : rows(keys, guard)));
   }
 
   private static List<Optional<Document>> documents(List<Transaction.Row> rows) {
@@ -169,15 +166,13 @@ final class TransactionalTable extends NodeTable {
 
   private Iterator<Row> scan(Transaction.View view, ScanRange range) {
     Transaction transaction = transaction();
-    return new PagedRows(
-        (resume, rowsMax) -> {
-          var page =
-              PagedRows.Page.of(
-                  await(
-                      view, limit -> transaction.scan(view, table, range, resume, rowsMax, limit)));
-          owner.onPage(table, page.bytes());
-          return page;
-        });
+    return new PagedRows((resume, rowsMax) -> {
+      var page =
+          PagedRows.Page.of(
+              await(view, limit -> transaction.scan(view, table, range, resume, rowsMax, limit)));
+      owner.onPage(table, page.bytes());
+      return page;
+    });
   }
 
   @Override

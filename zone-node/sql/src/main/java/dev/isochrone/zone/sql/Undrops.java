@@ -96,13 +96,12 @@ public final class Undrops implements DefinedUndrops, AutoCloseable {
         .context()
         .directory()
         .table(tableId)
-        .map(
-            table ->
-                new Backfill(
-                    engine.library(),
-                    store,
-                    transaction ->
-                        engine.context(store, transaction, StoreLocks.IGNORED, table.name())))
+        .map(table ->
+            new Backfill(
+                engine.library(),
+                store,
+                transaction ->
+                    engine.context(store, transaction, StoreLocks.IGNORED, table.name())))
         .orElseGet(() -> backfill(store));
   }
 

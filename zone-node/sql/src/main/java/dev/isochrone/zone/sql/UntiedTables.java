@@ -35,10 +35,9 @@ public final class UntiedTables {
     return schema.stored().all().stream()
         .filter(spec -> ObjectDefinition.rowHomesOf(spec).filter(Locality::isInherited).isPresent())
         .flatMap(spec -> schema.around(spec.name()).table(spec.name()).stream())
-        .filter(
-            table ->
-                !table.object().isCopy()
-                    && Reference.ofHomes(schema.around(table.spec().name()), table).isEmpty())
+        .filter(table ->
+            !table.object().isCopy()
+                && Reference.ofHomes(schema.around(table.spec().name()), table).isEmpty())
         .toList();
   }
 

@@ -62,12 +62,11 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
 
   /** A waiter whose waits for locks fail at this limit. */
   Waiter withLockTimeout(TimeLimit limit) {
-    return with(
-        () -> {
-          if (limit.isExpired()) {
-            throw SqlState.LOCK_NOT_AVAILABLE.error("canceling statement due to lock timeout");
-          }
-        });
+    return with(() -> {
+      if (limit.isExpired()) {
+        throw SqlState.LOCK_NOT_AVAILABLE.error("canceling statement due to lock timeout");
+      }
+    });
   }
 
   /** Notes that the connection is not idle. */

@@ -228,11 +228,10 @@ class PartitionStoreModelTest {
       }
       checkDurable();
       reopenFrom(
-          disk.afterCrash(
-              () -> {
-                engine.unblock();
-                store.abandon();
-              }));
+          disk.afterCrash(() -> {
+            engine.unblock();
+            store.abandon();
+          }));
     }
 
     private void restart() {
@@ -359,9 +358,8 @@ class PartitionStoreModelTest {
         Map<Bytes, Bytes> expectedRows = new TreeMap<>();
         expected
             .rows()
-            .forEach(
-                (key, row) ->
-                    expectedRows.put(new RowKey(key, row.version()).encode(), row.record()));
+            .forEach((key, row) ->
+                expectedRows.put(new RowKey(key, row.version()).encode(), row.record()));
         Map<Bytes, Bytes> foundRows = new TreeMap<>();
         snapshot
             .from(ColumnFamily.ROWS, Bytes.EMPTY)

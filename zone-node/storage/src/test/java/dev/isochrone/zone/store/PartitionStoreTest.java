@@ -170,13 +170,12 @@ class PartitionStoreTest {
     engine.block();
     CompletableFuture<Void> done = new CompletableFuture<>();
     Thread apply =
-        new Thread(
-            () -> {
-              for (int i = 0; i < 60; i++) {
-                entry(i, 3_000);
-              }
-              done.complete(null);
-            });
+        new Thread(() -> {
+          for (int i = 0; i < 60; i++) {
+            entry(i, 3_000);
+          }
+          done.complete(null);
+        });
     apply.start();
     Awaitility.await().atMost(TIMEOUT).until(() -> apply.getState() == Thread.State.WAITING);
     assertThat(done).isNotDone();
@@ -412,13 +411,12 @@ class PartitionStoreTest {
   void newest_flushWhileReading_findsRow() {
     entry(1, 100);
     flush();
-    engine.beforeNextSnapshot(
-        () -> {
-          entry(1, 100);
-          flush();
-          entry(2, 100);
-          flush();
-        });
+    engine.beforeNextSnapshot(() -> {
+      entry(1, 100);
+      flush();
+      entry(2, 100);
+      flush();
+    });
 
     // The reader captured its view when neither row was in memory.
     Optional<StoredRow> second = store.newest(Samples.key(2));
@@ -434,12 +432,11 @@ class PartitionStoreTest {
     entry(2, 100);
     entry(3, 100);
     flush();
-    engine.beforeNextSnapshot(
-        () -> {
-          trim(2);
-          endEntry();
-          flush();
-        });
+    engine.beforeNextSnapshot(() -> {
+      trim(2);
+      endEntry();
+      flush();
+    });
 
     assertThat(store.outbox().slice(0, 10_000, /* withCopies= */ false).from()).isEqualTo(2);
   }
@@ -449,12 +446,11 @@ class PartitionStoreTest {
     entry(1, 100);
     flush();
     entry(2, 100);
-    engine.beforeNextSnapshot(
-        () -> {
-          entry(3, 100);
-          flush();
-          entry(4, 100);
-        });
+    engine.beforeNextSnapshot(() -> {
+      entry(3, 100);
+      flush();
+      entry(4, 100);
+    });
 
     OutboxSlice slice = store.outbox().slice(0, 10_000, /* withCopies= */ false);
 
@@ -487,13 +483,12 @@ class PartitionStoreTest {
     index = 0;
     entry(1, 100);
     flush();
-    engine.beforeNextSnapshot(
-        () -> {
-          install(empty);
-          sequence = 0;
-          index = 0;
-          entry(2, 100);
-        });
+    engine.beforeNextSnapshot(() -> {
+      install(empty);
+      sequence = 0;
+      index = 0;
+      entry(2, 100);
+    });
     assertThat(store.newest(Samples.key(2))).isPresent();
   }
 

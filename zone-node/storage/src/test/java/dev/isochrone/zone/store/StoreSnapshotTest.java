@@ -104,11 +104,10 @@ class StoreSnapshotTest {
   @Test
   void snapshot_flushBetweenViewAndEngine_startsAgain() {
     entry(1, 2);
-    engine.beforeNextSnapshot(
-        () -> {
-          entry(1, 5);
-          join(store.flush());
-        });
+    engine.beforeNextSnapshot(() -> {
+      entry(1, 5);
+      join(store.flush());
+    });
 
     try (StoreSnapshot snapshot = store.snapshot()) {
       assertThat(snapshot.metadata().applied()).isEqualTo(new LogPosition(1, 2));
@@ -124,13 +123,12 @@ class StoreSnapshotTest {
     try {
       CountDownLatch started = new CountDownLatch(1);
       Future<Map<StoredKey, StoredRow>> read =
-          reader.submit(
-              () -> {
-                started.countDown();
-                try (StoreSnapshot snapshot = store.snapshot()) {
-                  return rows(snapshot);
-                }
-              });
+          reader.submit(() -> {
+            started.countDown();
+            try (StoreSnapshot snapshot = store.snapshot()) {
+              return rows(snapshot);
+            }
+          });
       started.await();
       put(2);
       assertThat(read).isNotDone();

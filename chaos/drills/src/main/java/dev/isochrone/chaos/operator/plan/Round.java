@@ -25,12 +25,9 @@ public record Round(long seed, Map<Story, List<Step>> stories) {
   /** Returns one line for each story. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
-    stories.forEach(
-        (story, steps) ->
-            lines.add(
-                story
-                    + ": "
-                    + steps.stream().map(Step::toString).collect(Collectors.joining("; "))));
+    stories.forEach((story, steps) ->
+        lines.add(
+            story + ": " + steps.stream().map(Step::toString).collect(Collectors.joining("; "))));
     return lines;
   }
 }

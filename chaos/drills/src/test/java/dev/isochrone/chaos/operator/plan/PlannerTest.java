@@ -78,10 +78,9 @@ class PlannerTest {
     Pattern pattern = Pattern.compile(combination);
 
     assertThat(RUNS)
-        .allSatisfy(
-            run ->
-                assertThat(lines(run.subList(0, ONE_TURN)))
-                    .anyMatch(line -> pattern.matcher(line).find()));
+        .allSatisfy(run ->
+            assertThat(lines(run.subList(0, ONE_TURN)))
+                .anyMatch(line -> pattern.matcher(line).find()));
   }
 
   @ParameterizedTest
@@ -133,38 +132,35 @@ class PlannerTest {
   @Test
   void next_always_destroysOnlyWhatTheOtherServersCanReplace() {
     allRounds()
-        .forEach(
-            round -> {
-              List<String> destroyed = new ArrayList<>();
-              round.stories().values().forEach(steps -> destroyed.addAll(destroyed(steps)));
+        .forEach(round -> {
+          List<String> destroyed = new ArrayList<>();
+          round.stories().values().forEach(steps -> destroyed.addAll(destroyed(steps)));
 
-              assertThat(Set.copyOf(destroyed))
-                  .as("%s", round)
-                  .hasSizeLessThan(2)
-                  .allMatch(server -> server.startsWith("wide-") || server.endsWith("-controller"));
-            });
+          assertThat(Set.copyOf(destroyed))
+              .as("%s", round)
+              .hasSizeLessThan(2)
+              .allMatch(server -> server.startsWith("wide-") || server.endsWith("-controller"));
+        });
   }
 
   @Test
   void next_nodeWithOlderDisk_leavesTheOtherServersAlone() {
     assertThat(allRounds().filter(round -> round.main() == Story.OLDER_NODE))
         .isNotEmpty()
-        .allSatisfy(
-            round ->
-                assertThat(steps(round))
-                    .extracting(Step::verb)
-                    .doesNotContain(Verb.KILL, Verb.PAUSE, Verb.CUT, Verb.DISCARD));
+        .allSatisfy(round ->
+            assertThat(steps(round))
+                .extracting(Step::verb)
+                .doesNotContain(Verb.KILL, Verb.PAUSE, Verb.CUT, Verb.DISCARD));
   }
 
   @Test
   void next_always_keepsTheWideRegionAndSaysWhetherAnotherOneEnds() {
     allRounds()
-        .forEach(
-            round -> {
-              assertThat(leaving(round)).doesNotContain("wide").hasSizeLessThan(2);
-              assertThat(round.main().endsRegion())
-                  .isEqualTo(!leaving(round).isEmpty() || round.main() == Story.OLDER_REGION);
-            });
+        .forEach(round -> {
+          assertThat(leaving(round)).doesNotContain("wide").hasSizeLessThan(2);
+          assertThat(round.main().endsRegion())
+              .isEqualTo(!leaving(round).isEmpty() || round.main() == Story.OLDER_REGION);
+        });
   }
 
   @Test

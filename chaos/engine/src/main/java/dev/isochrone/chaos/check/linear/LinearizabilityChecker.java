@@ -89,11 +89,9 @@ public final class LinearizabilityChecker {
   private static <S, C> List<Call<C>> withoutIrrelevantCalls(
       Model<S, C> model, List<Call<C>> calls) {
     return calls.stream()
-        .filter(
-            call ->
-                !call.isUnknown()
-                    || calls.stream()
-                        .anyMatch(other -> model.canExplain(call.step(), other.step())))
+        .filter(call ->
+            !call.isUnknown()
+                || calls.stream().anyMatch(other -> model.canExplain(call.step(), other.step())))
         .toList();
   }
 

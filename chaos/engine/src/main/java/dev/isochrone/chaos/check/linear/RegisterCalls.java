@@ -81,13 +81,11 @@ final class RegisterCalls {
    */
   private void recordRead(Operation operation) {
     valuesRead(operation)
-        .forEach(
-            versionedValue ->
-                versionedValue
-                    .version()
-                    .filter(version -> !knownVersions.contains(version))
-                    .ifPresent(
-                        version -> versionsWithoutAnswer(versionedValue.value()).add(version)));
+        .forEach(versionedValue ->
+            versionedValue
+                .version()
+                .filter(version -> !knownVersions.contains(version))
+                .ifPresent(version -> versionsWithoutAnswer(versionedValue.value()).add(version)));
   }
 
   private NavigableSet<ObservedVersion> versionsWithoutAnswer(Optional<String> value) {
@@ -182,12 +180,11 @@ final class RegisterCalls {
     List<VersionedValue> cells = new ArrayList<>();
     operation
         .answer()
-        .ifPresent(
-            answer -> {
-              if (answer instanceof Answer.ReadResult readResult) {
-                cells.addAll(readResult.values());
-              }
-            });
+        .ifPresent(answer -> {
+          if (answer instanceof Answer.ReadResult readResult) {
+            cells.addAll(readResult.values());
+          }
+        });
     return cells;
   }
 }

@@ -144,11 +144,10 @@ final class Shrinker<S, C> {
 
   private boolean isOverwritten(Call<C> change, Call<C> before, List<Call<C>> remainingChanges) {
     return remainingChanges.stream()
-        .anyMatch(
-            between ->
-                change.toNanos() < between.fromNanos()
-                    && between.toNanos() < before.fromNanos()
-                    && model.resultingState(between.step()) != null);
+        .anyMatch(between ->
+            change.toNanos() < between.fromNanos()
+                && between.toNanos() < before.fromNanos()
+                && model.resultingState(between.step()) != null);
   }
 
   private boolean isNotLinearizable(List<Call<C>> calls) {

@@ -73,10 +73,9 @@ public final class ListAppendChecker {
     for (int i = 1; i < elements.size(); i++) {
       Optional<ListTransaction> earlier = writer(key, elements.get(i - 1));
       writer(key, elements.get(i))
-          .ifPresent(
-              later ->
-                  earlier.ifPresent(
-                      first -> graph.add(first, later, "appended to " + key + " before")));
+          .ifPresent(later ->
+              earlier.ifPresent(
+                  first -> graph.add(first, later, "appended to " + key + " before")));
     }
   }
 

@@ -112,10 +112,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase implements
     List<Table> visible =
         all.getTableList().stream()
             .filter(table -> !table.hasDropped())
-            .filter(
-                table ->
-                    caller.meets(
-                        Demand.toSee(demands.tableIfCurrent(table.getName(), table.getId()))))
+            .filter(table ->
+                caller.meets(Demand.toSee(demands.tableIfCurrent(table.getName(), table.getId()))))
             .toList();
     if (visible.size() == all.getTableCount()) {
       return answer;

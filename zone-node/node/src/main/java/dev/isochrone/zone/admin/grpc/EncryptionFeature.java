@@ -101,13 +101,12 @@ public final class EncryptionFeature implements NodeFeature {
     changes
         .own()
         .newest()
-        .ifPresent(
-            keys ->
-                answer
-                    .setVersion(keys.version())
-                    .setWrappingKey(keys.wrappingKey().toString())
-                    .addAllKey(keys.wrapped().keySet())
-                    .setPrimary(keys.primary()));
+        .ifPresent(keys ->
+            answer
+                .setVersion(keys.version())
+                .setWrappingKey(keys.wrappingKey().toString())
+                .addAllKey(keys.wrapped().keySet())
+                .setPrimary(keys.primary()));
     nodes.forEach((node, state) -> answer.addNode(toProto(node, state)));
     return answer.build();
   }

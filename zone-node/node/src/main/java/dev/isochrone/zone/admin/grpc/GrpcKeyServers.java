@@ -38,12 +38,11 @@ record GrpcKeyServers(
     Map<NodeId, CompletableFuture<Outcome<KeyState>>> calls = new HashMap<>();
     region.get().nodes().forEach((id, node) -> calls.put(id, describe(node, trial)));
     return CompletableFuture.allOf(calls.values().toArray(CompletableFuture[]::new))
-        .thenApply(
-            done -> {
-              SortedMap<NodeId, Outcome<KeyState>> states = new TreeMap<>();
-              calls.forEach((id, call) -> states.put(id, call.join()));
-              return states;
-            });
+        .thenApply(done -> {
+          SortedMap<NodeId, Outcome<KeyState>> states = new TreeMap<>();
+          calls.forEach((id, call) -> states.put(id, call.join()));
+          return states;
+        });
   }
 
   private CompletableFuture<Outcome<KeyState>> describe(
@@ -56,16 +55,14 @@ record GrpcKeyServers(
             .build();
     return new ControllerClient(channels, List.of(Address.of(node.internal())))
         .callAny(KeyHoldersGrpc.getDescribeKeysMethod(), request)
-        .thenApply(
-            outcome ->
-                outcome.map(
-                    state ->
-                        new KeyState(
-                            state.getVersion(),
-                            state.getPrimary(),
-                            state.getOldest(),
-                            !state.getRowKeysEncrypted(),
-                            state.getProblem())));
+        .thenApply(outcome ->
+            outcome.map(state ->
+                new KeyState(
+                    state.getVersion(),
+                    state.getPrimary(),
+                    state.getOldest(),
+                    !state.getRowKeysEncrypted(),
+                    state.getProblem())));
   }
 
   @Override

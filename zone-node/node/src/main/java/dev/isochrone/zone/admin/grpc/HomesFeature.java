@@ -32,10 +32,9 @@ public record HomesFeature(NodeParts node) implements NodeFeature {
         (rows, q) ->
             toChange(OPERATE, q.getRuleHome(), "to", q.getTo(), dryRun(q.getDryRun()))
                 .on(rows.tableAndHome(q.getTable(), q.getTo()))
-                .withKeys(
-                    max ->
-                        rows.encode(
-                            q.getTable(), List.of(q.hasKey() ? q.getKey() : q.getValue()), max)));
+                .withKeys(max ->
+                    rows.encode(
+                        q.getTable(), List.of(q.hasKey() ? q.getKey() : q.getValue()), max)));
     permissions.declare(
         FollowingGrpc.getSetFollowUsersMethod(),
         (rows, q) -> toChange(SCHEMA, q.getFollowUsers().getMode()).on(rows.table(q.getTableId())));

@@ -93,10 +93,8 @@ public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> repl
         state ->
             state.identity().isPresent()
                 && origins.stream()
-                    .allMatch(
-                        origin ->
-                            OriginFrontier.hasResolvedFreeze(
-                                state, origin, request.getHomeVersion()));
+                    .allMatch(origin ->
+                        OriginFrontier.hasResolvedFreeze(state, origin, request.getHomeVersion()));
     List<PartitionReplica> leaders =
         replicas.get().stream().filter(PartitionReplica::isLeader).toList();
     CompletableFuture<Void> waited =
@@ -116,13 +114,12 @@ public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> repl
    */
   private static void closeTimestampsUntil(Future<?> end, List<PartitionReplica> leaders) {
     CompletableFuture.delayedExecutor(CLOSE_PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(
-            () -> {
-              PartitionReplica.closeTimestamps(leaders);
-              if (!end.isDone()) {
-                closeTimestampsUntil(end, leaders);
-              }
-            });
+        .execute(() -> {
+          PartitionReplica.closeTimestamps(leaders);
+          if (!end.isDone()) {
+            closeTimestampsUntil(end, leaders);
+          }
+        });
   }
 
   private FindFrozenAnswer listSlots(Predicate<PartitionMetadata> isFrozen) {

@@ -124,10 +124,9 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
         .find(request.getPartition())
         .orElseThrow(() -> Refusal.of(RefusalCode.NO_LEADER, "no replica is here").asException())
         .pausePrepares()
-        .thenCompose(
-            refusal ->
-                FutureOutcomes.unless(
-                    refusal, () -> FutureOutcomes.done(PausePreparesAnswer.getDefaultInstance())));
+        .thenCompose(refusal ->
+            FutureOutcomes.unless(
+                refusal, () -> FutureOutcomes.done(PausePreparesAnswer.getDefaultInstance())));
   }
 
   private Optional<Refusal> checkSplit(SplitRequest request) {
@@ -157,14 +156,13 @@ public record NodesFeature(NodeParts node, Supplier<RegionEntry> region, LocalRe
 
   private static List<ReplicaMove> moves(RegionEntry region) {
     return region.moves().entrySet().stream()
-        .map(
-            move -> {
-              List<PartitionEntry> partitions = region.layout().sharing(move.getKey());
-              return new ReplicaMove(
-                  new TreeSet<>(partitions.stream().map(PartitionEntry::id).toList()),
-                  new TreeSet<>(partitions.get(0).replicas()),
-                  new TreeSet<>(move.getValue().to()));
-            })
+        .map(move -> {
+          List<PartitionEntry> partitions = region.layout().sharing(move.getKey());
+          return new ReplicaMove(
+              new TreeSet<>(partitions.stream().map(PartitionEntry::id).toList()),
+              new TreeSet<>(partitions.get(0).replicas()),
+              new TreeSet<>(move.getValue().to()));
+        })
         .toList();
   }
 }

@@ -70,12 +70,9 @@ public record RelocationsFeature(
       MoveHomeRequest move = request.getMove();
       return Demand.toChange(OPERATE, move.getRuleHome(), "to", move.getTo())
           .on(rows.table(move.getTable()))
-          .withKeys(
-              max ->
-                  rows.encode(
-                      move.getTable(),
-                      List.of(move.hasKey() ? move.getKey() : move.getValue()),
-                      max));
+          .withKeys(max ->
+              rows.encode(
+                  move.getTable(), List.of(move.hasKey() ? move.getKey() : move.getValue()), max));
     }
     RelocateRequest.OfTable table = request.getTable();
     return Demand.toChange(

@@ -248,9 +248,8 @@ public record TablesFeature(NodeParts node, DefinedUndrops undrops) implements N
             Relays.methodFor(TablesGrpc.getListDroppedTablesMethod()),
             Relays.wrap(node.cluster(), request),
             WITHOUT_CONTROLLERS)
-        .thenApply(
-            answer ->
-                answer.fold(ends -> list.toBuilder().mergeFrom(ends).build(), refusal -> list))
+        .thenApply(answer ->
+            answer.fold(ends -> list.toBuilder().mergeFrom(ends).build(), refusal -> list))
         .completeOnTimeout(list, ENDS_WAIT_MILLIS, TimeUnit.MILLISECONDS)
         .thenApply(Outcome::done);
   }

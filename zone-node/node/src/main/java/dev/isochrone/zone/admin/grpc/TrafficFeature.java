@@ -113,12 +113,8 @@ public record TrafficFeature(Gateway gateway, LocalReplicas replicas, UsageMeter
   /** Without the partitions whose split would have to wait, so that no controller begins it. */
   private List<NodeLoad.PartitionLoad> loads() {
     return gateway.traffic().recent(gateway.directory(), gateway.localRegion()).load().stream()
-        .filter(
-            load ->
-                replicas
-                    .find(load.partition())
-                    .flatMap(PartitionReplica::checkSplittable)
-                    .isEmpty())
+        .filter(load ->
+            replicas.find(load.partition()).flatMap(PartitionReplica::checkSplittable).isEmpty())
         .toList();
   }
 

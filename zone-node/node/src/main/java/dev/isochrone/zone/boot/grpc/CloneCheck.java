@@ -45,11 +45,10 @@ public record CloneCheck(DataDirectory data, Channels channels) {
         .callAny(ClocksGrpc.getReadMethod(), request)
         .thenApply(answer -> answer.fold(ReadClockAnswer::getDiskLocation, refusal -> ""))
         .completeOnTimeout("", ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApply(
-            location ->
-                location.isEmpty() || location.equals(data.location())
-                    ? Optional.empty()
-                    : Optional.of(refusal(address)));
+        .thenApply(location ->
+            location.isEmpty() || location.equals(data.location())
+                ? Optional.empty()
+                : Optional.of(refusal(address)));
   }
 
   private Refusal refusal(Address address) {

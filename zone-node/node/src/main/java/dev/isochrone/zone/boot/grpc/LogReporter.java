@@ -36,23 +36,21 @@ public record LogReporter(ControllerClient controllers, String instanceId) {
     var unused =
         controllers
             .callLeader(DirectoriesGrpc.getReportLogsMethod(), request)
-            .thenAccept(
-                outcome -> {
-                  if (outcome instanceof Outcome.Refused<ReportLogsAnswer> refused) {
-                    LOG.debug("the controllers did not take the report: {}", refused.refusal());
-                  }
-                });
+            .thenAccept(outcome -> {
+              if (outcome instanceof Outcome.Refused<ReportLogsAnswer> refused) {
+                LOG.debug("the controllers did not take the report: {}", refused.refusal());
+              }
+            });
   }
 
   static LogPositions toProto(SortedMap<Integer, LogPosition> logs) {
     LogPositions.Builder proto = LogPositions.newBuilder();
-    logs.forEach(
-        (partition, position) ->
-            proto
-                .addLogBuilder()
-                .setPartition(partition)
-                .setTerm(position.term())
-                .setIndex(position.index()));
+    logs.forEach((partition, position) ->
+        proto
+            .addLogBuilder()
+            .setPartition(partition)
+            .setTerm(position.term())
+            .setIndex(position.index()));
     return proto.build();
   }
 }

@@ -81,13 +81,12 @@ public final class MemberRegistryService extends DirectoriesGrpc.DirectoriesImpl
     }
     return disks
         .registerAsync(node.get(), request.getInstanceId())
-        .thenApply(
-            isKnown ->
-                isKnown
-                    ? Outcome.done(cluster)
-                    : wrong(
-                        "node %s knows %s with another data directory than %s, which lacks its votes and rows"
-                            .formatted(self, node.get(), request.getInstanceId())));
+        .thenApply(isKnown ->
+            isKnown
+                ? Outcome.done(cluster)
+                : wrong(
+                    "node %s knows %s with another data directory than %s, which lacks its votes and rows"
+                        .formatted(self, node.get(), request.getInstanceId())));
   }
 
   private static Outcome<ClusterId> wrong(String message) {

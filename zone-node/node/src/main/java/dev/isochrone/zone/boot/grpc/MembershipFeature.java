@@ -120,11 +120,10 @@ public record MembershipFeature(NodeParts node, AuditTrail audit) implements Nod
             request.getDone() ? AuditEvent.DONE : AuditEvent.STARTED);
     return audit
         .appendDurably(event)
-        .thenApply(
-            isWritten ->
-                isWritten
-                    ? Outcome.done(AuditRestoreAnswer.getDefaultInstance())
-                    : Outcome.refused(
-                        Refusal.of(RefusalCode.NOT_READY, "this node can't write its audit log")));
+        .thenApply(isWritten ->
+            isWritten
+                ? Outcome.done(AuditRestoreAnswer.getDefaultInstance())
+                : Outcome.refused(
+                    Refusal.of(RefusalCode.NOT_READY, "this node can't write its audit log")));
   }
 }

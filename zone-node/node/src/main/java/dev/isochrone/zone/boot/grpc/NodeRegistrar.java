@@ -96,20 +96,18 @@ public record NodeRegistrar(ControllerClient controllers) {
     report.logs().ifPresent(logs -> request.setLogs(LogReporter.toProto(logs)));
     return controllers
         .callLeader(DirectoriesGrpc.getRegisterNodeMethod(), request.build())
-        .thenApply(
-            outcome ->
-                outcome.fold(
-                    answer ->
-                        FieldPath.toOutcome(
-                            () ->
-                                new Registration(
-                                    answer.getFormatLevel(),
-                                    FieldPath.of("cluster_id")
-                                        .construct(() -> new ClusterId(answer.getClusterId())),
-                                    answer.getNode().isEmpty()
-                                        ? node.id()
-                                        : FieldPath.of("node")
-                                            .construct(() -> new NodeId(answer.getNode())))),
-                    Outcome::refused));
+        .thenApply(outcome ->
+            outcome.fold(
+                answer ->
+                    FieldPath.toOutcome(() ->
+                        new Registration(
+                            answer.getFormatLevel(),
+                            FieldPath.of("cluster_id")
+                                .construct(() -> new ClusterId(answer.getClusterId())),
+                            answer.getNode().isEmpty()
+                                ? node.id()
+                                : FieldPath.of("node")
+                                    .construct(() -> new NodeId(answer.getNode())))),
+                Outcome::refused));
   }
 }

@@ -64,22 +64,20 @@ final class CopiesWire {
   }
 
   static Outcome<RestorePage.Query> fromProto(RestoreRequest request, Directory directory) {
-    return construct(
-        () ->
-            new RestorePage.Query(
-                directory
-                    .origin(new Origin(request.getSubject().getOrigin()))
-                    .orElseThrow(() -> new IllegalArgumentException("its region is not known here"))
-                    .region(),
-                new SlotRange(request.getFirstSlot(), request.getLastSlot()),
-                ProtoBytes.fromProto(request.getFrom()),
-                new HlcTimestamp(request.getSince()),
-                request.getTableIdCount() == 0
-                    ? Optional.empty()
-                    : Optional.of(
-                        new RestorePage.Filter(
-                            new Origin(request.getWriter()),
-                            Set.copyOf(request.getTableIdList())))));
+    return construct(() ->
+        new RestorePage.Query(
+            directory
+                .origin(new Origin(request.getSubject().getOrigin()))
+                .orElseThrow(() -> new IllegalArgumentException("its region is not known here"))
+                .region(),
+            new SlotRange(request.getFirstSlot(), request.getLastSlot()),
+            ProtoBytes.fromProto(request.getFrom()),
+            new HlcTimestamp(request.getSince()),
+            request.getTableIdCount() == 0
+                ? Optional.empty()
+                : Optional.of(
+                    new RestorePage.Filter(
+                        new Origin(request.getWriter()), Set.copyOf(request.getTableIdList())))));
   }
 
   static RestoreAnswer toProto(RestorePage page) {
@@ -99,23 +97,22 @@ final class CopiesWire {
   }
 
   static Outcome<RestorePage> fromProto(RestoreAnswer answer) {
-    return construct(
-        () -> {
-          List<Change> changes = new ArrayList<>();
-          for (RestoreAnswer.Copy copy : answer.getCopyList()) {
-            changes.add(
-                new Change(
-                    1,
-                    copy.getIsConflict() ? Change.Kind.CONFLICT_COPY : Change.Kind.COPY,
-                    StoredKey.decode(ProtoBytes.fromProto(copy.getKey())),
-                    ProtoBytes.fromProto(copy.getRecord())));
-          }
-          return new RestorePage(
-              changes,
-              ProtoBytes.fromProto(answer.getNext()),
-              answer.getHomeVersion(),
-              new Slot(answer.getLastSlot()));
-        });
+    return construct(() -> {
+      List<Change> changes = new ArrayList<>();
+      for (RestoreAnswer.Copy copy : answer.getCopyList()) {
+        changes.add(
+            new Change(
+                1,
+                copy.getIsConflict() ? Change.Kind.CONFLICT_COPY : Change.Kind.COPY,
+                StoredKey.decode(ProtoBytes.fromProto(copy.getKey())),
+                ProtoBytes.fromProto(copy.getRecord())));
+      }
+      return new RestorePage(
+          changes,
+          ProtoBytes.fromProto(answer.getNext()),
+          answer.getHomeVersion(),
+          new Slot(answer.getLastSlot()));
+    });
   }
 
   static KeyRange toProto(StoredKeyRange range) {
@@ -186,28 +183,25 @@ final class CopiesWire {
   }
 
   static Outcome<RowSource.RowList> fromProto(ListCopiesAnswer answer) {
-    return construct(
-        () -> {
-          List<RowSummary> rows = new ArrayList<>(answer.getRowCount());
-          for (ListCopiesAnswer.Row row : answer.getRowList()) {
-            rows.add(
-                new RowSummary(
-                    StoredKey.decode(ProtoBytes.fromProto(row.getKey())),
-                    row.getHomeEpoch(),
-                    new HlcTimestamp(row.getAt()),
-                    row.getDeleted(),
-                    row.getHash(),
-                    siblings(row),
-                    Optional.of(row.getOtherHome())
-                        .filter(number -> number != 0)
-                        .map(Origin::new)));
-          }
-          return new RowSource.RowList(
-              new HlcTimestamp(answer.getFrontier()),
-              context(answer.getFrontiersMap()),
-              rows,
-              answer.getMore());
-        });
+    return construct(() -> {
+      List<RowSummary> rows = new ArrayList<>(answer.getRowCount());
+      for (ListCopiesAnswer.Row row : answer.getRowList()) {
+        rows.add(
+            new RowSummary(
+                StoredKey.decode(ProtoBytes.fromProto(row.getKey())),
+                row.getHomeEpoch(),
+                new HlcTimestamp(row.getAt()),
+                row.getDeleted(),
+                row.getHash(),
+                siblings(row),
+                Optional.of(row.getOtherHome()).filter(number -> number != 0).map(Origin::new)));
+      }
+      return new RowSource.RowList(
+          new HlcTimestamp(answer.getFrontier()),
+          context(answer.getFrontiersMap()),
+          rows,
+          answer.getMore());
+    });
   }
 
   static CopyProgress toProto(PartitionProgress progress) {
@@ -223,28 +217,26 @@ final class CopiesWire {
   }
 
   static Outcome<PartitionProgress> fromProto(CopyProgress answer) {
-    return construct(
-        () ->
-            new PartitionProgress(
-                new OriginPartition(new Origin(answer.getOrigin()), answer.getPartition()),
-                answer.getRegionList().stream().map(Origin::new).collect(Collectors.toSet()),
-                new HlcTimestamp(answer.getComplete()),
-                answer.getOffset(),
-                answer.getWritten(),
-                answer.getTrimmed()));
+    return construct(() ->
+        new PartitionProgress(
+            new OriginPartition(new Origin(answer.getOrigin()), answer.getPartition()),
+            answer.getRegionList().stream().map(Origin::new).collect(Collectors.toSet()),
+            new HlcTimestamp(answer.getComplete()),
+            answer.getOffset(),
+            answer.getWritten(),
+            answer.getTrimmed()));
   }
 
   private static ListCopiesAnswer.Row.Builder rowWith(SiblingSummary siblings) {
     ListCopiesAnswer.Row.Builder row = ListCopiesAnswer.Row.newBuilder();
     siblings
         .hashes()
-        .forEach(
-            (stamp, hash) ->
-                row.addSibling(
-                    ListCopiesAnswer.Sibling.newBuilder()
-                        .setOrigin(stamp.origin().number())
-                        .setAt(stamp.at().packed())
-                        .setHash(hash)));
+        .forEach((stamp, hash) ->
+            row.addSibling(
+                ListCopiesAnswer.Sibling.newBuilder()
+                    .setOrigin(stamp.origin().number())
+                    .setAt(stamp.at().packed())
+                    .setHash(hash)));
     return row.putAllReplaced(times(siblings.replaced()))
         .setLastWriteWins(siblings.isLastWriteWins());
   }

@@ -72,14 +72,12 @@ public final class GrpcLossReporter implements LossRestorer.Reporter {
               .callLeader(DefinitionsGrpc.getRecordLossMethod(), request, "it has no controllers")
               .thenApply(outcome -> outcome.fold(any -> "", Refusal::message))
               .exceptionally(Throwable::toString)
-              .whenComplete(
-                  (why, never) -> {
-                    if (!why.isEmpty() && !why.equals(logged)) {
-                      LOG.warn(
-                          "partitions that have lost changes wait for the global directory: {}",
-                          why);
-                    }
-                  });
+              .whenComplete((why, never) -> {
+                if (!why.isEmpty() && !why.equals(logged)) {
+                  LOG.warn(
+                      "partitions that have lost changes wait for the global directory: {}", why);
+                }
+              });
     }
   }
 }

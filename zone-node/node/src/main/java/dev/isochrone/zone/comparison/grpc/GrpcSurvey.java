@@ -36,10 +36,9 @@ public record GrpcSurvey(Supplier<Directory> directory, Channels channels) imple
 
   private static boolean sharesSlots(PartitionIdentity one, PartitionEntry other) {
     return one.slots().stream()
-        .anyMatch(
-            own ->
-                other.slots().stream()
-                    .anyMatch(slots -> slots.first() <= own.last() && own.first() <= slots.last()));
+        .anyMatch(own ->
+            other.slots().stream()
+                .anyMatch(slots -> slots.first() <= own.last() && own.first() <= slots.last()));
   }
 
   private static Optional<List<PartitionProgress>> collect(

@@ -126,13 +126,12 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
                 query,
                 order ->
                     Outcome.done(settleShown(order, defined, request.getHeader().getSqlColumns())))
-            .thenCompose(
-                begun ->
-                    begun.fold(
-                        settled -> settled,
-                        refusal ->
-                            CompletableFuture.completedFuture(
-                                Outcome.<ConflictResult>refused(refusal))));
+            .thenCompose(begun ->
+                begun.fold(
+                    settled -> settled,
+                    refusal ->
+                        CompletableFuture.completedFuture(
+                            Outcome.<ConflictResult>refused(refusal))));
     UnaryResponses.send(
         withEndpoint(result, query.map(order -> order.conflict().header())),
         observer,
@@ -177,26 +176,24 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase impl
 
   private <A> CompletableFuture<Outcome<A>> withEndpoint(
       CompletableFuture<Outcome<A>> answer, Outcome<RequestHeader> request) {
-    return answer.thenApply(
-        outcome ->
-            outcome instanceof Outcome.Refused<A> refused
-                ? request.flatMap(
-                    header -> Outcome.refused(redirects.complete(refused.refusal(), header)))
-                : outcome);
+    return answer.thenApply(outcome ->
+        outcome instanceof Outcome.Refused<A> refused
+            ? request.flatMap(
+                header -> Outcome.refused(redirects.complete(refused.refusal(), header)))
+            : outcome);
   }
 
   private <Q, A> CompletableFuture<Outcome<A>> read(
       Outcome<Q> query, Function<Q, Outcome<A>> reader) {
     CompletableFuture<Outcome<A>> answer = new CompletableFuture<>();
     boolean isAccepted =
-        readExecutor.executeOther(
-            () -> {
-              try {
-                answer.complete(query.fold(reader, Outcome::refused));
-              } catch (RuntimeException e) {
-                answer.completeExceptionally(e); // Reported to the caller and logged.
-              }
-            });
+        readExecutor.executeOther(() -> {
+          try {
+            answer.complete(query.fold(reader, Outcome::refused));
+          } catch (RuntimeException e) {
+            answer.completeExceptionally(e); // Reported to the caller and logged.
+          }
+        });
     if (!isAccepted) {
       answer.complete(
           Outcome.refused(

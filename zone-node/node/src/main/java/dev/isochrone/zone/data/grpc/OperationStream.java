@@ -151,19 +151,18 @@ final class OperationStream {
     }
     context
         .responseBatch()
-        .run(
-            () -> {
-              if (isAccepted) {
-                execute(message.getOperationList(), arrivalNanos);
-              } else {
-                Refusal stopping =
-                    Refusal.later(
-                        RefusalCode.NOT_READY, "the server is stopping", Duration.ofMillis(100));
-                message
-                    .getOperationList()
-                    .forEach(operation -> addRefusal(operation, stopping, arrivalNanos));
-              }
-            });
+        .run(() -> {
+          if (isAccepted) {
+            execute(message.getOperationList(), arrivalNanos);
+          } else {
+            Refusal stopping =
+                Refusal.later(
+                    RefusalCode.NOT_READY, "the server is stopping", Duration.ofMillis(100));
+            message
+                .getOperationList()
+                .forEach(operation -> addRefusal(operation, stopping, arrivalNanos));
+          }
+        });
     synchronized (lock) {
       isPaused = true;
     }
@@ -270,22 +269,21 @@ final class OperationStream {
                 write,
                 isByColumn(operation),
                 deadline(operation, arrivalNanos))
-            .whenComplete(
-                (outcome, failure) -> {
-                  if (failure == null) {
-                    addWrite(operation, write, outcome, arrivalNanos);
-                  } else {
-                    RequestId id = write.header().id();
-                    LOG.atError()
-                        .setCause(failure)
-                        .addKeyValue("request", id)
-                        .log("request {} failed", id);
-                    addRefusal(
-                        operation,
-                        Refusal.of(RefusalCode.OUTCOME_UNKNOWN, "internal error"),
-                        arrivalNanos);
-                  }
-                });
+            .whenComplete((outcome, failure) -> {
+              if (failure == null) {
+                addWrite(operation, write, outcome, arrivalNanos);
+              } else {
+                RequestId id = write.header().id();
+                LOG.atError()
+                    .setCause(failure)
+                    .addKeyValue("request", id)
+                    .log("request {} failed", id);
+                addRefusal(
+                    operation,
+                    Refusal.of(RefusalCode.OUTCOME_UNKNOWN, "internal error"),
+                    arrivalNanos);
+              }
+            });
   }
 
   private TimeLimit deadline(Operation operation, long arrivalNanos) {

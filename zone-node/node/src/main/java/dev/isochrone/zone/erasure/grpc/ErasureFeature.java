@@ -52,10 +52,8 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
         ErasureGrpc.getEraseMethod(),
         (rows, q) ->
             Stream.of(Action.SCHEMA, Action.DELETE)
-                .map(
-                    action ->
-                        Demand.toChange(action)
-                            .on(rows.tableIfCurrent(q.getTable(), q.getTableId())))
+                .map(action ->
+                    Demand.toChange(action).on(rows.tableIfCurrent(q.getTable(), q.getTableId())))
                 .toList());
   }
 
@@ -108,15 +106,13 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
         Ancestry.relativesOf(node.cluster(), table, directory.tables().values());
     List<Long> spared = Ancestry.sparedBy(table, relatives);
     return markDropped(node, relatives, spared)
-        .thenCompose(
-            failure ->
-                failure.isPresent()
-                    ? CompletableFuture.completedFuture(
-                        Outcome.<RowEraser.Erased>refused(failure.get()))
-                    : eraser.erase(directory, table, prefix, resume, deadline))
-        .thenApply(
-            outcome ->
-                outcome.map(erased -> toProto(isStep ? erased : show(table, erased), spared)));
+        .thenCompose(failure ->
+            failure.isPresent()
+                ? CompletableFuture.completedFuture(
+                    Outcome.<RowEraser.Erased>refused(failure.get()))
+                : eraser.erase(directory, table, prefix, resume, deadline))
+        .thenApply(outcome ->
+            outcome.map(erased -> toProto(isStep ? erased : show(table, erased), spared)));
   }
 
   /** It need not rest: the caller asks for each slice, and that waits for all regions. */
@@ -151,11 +147,10 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
           && !ancestry.hasErasedRows()
           && !spared.contains(ancestry.copy())) {
         all =
-            all.thenCompose(
-                failure ->
-                    failure.isPresent()
-                        ? CompletableFuture.completedFuture(failure)
-                        : mark(node, table));
+            all.thenCompose(failure ->
+                failure.isPresent()
+                    ? CompletableFuture.completedFuture(failure)
+                    : mark(node, table));
       }
     }
     return all;
@@ -169,17 +164,16 @@ public record ErasureFeature(NodeParts node, RowEraser eraser) implements NodeFe
                 node.cluster(),
                 TableAttributesWire.markErasedRows(kept, /* hasErasedRows= */ true)),
             "this cluster has no controllers")
-        .thenApply(
-            outcome ->
-                outcome.fold(
-                    done -> Optional.empty(),
-                    refusal ->
-                        Optional.of(
-                            Refusal.later(
-                                RefusalCode.NOT_READY,
-                                "the dropped table %s could not be marked as having erased rows: %s; erase again"
-                                    .formatted(kept.id(), refusal.message()),
-                                Duration.ofMillis(100)))));
+        .thenApply(outcome ->
+            outcome.fold(
+                done -> Optional.empty(),
+                refusal ->
+                    Optional.of(
+                        Refusal.later(
+                            RefusalCode.NOT_READY,
+                            "the dropped table %s could not be marked as having erased rows: %s; erase again"
+                                .formatted(kept.id(), refusal.message()),
+                            Duration.ofMillis(100)))));
   }
 
   /** Refuses while a region may have versions that will come back as conflict records or copies. */

@@ -104,13 +104,10 @@ record DeparturesService(
     List<Departure> departures = DepartureWire.read(request.getDepartureList(), path);
     List<Peer> regions =
         FieldPath.of("regions")
-            .construct(
-                () ->
-                    request.getRegionsMap().entrySet().stream()
-                        .map(
-                            each ->
-                                new Peer(new Region(each.getKey()), new Origin(each.getValue())))
-                        .toList());
+            .construct(() ->
+                request.getRegionsMap().entrySet().stream()
+                    .map(each -> new Peer(new Region(each.getKey()), new Origin(each.getValue())))
+                    .toList());
     return path.construct(() -> new DepartureFlush(departures, regions));
   }
 

@@ -130,11 +130,10 @@ public final class FeedsFeature implements NodeFeature {
         METERS_PAUSE,
         () -> {
           var unused =
-              threads.run(
-                  () -> {
-                    meters.refresh();
-                    return true;
-                  });
+              threads.run(() -> {
+                meters.refresh();
+                return true;
+              });
         });
   }
 
@@ -152,12 +151,11 @@ public final class FeedsFeature implements NodeFeature {
         .read(changes.limit(request), /* followsReplacements= */ isByColumn)
         .whenComplete((outcome, failure) -> requests.release())
         .thenApply(outcome -> outcome.flatMap(changes::show))
-        .thenApply(
-            outcome ->
-                outcome.fold(
-                    page -> Outcome.done(FeedWire.toProto(page, message.getPacked())),
-                    refusal ->
-                        Outcome.refused(gateway.redirects().complete(refusal, request.header()))));
+        .thenApply(outcome ->
+            outcome.fold(
+                page -> Outcome.done(FeedWire.toProto(page, message.getPacked())),
+                refusal ->
+                    Outcome.refused(gateway.redirects().complete(refusal, request.header()))));
   }
 
   /** At the moment of a scan, another region's copy may have had changes that the scan lacks. */
@@ -167,11 +165,10 @@ public final class FeedsFeature implements NodeFeature {
         && gateway
             .directory()
             .table(request.table())
-            .filter(
-                table ->
-                    table.isMultiMaster()
-                        && table.attributes().hasHistory()
-                        && table.dropped().isEmpty())
+            .filter(table ->
+                table.isMultiMaster()
+                    && table.attributes().hasHistory()
+                    && table.dropped().isEmpty())
             .isPresent()) {
       throw Refusal.of(
               RefusalCode.INVALID_REQUEST,

@@ -81,10 +81,9 @@ public final class GossipFeature implements NodeFeature {
         FailureDetector.TICK,
         () ->
             tick()
-                .forEach(
-                    probe -> {
-                      var unused = send(probe);
-                    }));
+                .forEach(probe -> {
+                  var unused = send(probe);
+                }));
   }
 
   private synchronized List<Probe> tick() {
@@ -116,15 +115,14 @@ public final class GossipFeature implements NodeFeature {
     return receive(FieldPath.of("probe").construct(() -> GossipWire.fromProto(request)))
         .map(this::send)
         .orElseGet(() -> completedFuture(true))
-        .thenApply(
-            isAlive ->
-                isAlive
-                    ? Outcome.done(answerTo(prober))
-                    : Outcome.refused(
-                        Refusal.later(
-                            RefusalCode.HOME_UNREACHABLE,
-                            request.getTarget() + " does not answer",
-                            Duration.ZERO)));
+        .thenApply(isAlive ->
+            isAlive
+                ? Outcome.done(answerTo(prober))
+                : Outcome.refused(
+                    Refusal.later(
+                        RefusalCode.HOME_UNREACHABLE,
+                        request.getTarget() + " does not answer",
+                        Duration.ZERO)));
   }
 
   /** Completes with whether the target is alive. */

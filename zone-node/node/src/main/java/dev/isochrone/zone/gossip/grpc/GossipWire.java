@@ -42,22 +42,20 @@ public final class GossipWire {
 
   private static List<dev.isochrone.api.internal.v1.Rumour> write(List<Rumour> rumours) {
     return rumours.stream()
-        .map(
-            rumour ->
-                dev.isochrone.api.internal.v1.Rumour.newBuilder()
-                    .setNode(rumour.node().name())
-                    .setIncarnation(rumour.incarnation())
-                    .setIsSuspected(rumour.isSuspected())
-                    .build())
+        .map(rumour ->
+            dev.isochrone.api.internal.v1.Rumour.newBuilder()
+                .setNode(rumour.node().name())
+                .setIncarnation(rumour.incarnation())
+                .setIsSuspected(rumour.isSuspected())
+                .build())
         .toList();
   }
 
   private static List<Rumour> read(List<dev.isochrone.api.internal.v1.Rumour> rumours) {
     return rumours.stream()
-        .map(
-            rumour ->
-                new Rumour(
-                    new NodeId(rumour.getNode()), rumour.getIncarnation(), rumour.getIsSuspected()))
+        .map(rumour ->
+            new Rumour(
+                new NodeId(rumour.getNode()), rumour.getIncarnation(), rumour.getIsSuspected()))
         .toList();
   }
 }

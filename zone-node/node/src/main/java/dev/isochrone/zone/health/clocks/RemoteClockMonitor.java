@@ -142,14 +142,13 @@ public final class RemoteClockMonitor {
   synchronized Measured measurements(long nowNanos) {
     SortedMap<Region, Duration> trips = new TreeMap<>();
     SortedMap<NodeId, Measured.Offset> offsets = new TreeMap<>();
-    samplesByNode.forEach(
-        (node, nodeSamples) -> {
-          ClockSamples currentSamples = nodeSamples.samples().withoutExpired(nowNanos);
-          currentSamples
-              .roundTrip()
-              .ifPresent(trip -> trips.merge(nodeSamples.region(), trip, RemoteClockMonitor::min));
-          currentSamples.offset(nowNanos).ifPresent(offset -> offsets.put(node, offset));
-        });
+    samplesByNode.forEach((node, nodeSamples) -> {
+      ClockSamples currentSamples = nodeSamples.samples().withoutExpired(nowNanos);
+      currentSamples
+          .roundTrip()
+          .ifPresent(trip -> trips.merge(nodeSamples.region(), trip, RemoteClockMonitor::min));
+      currentSamples.offset(nowNanos).ifPresent(offset -> offsets.put(node, offset));
+    });
     Duration duration = Duration.ofNanos(nowNanos - localOffsetSinceNanos);
     return new Measured(trips, offsets, localOffset.map(by -> new Measured.Apart(by, duration)));
   }
@@ -186,12 +185,10 @@ public final class RemoteClockMonitor {
     Measured.Offset median = ascending.get(ascending.size() / 2);
     long near =
         ascending.stream()
-            .filter(
-                offset ->
-                    !isAboveLimit(
-                        new Measured.Offset(
-                            offset.ahead().minus(median.ahead()),
-                            offset.error().plus(median.error()))))
+            .filter(offset ->
+                !isAboveLimit(
+                    new Measured.Offset(
+                        offset.ahead().minus(median.ahead()), offset.error().plus(median.error()))))
             .count();
     return near * 2 > ascending.size() + 1 ? Optional.of(median) : Optional.empty();
   }

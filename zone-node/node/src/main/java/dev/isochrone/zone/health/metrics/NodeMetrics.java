@@ -283,24 +283,20 @@ public final class NodeMetrics {
     registerTraffic();
     clockMeters.update(nodeStatus);
     directoryMeters.update(directory.get(), nodeStatus.region());
-    gauges.forEach(
-        (gauge, value) ->
-            gauge.register(
-                nodeStatus.replicas().stream()
-                    .map(replica -> MultiGauge.Row.of(tags(replica), value.applyAsDouble(replica)))
-                    .toList(),
-                /* overwrite= */ true));
+    gauges.forEach((gauge, value) ->
+        gauge.register(
+            nodeStatus.replicas().stream()
+                .map(replica -> MultiGauge.Row.of(tags(replica), value.applyAsDouble(replica)))
+                .toList(),
+            /* overwrite= */ true));
     frontier.register(
         nodeStatus.replicas().stream().flatMap(this::frontiers).toList(), /* overwrite= */ true);
     linkState.register(
         nodeStatus.replicas().stream().flatMap(this::linkStates).toList(), /* overwrite= */ true);
-    linkGauges.forEach(
-        (gauge, value) ->
-            gauge.register(
-                nodeStatus.replicas().stream()
-                    .flatMap(replica -> linkValues(replica, value))
-                    .toList(),
-                /* overwrite= */ true));
+    linkGauges.forEach((gauge, value) ->
+        gauge.register(
+            nodeStatus.replicas().stream().flatMap(replica -> linkValues(replica, value)).toList(),
+            /* overwrite= */ true));
     return PrometheusPage.of(registry);
   }
 
@@ -341,36 +337,31 @@ public final class NodeMetrics {
 
   private Stream<MultiGauge.Row<?>> frontiers(ReplicaStatus replica) {
     return replica.arrived().stream()
-        .map(
-            arrived ->
-                MultiGauge.Row.of(
-                    tags(replica)
-                        .and("src", arrived.region().name())
-                        .and("src_partition", Integer.toString(arrived.origin().partition()))
-                        .and("dst", nodeStatus.region().name()),
-                    arrived.lag().toMillis() / 1e3));
+        .map(arrived ->
+            MultiGauge.Row.of(
+                tags(replica)
+                    .and("src", arrived.region().name())
+                    .and("src_partition", Integer.toString(arrived.origin().partition()))
+                    .and("dst", nodeStatus.region().name()),
+                arrived.lag().toMillis() / 1e3));
   }
 
   private Stream<MultiGauge.Row<?>> linkStates(ReplicaStatus replica) {
     return replica.outbox().links().stream()
-        .flatMap(
-            link ->
-                Arrays.stream(LinkState.values())
-                    .map(
-                        state ->
-                            MultiGauge.Row.of(
-                                tags(replica, link)
-                                    .and("state", state.name().toLowerCase(Locale.ROOT)),
-                                link.state() == state ? 1 : 0)));
+        .flatMap(link ->
+            Arrays.stream(LinkState.values())
+                .map(state ->
+                    MultiGauge.Row.of(
+                        tags(replica, link).and("state", state.name().toLowerCase(Locale.ROOT)),
+                        link.state() == state ? 1 : 0)));
   }
 
   private Stream<MultiGauge.Row<?>> linkValues(
       ReplicaStatus replica, Function<ReplicaStatus.Link, Optional<Double>> value) {
     return replica.outbox().links().stream()
-        .flatMap(
-            link ->
-                value.apply(link).stream()
-                    .map(number -> MultiGauge.Row.of(tags(replica, link), number)));
+        .flatMap(link ->
+            value.apply(link).stream()
+                .map(number -> MultiGauge.Row.of(tags(replica, link), number)));
   }
 
   /** Counts what residency rules withheld, by links and by refused requests. */
@@ -383,24 +374,20 @@ public final class NodeMetrics {
         "Changes and requests withheld from a region by residency rules or the number of copies";
     peers
         .distinct()
-        .forEach(
-            peer ->
-                counter(
-                    "isochrone_residency_denied",
-                    help,
-                    Tags.of("path", "replication", "dst", peer.name()),
-                    page -> page.heldBack(peer)));
+        .forEach(peer ->
+            counter(
+                "isochrone_residency_denied",
+                help,
+                Tags.of("path", "replication", "dst", peer.name()),
+                page -> page.heldBack(peer)));
     counter(
         "isochrone_residency_denied",
         help,
         Tags.of("path", "request", "dst", nodeStatus.region().name()),
         page ->
             Arrays.stream(RequestKind.values())
-                .mapToLong(
-                    kind ->
-                        page.stats
-                            .clients()
-                            .count(kind, RequestOutcome.of(RefusalCode.NOT_RESIDENT)))
+                .mapToLong(kind ->
+                    page.stats.clients().count(kind, RequestOutcome.of(RefusalCode.NOT_RESIDENT)))
                 .sum());
   }
 

@@ -35,11 +35,10 @@ final class RemoteClockMeters {
     Measured measured = status.around().measured();
     roundTrips.register(
         measured.roundTrips().entrySet().stream()
-            .map(
-                trip ->
-                    MultiGauge.Row.of(
-                        Tags.of("src", status.region().name(), "dst", trip.getKey().name()),
-                        seconds(trip.getValue())))
+            .map(trip ->
+                MultiGauge.Row.of(
+                    Tags.of("src", status.region().name(), "dst", trip.getKey().name()),
+                    seconds(trip.getValue())))
             .toList(),
         /* overwrite= */ true);
     update(offsets, measured, Measured.Offset::ahead);
@@ -50,11 +49,9 @@ final class RemoteClockMeters {
       MultiGauge gauge, Measured measured, Function<Measured.Offset, Duration> value) {
     gauge.register(
         measured.offsets().entrySet().stream()
-            .map(
-                peer ->
-                    MultiGauge.Row.of(
-                        Tags.of("peer", peer.getKey().name()),
-                        seconds(value.apply(peer.getValue()))))
+            .map(peer ->
+                MultiGauge.Row.of(
+                    Tags.of("peer", peer.getKey().name()), seconds(value.apply(peer.getValue()))))
             .toList(),
         /* overwrite= */ true);
   }

@@ -68,12 +68,11 @@ public final class RequestStats {
     long startNanos = nanos();
     return request
         .get()
-        .whenComplete(
-            (outcome, failure) ->
-                record(
-                    kind,
-                    failure == null ? RequestOutcome.of(outcome) : RequestOutcome.DEFECT,
-                    startNanos));
+        .whenComplete((outcome, failure) ->
+            record(
+                kind,
+                failure == null ? RequestOutcome.of(outcome) : RequestOutcome.DEFECT,
+                startNanos));
   }
 
   /** The number of requests of this kind with this outcome. */

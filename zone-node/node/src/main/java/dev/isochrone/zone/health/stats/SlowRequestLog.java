@@ -70,17 +70,14 @@ public final class SlowRequestLog {
     long startNanos = ticker.nanos();
     return request
         .get()
-        .whenComplete(
-            (outcome, failure) -> {
-              long nanos = ticker.nanos() - startNanos;
-              if (nanos >= thresholdNanos) {
-                RequestOutcome requestOutcome =
-                    failure == null ? RequestOutcome.of(outcome) : RequestOutcome.DEFECT;
-                log(
-                    new SlowRequest(
-                        nanos, details.get(), requestOutcome, servedBy(outcome, false)));
-              }
-            });
+        .whenComplete((outcome, failure) -> {
+          long nanos = ticker.nanos() - startNanos;
+          if (nanos >= thresholdNanos) {
+            RequestOutcome requestOutcome =
+                failure == null ? RequestOutcome.of(outcome) : RequestOutcome.DEFECT;
+            log(new SlowRequest(nanos, details.get(), requestOutcome, servedBy(outcome, false)));
+          }
+        });
   }
 
   /**

@@ -112,15 +112,14 @@ public final class RecentRequests {
   public NodeTraffic traffic() {
     List<PartitionTraffic> partitions = new ArrayList<>();
     byPartition()
-        .forEach(
-            (id, ofPartition) ->
-                partitions.add(
-                    new PartitionTraffic(
-                        id,
-                        rate(ofPartition),
-                        Optional.of(busiestPartitionKey(ofPartition))
-                            .filter(Group::standsOut)
-                            .map(key -> key.named(key.first().partitionKey())))));
+        .forEach((id, ofPartition) ->
+            partitions.add(
+                new PartitionTraffic(
+                    id,
+                    rate(ofPartition),
+                    Optional.of(busiestPartitionKey(ofPartition))
+                        .filter(Group::standsOut)
+                        .map(key -> key.named(key.first().partitionKey())))));
     List<KeyTraffic> rows = new ArrayList<>();
     double unlistedMax = 0;
     for (Group row : busiestFirst(requests, Request::key)) {
@@ -136,14 +135,13 @@ public final class RecentRequests {
   /** The estimates without keys, for a controller. */
   public List<NodeLoad.PartitionLoad> load() {
     return byPartition().entrySet().stream()
-        .map(
-            partition ->
-                new NodeLoad.PartitionLoad(
-                    partition.getKey(),
-                    rate(partition.getValue()).total(),
-                    busiestPartitionKey(partition.getValue()).rate().total(),
-                    quartile(1, partition.getValue()),
-                    quartile(3, partition.getValue())))
+        .map(partition ->
+            new NodeLoad.PartitionLoad(
+                partition.getKey(),
+                rate(partition.getValue()).total(),
+                busiestPartitionKey(partition.getValue()).rate().total(),
+                quartile(1, partition.getValue()),
+                quartile(3, partition.getValue())))
         .toList();
   }
 

@@ -53,10 +53,9 @@ final class WriterCounts {
         samples.stream().collect(Collectors.groupingBy(each -> each.event().row().key().tableId()));
     return directory.tables().values().stream()
         .filter(table -> byTable.containsKey(table.id()))
-        .flatMap(
-            table ->
-                new WriterCounts(directory, table, onTenant)
-                    .count(byTable.getOrDefault(table.id(), List.of())).stream())
+        .flatMap(table ->
+            new WriterCounts(directory, table, onTenant)
+                .count(byTable.getOrDefault(table.id(), List.of())).stream())
         .toList();
   }
 

@@ -119,14 +119,13 @@ final class ProgressMonitor {
             ? leader.followers()
             : new TreeMap<>();
     followerTimers.keySet().retainAll(responsive.keySet());
-    responsive.forEach(
-        (member, committed) -> {
-          StallTimer<Long> timer = followerTimers.computeIfAbsent(member, m -> new StallTimer<>());
-          addIfLagging(
-              lagging,
-              member,
-              timer.unchangedFor(nanos, committed < memberStatus.commitIndex() ? committed : null));
-        });
+    responsive.forEach((member, committed) -> {
+      StallTimer<Long> timer = followerTimers.computeIfAbsent(member, m -> new StallTimer<>());
+      addIfLagging(
+          lagging,
+          member,
+          timer.unchangedFor(nanos, committed < memberStatus.commitIndex() ? committed : null));
+    });
     return lagging;
   }
 

@@ -99,10 +99,8 @@ public record HistoryFeature(
   private static VersionPage show(VersionPage page, ColumnView view) {
     List<VersionPage.Entry> versions =
         page.versions().stream()
-            .map(
-                row ->
-                    new VersionPage.Entry(
-                        row.version(), row.time(), row.document().map(view::show)))
+            .map(row ->
+                new VersionPage.Entry(row.version(), row.time(), row.document().map(view::show)))
             .toList();
     return new VersionPage(page.header(), versions, page.next(), page.completeFrom());
   }

@@ -44,12 +44,11 @@ public final class IdleNoticeStreams {
   }
 
   private void sendOnLoop(IdleNotices message, Collection<Endpoint> to, Set<Endpoint> nodes) {
-    streams.forEach(
-        (node, stream) -> {
-          if (!nodes.contains(node)) {
-            stream.call.cancel("the node has left the cluster", null);
-          }
-        });
+    streams.forEach((node, stream) -> {
+      if (!nodes.contains(node)) {
+        stream.call.cancel("the node has left the cluster", null);
+      }
+    });
     streams.keySet().retainAll(nodes);
     streams.values().removeIf(Outgoing::mayReopen);
     for (Endpoint node : to) {

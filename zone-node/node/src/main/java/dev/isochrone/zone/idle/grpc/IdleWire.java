@@ -67,10 +67,8 @@ public final class IdleWire {
     HlcTimestamp until = new HlcTimestamp(message.getUntil());
     SortedMap<Integer, HlcTimestamp> since = new TreeMap<>();
     BitSet.valueOf(message.getLongIdle().asReadOnlyByteBuffer()).stream()
-        .forEach(
-            partition ->
-                since.put(
-                    partition, HlcTimestamp.of(until.millis() - message.getLongIdleMillis(), 0)));
+        .forEach(partition ->
+            since.put(partition, HlcTimestamp.of(until.millis() - message.getLongIdleMillis(), 0)));
     for (IdlePartition partition : message.getPartitionList()) {
       since.put(partition.getPartition(), new HlcTimestamp(partition.getSince()));
     }

@@ -92,12 +92,11 @@ public final class DeadRangesFeature implements NodeFeature {
   /** It ignores the answers, because the next round repeats the hints. */
   private void send(int partition, PartitionReplica leader, List<StoredKeyRange> ranges) {
     var request = DeadRangesRequest.newBuilder();
-    ranges.forEach(
-        range ->
-            request
-                .addRangeBuilder()
-                .setFrom(ProtoBytes.toProto(range.from()))
-                .setTo(ProtoBytes.toProto(range.to())));
+    ranges.forEach(range ->
+        request
+            .addRangeBuilder()
+            .setFrom(ProtoBytes.toProto(range.from()))
+            .setTo(ProtoBytes.toProto(range.to())));
     var subject = new GrpcPeerTermClient.Subject(node.cluster(), partition, leader.groupId());
     List<MemberId> hosts = leader.group().members().stream().map(Member::id).toList();
     for (NodeEntry other : region.get().nodes().values()) {
@@ -117,10 +116,9 @@ public final class DeadRangesFeature implements NodeFeature {
     int partition = request.getSubject().getPartition();
     List<StoredKeyRange> ranges =
         request.getRangeList().stream()
-            .map(
-                range ->
-                    new StoredKeyRange(
-                        ProtoBytes.fromProto(range.getFrom()), ProtoBytes.fromProto(range.getTo())))
+            .map(range ->
+                new StoredKeyRange(
+                    ProtoBytes.fromProto(range.getFrom()), ProtoBytes.fromProto(range.getTo())))
             .filter(StoredKeyRange::isInOneTable)
             .toList();
     if (busy.add(partition)) {

@@ -26,10 +26,9 @@ public record GroupMembers(ClusterId cluster, NodeId self, LocalReplicas replica
         .find(subject.getPartition())
         .filter(partitionReplica -> bytes(partitionReplica.groupId()).equals(subject.getGroupId()))
         .map(Outcome::done)
-        .orElseGet(
-            () ->
-                Outcome.refused(
-                    Refusal.of(RefusalCode.NOT_READY, self + " does not have this replica yet")));
+        .orElseGet(() ->
+            Outcome.refused(
+                Refusal.of(RefusalCode.NOT_READY, self + " does not have this replica yet")));
   }
 
   static ByteString bytes(GroupId group) {

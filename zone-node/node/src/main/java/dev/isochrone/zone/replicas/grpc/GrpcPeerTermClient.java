@@ -56,10 +56,9 @@ public final class GrpcPeerTermClient implements PeerTermClient {
     // A member without an endpoint never answers.
     servers
         .apply(member)
-        .ifPresent(
-            server ->
-                streams.compute(member, (id, known) -> streamTo(server, id, known)).stream()
-                    .ask(answer));
+        .ifPresent(server ->
+            streams.compute(member, (id, known) -> streamTo(server, id, known)).stream()
+                .ask(answer));
   }
 
   private ServerStream streamTo(Endpoint server, MemberId member, @Nullable ServerStream known) {

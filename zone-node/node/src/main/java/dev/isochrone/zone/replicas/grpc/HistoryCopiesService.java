@@ -42,17 +42,16 @@ public final class HistoryCopiesService extends HistoryCopiesGrpc.HistoryCopiesI
   public void getStatus(HistoryStatusRequest request, StreamObserver<HistoryStatus> observer) {
     find(request.getSubject(), observer)
         .map(fetch::status)
-        .ifPresent(
-            status -> {
-              observer.onNext(
-                  HistoryStatus.newBuilder()
-                      .setApplied(status.applied().packed())
-                      .setHasGap(status.hasGap())
-                      .setBytes(status.bytes())
-                      .setIsNodeCopying(status.isNodeCopying())
-                      .build());
-              observer.onCompleted();
-            });
+        .ifPresent(status -> {
+          observer.onNext(
+              HistoryStatus.newBuilder()
+                  .setApplied(status.applied().packed())
+                  .setHasGap(status.hasGap())
+                  .setBytes(status.bytes())
+                  .setIsNodeCopying(status.isNodeCopying())
+                  .build());
+          observer.onCompleted();
+        });
   }
 
   @Override

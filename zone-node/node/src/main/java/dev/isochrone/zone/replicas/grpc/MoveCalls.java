@@ -28,13 +28,11 @@ public record MoveCalls(ClusterId cluster, ControllerLink controllers, Channels 
     MembersRequest request = MembersRequest.newBuilder().setSubject(group.to(member)).build();
     return new ControllerClient(channels, List.of(Address.of(server)))
         .callAny(TermsGrpc.getMembersMethod(), request)
-        .thenApply(
-            answer ->
-                answer.map(
-                    members ->
-                        members.getMemberList().stream()
-                            .map(MemberId::new)
-                            .collect(Collectors.toUnmodifiableSet())));
+        .thenApply(answer ->
+            answer.map(members ->
+                members.getMemberList().stream()
+                    .map(MemberId::new)
+                    .collect(Collectors.toUnmodifiableSet())));
   }
 
   /** Tells the controllers that a log has moved. A lost call is repeated by the caller. */

@@ -70,14 +70,13 @@ public final class TermsService extends TermsGrpc.TermsImplBase implements AutoC
     } else if (found instanceof Outcome.Done<PartitionReplica> replica) {
       var unused =
           confirmed(replica.value().group())
-              .thenAccept(
-                  confirmed -> {
-                    observer.onNext(
-                        MembersAnswer.newBuilder()
-                            .addAllMember(confirmed.stream().map(MemberId::name).toList())
-                            .build());
-                    observer.onCompleted();
-                  });
+              .thenAccept(confirmed -> {
+                observer.onNext(
+                    MembersAnswer.newBuilder()
+                        .addAllMember(confirmed.stream().map(MemberId::name).toList())
+                        .build());
+                observer.onCompleted();
+              });
     }
   }
 

@@ -60,12 +60,11 @@ public record ResidencyFeature(Gateway gateway, ReplicaManager replicas, Compari
         directory
             .table(name)
             .filter(found -> found.id() == request.getTableId())
-            .orElseThrow(
-                () ->
-                    Refusal.of(
-                            RefusalCode.NO_SUCH_TABLE,
-                            "this node knows no table " + name + " with id " + request.getTableId())
-                        .asException());
+            .orElseThrow(() ->
+                Refusal.of(
+                        RefusalCode.NO_SUCH_TABLE,
+                        "this node knows no table " + name + " with id " + request.getTableId())
+                    .asException());
     FieldPath.of("table")
         .require(!table.placement().domains().isEmpty(), name + " has no residency domain");
     replicas.requireReplayed();

@@ -84,12 +84,10 @@ final class MergeCall {
 
   void start() {
     pages.onReady(() -> run(this::advance));
-    run(
-        () -> {
-          release =
-              scans.admitMerge(refusal -> run(() -> end(() -> pages.refuse(refusal)))).orThrow();
-          advance();
-        });
+    run(() -> {
+      release = scans.admitMerge(refusal -> run(() -> end(() -> pages.refuse(refusal)))).orThrow();
+      advance();
+    });
   }
 
   void cancel() {
@@ -97,18 +95,17 @@ final class MergeCall {
   }
 
   private void run(Step step) {
-    steps.execute(
-        () -> {
-          try {
-            if (!isEnded) {
-              step.run();
-            }
-          } catch (RefusedException e) {
-            end(() -> onRefused.accept(e.refusal()));
-          } catch (FormatException | RuntimeException e) {
-            end(() -> pages.fail(e));
-          }
-        });
+    steps.execute(() -> {
+      try {
+        if (!isEnded) {
+          step.run();
+        }
+      } catch (RefusedException e) {
+        end(() -> onRefused.accept(e.refusal()));
+      } catch (FormatException | RuntimeException e) {
+        end(() -> pages.fail(e));
+      }
+    });
   }
 
   private void advance() throws RefusedException, FormatException {
@@ -160,13 +157,10 @@ final class MergeCall {
     scan.whole()
         .level()
         .flatMap(ReadLevel::stalenessMax)
-        .map(
-            bound ->
-                TimeLimit.in(
-                    bound.minusMillis(next.getStalenessMillis()), scans.context().ticker()))
-        .filter(
-            limit ->
-                freshUntil.isEmpty() || limit.remainingNanos() < freshUntil.get().remainingNanos())
+        .map(bound ->
+            TimeLimit.in(bound.minusMillis(next.getStalenessMillis()), scans.context().ticker()))
+        .filter(limit ->
+            freshUntil.isEmpty() || limit.remainingNanos() < freshUntil.get().remainingNanos())
         .ifPresent(limit -> freshUntil = Optional.of(limit));
   }
 

@@ -77,12 +77,11 @@ public final class ScanCall {
     }
     boolean asksForColumns = message.getHeader().getSqlColumns();
     Optional<ShownRows> shown =
-        views.map(
-            all ->
-                all.open(
-                    asked.table(),
-                    asked.moment(),
-                    all.isByColumn(asksForColumns, message.getPacked())));
+        views.map(all ->
+            all.open(
+                asked.table(),
+                asked.moment(),
+                all.isByColumn(asksForColumns, message.getPacked())));
     ScanRequest request = shown.map(rows -> withPageRows(asked, rows)).orElse(asked);
     var pages =
         new ScanPages(request, message.getPacked(), shown, scans.redirects(), stats, observer);

@@ -69,22 +69,20 @@ public final class ScanChunk extends ServerCallStreamObserver<dev.isochrone.api.
       Context parent) {
     ScanChunk chunk = new ScanChunk();
     Context.CancellableContext context = parent.withCancellation();
-    context.run(
-        () ->
-            ScanCall.serve(
-                scans,
-                forwarder,
-                /* views= */ Optional.empty(),
-                stats,
-                message.getHeader().getRequestId(),
-                message,
-                asked -> asked.withOrder(request.order()).withFilter(request.filter()),
-                chunk));
-    return chunk.result.whenComplete(
-        (page, failure) -> {
-          context.close();
-          chunk.onCancel.run();
-        });
+    context.run(() ->
+        ScanCall.serve(
+            scans,
+            forwarder,
+            /* views= */ Optional.empty(),
+            stats,
+            message.getHeader().getRequestId(),
+            message,
+            asked -> asked.withOrder(request.order()).withFilter(request.filter()),
+            chunk));
+    return chunk.result.whenComplete((page, failure) -> {
+      context.close();
+      chunk.onCancel.run();
+    });
   }
 
   @Override

@@ -123,11 +123,10 @@ final class ScanRelay {
     return pages
         .redirects()
         .checkResidency(pages.rest(), forwarder.self().region())
-        .map(
-            reason ->
-                cause.kind() == RefusalKind.ELSEWHERE
-                    ? Refusal.notHome(region, cause.homeEpoch(), reason.message(), node.client())
-                    : cause);
+        .map(reason ->
+            cause.kind() == RefusalKind.ELSEWHERE
+                ? Refusal.notHome(region, cause.homeEpoch(), reason.message(), node.client())
+                : cause);
   }
 
   private ForwardedScan request() {

@@ -111,14 +111,13 @@ public record AccessService(
 
   static Outcome<AccessChange.CreateUser> restoredUser(RestoreUserRequest request) {
     FieldPath path = FieldPath.of("change");
-    return FieldPath.toOutcome(
-        () -> {
-          if (path.decode(request.getChange(), AccessCodec::decodeChange)
-              instanceof AccessChange.CreateUser user) {
-            return user;
-          }
-          throw path.refused(RefusalCode.INVALID_REQUEST, "does not create a user");
-        });
+    return FieldPath.toOutcome(() -> {
+      if (path.decode(request.getChange(), AccessCodec::decodeChange)
+          instanceof AccessChange.CreateUser user) {
+        return user;
+      }
+      throw path.refused(RefusalCode.INVALID_REQUEST, "does not create a user");
+    });
   }
 
   private static <Q, A> void show(
@@ -171,9 +170,8 @@ public record AccessService(
     return control
         .logins()
         .newKey(request.getPassword())
-        .thenCompose(
-            outcome ->
-                outcome.fold(key -> change(() -> change.apply(key)), FutureOutcomes::refused));
+        .thenCompose(outcome ->
+            outcome.fold(key -> change(() -> change.apply(key)), FutureOutcomes::refused));
   }
 
   private CompletableFuture<Outcome<Long>> change(Supplier<AccessChange> parse) {

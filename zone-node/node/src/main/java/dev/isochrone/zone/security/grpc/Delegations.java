@@ -124,9 +124,8 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
         delegation.getAddress(),
         delegation.getHasTls(),
         Principal.ifValid(Principal.Kind.LOCAL, delegation.getUser())
-            .or(
-                () ->
-                    Principal.ifValid(Principal.Kind.CERTIFICATE, delegation.getCertificateName()))
+            .or(() ->
+                Principal.ifValid(Principal.Kind.CERTIFICATE, delegation.getCertificateName()))
             .map(principal -> new Identity(principal, Set.of(), region)));
   }
 
@@ -140,11 +139,10 @@ public record Delegations(NodeParts node, AccessInterceptor access) implements S
         .filter(any -> !Collections.disjoint(demand.actions(), ON_ROWS))
         .flatMap(directory::table)
         .filter(table -> !directory.mayHold(table, here, through))
-        .map(
-            table ->
-                Refusal.of(
-                    RefusalCode.NOT_RESIDENT,
-                    "these rows of %s must not pass through %s; ask a node in %s"
-                        .formatted(table.label(), through, here)));
+        .map(table ->
+            Refusal.of(
+                RefusalCode.NOT_RESIDENT,
+                "these rows of %s must not pass through %s; ask a node in %s"
+                    .formatted(table.label(), through, here)));
   }
 }

@@ -173,18 +173,16 @@ public record SecurityFeature(
     Catalog catalog =
         node.controllers()
             .newestCopy()
-            .map(
-                copy ->
-                    new Catalog(
-                        copy.directory(),
-                        copy.access(),
-                        copy.subjects(),
-                        now,
-                        copy.globalVersion(),
-                        copy.history().after(versionMin)))
-            .orElseGet(
-                () ->
-                    new Catalog(node.directory().get(), AccessPolicy.NONE, Subjects.NONE, now, 0));
+            .map(copy ->
+                new Catalog(
+                    copy.directory(),
+                    copy.access(),
+                    copy.subjects(),
+                    now,
+                    copy.globalVersion(),
+                    copy.history().after(versionMin)))
+            .orElseGet(() ->
+                new Catalog(node.directory().get(), AccessPolicy.NONE, Subjects.NONE, now, 0));
     return catalog.version() >= versionMin
         ? Outcome.done(catalog)
         : Outcome.refused(

@@ -117,11 +117,10 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
     CompletableFuture<Outcome<A>> result =
         CompletableFuture.completedFuture(task)
             .thenComposeAsync(Supplier::get, executor)
-            .exceptionallyCompose(
-                failure ->
-                    failure.getCause() instanceof RejectedExecutionException
-                        ? refused(busy)
-                        : CompletableFuture.failedFuture(failure));
+            .exceptionallyCompose(failure ->
+                failure.getCause() instanceof RejectedExecutionException
+                    ? refused(busy)
+                    : CompletableFuture.failedFuture(failure));
     UnaryResponses.send(result, observer, /* requestId= */ "", answer -> answer);
   }
 
@@ -133,10 +132,9 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
               random.getAsLong(),
               request.getName(),
               request.getScopeList().stream()
-                  .map(
-                      scope ->
-                          new SubjectScope(
-                              scope.getTableId(), ProtoBytes.fromProto(scope.getSelector())))
+                  .map(scope ->
+                      new SubjectScope(
+                          scope.getTableId(), ProtoBytes.fromProto(scope.getSelector())))
                   .toList(),
               WrappingKeyUri.parse(request.getWrappingKey()).toString(),
               Bytes.EMPTY);
@@ -177,12 +175,11 @@ public final class SubjectsService extends SubjectsGrpc.SubjectsImplBase {
               .setErased(subject.isErased());
       subject
           .scopes()
-          .forEach(
-              scope ->
-                  status
-                      .addScopeBuilder()
-                      .setTableId(scope.table())
-                      .setSelector(ProtoBytes.toProto(scope.selector())));
+          .forEach(scope ->
+              status
+                  .addScopeBuilder()
+                  .setTableId(scope.table())
+                  .setSelector(ProtoBytes.toProto(scope.selector())));
       if (usesRegionKey(subject)) { // The node that created it only knew its own region's key.
         status.setKeyState(KeyState.UNAVAILABLE).setProblem(PROTECTS_REGION);
       } else if (!subject.isErased()) {

@@ -68,15 +68,14 @@ final class Acquisition {
     int mark = locks.mark();
     return (keys.isEmpty() ? Step.done(replies) : next(FIRST_PATIENCE))
         .always(waits::end)
-        .orElse(
-            refusal -> {
-              if (isOutOfTime()) {
-                return Step.refused(refusal);
-              }
-              SortedSet<StoredKey> asked = locks.dropSince(mark);
-              asked.addAll(keys.keySet());
-              return locks.weaken(asked).then(any -> Step.refused(refusal));
-            });
+        .orElse(refusal -> {
+          if (isOutOfTime()) {
+            return Step.refused(refusal);
+          }
+          SortedSet<StoredKey> asked = locks.dropSince(mark);
+          asked.addAll(keys.keySet());
+          return locks.weaken(asked).then(any -> Step.refused(refusal));
+        });
   }
 
   Optional<Locking.Wanted> wanted() {
@@ -101,11 +100,10 @@ final class Acquisition {
                     && !isCancelled,
             deadline,
             () -> ask(patience, deadline))
-        .then(
-            reply ->
-                reply instanceof Reply.Waiting waiting
-                    ? keepWaiting(waiting.holders())
-                    : onLocked((Reply.Locked) reply));
+        .then(reply ->
+            reply instanceof Reply.Waiting waiting
+                ? keepWaiting(waiting.holders())
+                : onLocked((Reply.Locked) reply));
   }
 
   private Step<Reply> ask(Duration patience, TimeLimit deadline) throws RefusedException {
@@ -116,20 +114,16 @@ final class Acquisition {
     }
     return locks
         .acquire(batches.get(replies.size()), request, limit(patience), deadline)
-        .orElse(
-            refusal -> {
-              if (Refusals.isClosed(refusal)) {
-                return statements
-                    .calls()
-                    .pauseAfter(refusal)
-                    .map(any -> new Reply.Waiting(List.of()));
-              } else if (refusal.code() == RefusalCode.LOCKED) {
-                return Step.done(new Reply.Waiting(List.of())); // The holder is committing.
-              }
-              waits.end();
-              batches = List.of();
-              return Step.refused(refusal);
-            });
+        .orElse(refusal -> {
+          if (Refusals.isClosed(refusal)) {
+            return statements.calls().pauseAfter(refusal).map(any -> new Reply.Waiting(List.of()));
+          } else if (refusal.code() == RefusalCode.LOCKED) {
+            return Step.done(new Reply.Waiting(List.of())); // The holder is committing.
+          }
+          waits.end();
+          batches = List.of();
+          return Step.refused(refusal);
+        });
   }
 
   private boolean isOutOfTime() {
@@ -173,11 +167,8 @@ final class Acquisition {
     List<StoredKey> asked = batches.get(replies.size()).keys();
     Directory directory = statements.calls().routes().directory();
     return asked.stream()
-            .anyMatch(
-                key ->
-                    StoredLocks.holder(directory, key.tableId())
-                        .filter(holders::contains)
-                        .isPresent())
+            .anyMatch(key ->
+                StoredLocks.holder(directory, key.tableId()).filter(holders::contains).isPresent())
         ? locks.weaken(new TreeSet<>(asked))
         : Step.OK;
   }

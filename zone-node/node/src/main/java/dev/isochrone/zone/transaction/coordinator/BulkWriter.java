@@ -191,12 +191,10 @@ public final class BulkWriter implements AutoCloseable {
   private Step<Step.Ok> deliver(Routed block, TimeLimit deadline) {
     return calls
         .repeat(refusal -> !isClosed && mayPass(refusal), deadline, () -> attempt(block))
-        .mapRefusal(
-            refusal ->
-                mayPass(refusal)
-                    ? Refusals.conflict(
-                        "a partition did not confirm its rows: " + refusal.message())
-                    : refusal);
+        .mapRefusal(refusal ->
+            mayPass(refusal)
+                ? Refusals.conflict("a partition did not confirm its rows: " + refusal.message())
+                : refusal);
   }
 
   private static boolean mayPass(Refusal refusal) {
@@ -225,13 +223,12 @@ public final class BulkWriter implements AutoCloseable {
             node.gateway().localRegion()));
     return calls
         .toLeader(part.partition(), toCall(part), calls.in(ATTEMPT_MAX))
-        .map(
-            reply -> {
-              Stamp stamp = new Stamp(((Reply.Done) reply).at(), part.partition().origin());
-              Version version = new Version(part.block().routedBy().homeEpoch(), stamp);
-              newest.merge(stamp.origin(), version, BulkWriter::covering);
-              return Step.Ok.OK;
-            });
+        .map(reply -> {
+          Stamp stamp = new Stamp(((Reply.Done) reply).at(), part.partition().origin());
+          Version version = new Version(part.block().routedBy().homeEpoch(), stamp);
+          newest.merge(stamp.origin(), version, BulkWriter::covering);
+          return Step.Ok.OK;
+        });
   }
 
   private Call toCall(Routed part) throws RefusedException {

@@ -104,11 +104,9 @@ record Commit(
             deadline,
             () -> memory.committing(reads, writes, () -> attempt(reads, writes, concern)))
         .mapRefusal(refusal -> isOutdated(refusal) ? Refusals.CHANGED : refusal)
-        .then(
-            applied ->
-                replicate(applied, concern)
-                    .then(
-                        done -> survival.await(applied.plan(), applied.stamps()).map(any -> done)));
+        .then(applied ->
+            replicate(applied, concern)
+                .then(done -> survival.await(applied.plan(), applied.stamps()).map(any -> done)));
   }
 
   /** Ends with a transient refusal only if its first call had no effect. */
@@ -134,18 +132,17 @@ record Commit(
         waivesStandbys || writes.isEmpty()
             ? Step.done(HlcTimestamp.MIN)
             : awaitStandbys(routes, plan, reads);
-    return safe.then(
-        awaited -> {
-          Step.Start<Applied> twoPhases = () -> inTwoPhases(plan, reads.latest(), awaited);
-          if (locks.needsLease()) {
-            return twoPhases.run();
-          } else if (plan.isOnePhase()) {
-            return inOnePhase(plan, reads.latest());
-          }
-          return plan.isJoint(routes) && calls.isOn(FormatFeature.JOINT_WRITES)
-              ? jointly(plan, reads.latest(), twoPhases)
-              : twoPhases.run();
-        });
+    return safe.then(awaited -> {
+      Step.Start<Applied> twoPhases = () -> inTwoPhases(plan, reads.latest(), awaited);
+      if (locks.needsLease()) {
+        return twoPhases.run();
+      } else if (plan.isOnePhase()) {
+        return inOnePhase(plan, reads.latest());
+      }
+      return plan.isJoint(routes) && calls.isOn(FormatFeature.JOINT_WRITES)
+          ? jointly(plan, reads.latest(), twoPhases)
+          : twoPhases.run();
+    });
   }
 
   /** Refuses a commit that needs a region which is away, before it waits or prepares elsewhere. */
@@ -175,9 +172,8 @@ record Commit(
       return others.map(any -> read);
     }
     return others
-        .then(
-            any ->
-                reads.sources().awaitStandbys(routes, Maps.toMap(regions, each -> read), deadline))
+        .then(any ->
+            reads.sources().awaitStandbys(routes, Maps.toMap(regions, each -> read), deadline))
         .map(any -> HlcTimestamp.MIN);
   }
 
@@ -203,20 +199,18 @@ record Commit(
     Call.Write call = new Call.Write(locks.owner(), write, /* isRepeated= */ false, after);
     return trips
         .send(plan.primary(), call, calls.attempt(deadline))
-        .orElse(
-            refusal -> {
-              if (refusal.kind() == RefusalKind.UNKNOWN) {
-                return repeatWrite(plan.primary(), call, refusal);
-              }
-              sessions.giveBack(session);
-              return Step.refused(refusal);
-            })
-        .map(
-            reply -> {
-              sessions.giveBack(session);
-              locks.remove(plan.primary());
-              return new Applied(plan, timeOf(reply), Map.of(plan.primary(), timeOf(reply)));
-            });
+        .orElse(refusal -> {
+          if (refusal.kind() == RefusalKind.UNKNOWN) {
+            return repeatWrite(plan.primary(), call, refusal);
+          }
+          sessions.giveBack(session);
+          return Step.refused(refusal);
+        })
+        .map(reply -> {
+          sessions.giveBack(session);
+          locks.remove(plan.primary());
+          return new Applied(plan, timeOf(reply), Map.of(plan.primary(), timeOf(reply)));
+        });
   }
 
   /**
@@ -233,45 +227,40 @@ record Commit(
     JointWrite write = plan.jointWrite(id, session);
     return trips
         .send(plan.primary(), new Call.Joint(locks.owner(), write, read), calls.attempt(deadline))
-        .orElse(
-            refusal -> {
-              if (refusal.kind() == RefusalKind.UNKNOWN) {
-                return probe(plan, write, refusal);
-              }
-              sessions.giveBack(session);
-              return Step.refused(refusal);
-            })
-        .then(
-            reply -> {
-              sessions.giveBack(session);
-              if (reply instanceof Reply.Aborted) {
-                return otherwise.run();
-              }
-              Set<OriginPartition> all = plan.shares().keySet();
-              all.forEach(locks::remove);
-              return Step.done(
-                  new Applied(plan, timeOf(reply), Maps.toMap(all, any -> timeOf(reply))));
-            });
+        .orElse(refusal -> {
+          if (refusal.kind() == RefusalKind.UNKNOWN) {
+            return probe(plan, write, refusal);
+          }
+          sessions.giveBack(session);
+          return Step.refused(refusal);
+        })
+        .then(reply -> {
+          sessions.giveBack(session);
+          if (reply instanceof Reply.Aborted) {
+            return otherwise.run();
+          }
+          Set<OriginPartition> all = plan.shares().keySet();
+          all.forEach(locks::remove);
+          return Step.done(new Applied(plan, timeOf(reply), Maps.toMap(all, any -> timeOf(reply))));
+        });
   }
 
   private Step<Reply> probe(CommitPlan plan, JointWrite write, Refusal unknown) {
     var probe =
         new Call.Write(locks.owner(), write.probe(), /* isRepeated= */ true, HlcTimestamp.MIN);
     return repeatWrite(plan.primary(), probe, unknown)
-        .orElse(
-            refusal ->
-                isOutdated(refusal) ? Step.done(new Reply.Aborted()) : Step.refused(refusal));
+        .orElse(refusal ->
+            isOutdated(refusal) ? Step.done(new Reply.Aborted()) : Step.refused(refusal));
   }
 
   private Step<Applied> inTwoPhases(CommitPlan plan, HlcTimestamp read, HlcTimestamp awaited) {
     List<Call.Prepare> parts = plan.prepares(id, locks.owner(), plan.primary(), awaited);
     return trips
         .send(plan.primary(), parts.get(0), deadline)
-        .orElse(
-            refusal ->
-                Refusals.isTransient(refusal)
-                    ? Step.refused(refusal)
-                    : abort(List.of(plan.primary()), refusal))
+        .orElse(refusal ->
+            Refusals.isTransient(refusal)
+                ? Step.refused(refusal)
+                : abort(List.of(plan.primary()), refusal))
         .then(first -> prepareRest(plan, parts.subList(1, parts.size()), timeOf(first), awaited))
         .then(prepared -> commit(plan, parts.size(), prepared.max(read)));
   }
@@ -342,11 +331,10 @@ record Commit(
     Optional<OriginPartition> deputy = plan.deciders().deputy();
     return commitAt(plan, plan.primary(), conclude(commit))
         .map(Commit::timeOf)
-        .then(
-            time ->
-                deputy.isEmpty()
-                    ? decide(plan, time, List.of(plan.primary()), time)
-                    : commitAtDeputy(plan, deputy.get(), commit.forDeputy(time)));
+        .then(time ->
+            deputy.isEmpty()
+                ? decide(plan, time, List.of(plan.primary()), time)
+                : commitAtDeputy(plan, deputy.get(), commit.forDeputy(time)));
   }
 
   private Step<Applied> commitAtDeputy(
@@ -357,29 +345,27 @@ record Commit(
             ? new Call.Delegate(commit, locks.owner())
             : conclude(commit);
     return commitAt(plan, deputy, call)
-        .then(
-            reply ->
-                reply instanceof Reply.Decided all
-                    ? decide(plan, commit.after(), region, all.at())
-                    : decide(plan, commit.after(), List.of(deputy), timeOf(reply)));
+        .then(reply ->
+            reply instanceof Reply.Decided all
+                ? decide(plan, commit.after(), region, all.at())
+                : decide(plan, commit.after(), List.of(deputy), timeOf(reply)));
   }
 
   /** Refused unless the decider has committed. */
   private Step<Reply> commitAt(CommitPlan plan, OriginPartition decider, Call commit) {
     return insist(decider, commit)
         .mapRefusal(refusal -> unknown(refusal.message()))
-        .then(
-            verdict -> {
-              if (verdict instanceof Reply.Done || verdict instanceof Reply.Decided) {
-                return Step.done(verdict);
-              }
-              // A failed region aborts what its heir has completed, once the verdict is forgotten.
-              boolean isFailedOver =
-                  calls.routes().isFailedOverAfter(decider.origin(), plan.deciders().homeVersion());
-              return verdict instanceof Reply.Aborted && !isFailedOver
-                  ? abort(plan.others(), ABORTED)
-                  : Step.refused(unknown("the transaction has ended there"));
-            });
+        .then(verdict -> {
+          if (verdict instanceof Reply.Done || verdict instanceof Reply.Decided) {
+            return Step.done(verdict);
+          }
+          // A failed region aborts what its heir has completed, once the verdict is forgotten.
+          boolean isFailedOver =
+              calls.routes().isFailedOverAfter(decider.origin(), plan.deciders().homeVersion());
+          return verdict instanceof Reply.Aborted && !isFailedOver
+              ? abort(plan.others(), ABORTED)
+              : Step.refused(unknown("the transaction has ended there"));
+        });
   }
 
   /** Tells all participants besides those that have written their rows. */

@@ -76,11 +76,10 @@ record CommitPlan(
     }
 
     private void checkOnlyPresence(Set<StoredKey> keys, Mutation.Effect check) {
-      mutations.replaceAll(
-          each ->
-              each.isCheck() && keys.contains(each.key())
-                  ? Mutation.presenceCheck(each.key(), each.routedBy(), check)
-                  : each);
+      mutations.replaceAll(each ->
+          each.isCheck() && keys.contains(each.key())
+              ? Mutation.presenceCheck(each.key(), each.routedBy(), check)
+              : each);
     }
 
     /** One written row of each table. */
@@ -239,9 +238,8 @@ record CommitPlan(
       for (Mutation write : share.writes()) {
         routes
             .standbys(routes.locate(write.key()))
-            .forEach(
-                partition ->
-                    standbys.computeIfAbsent(partition, any -> new ArrayList<>()).add(write));
+            .forEach(partition ->
+                standbys.computeIfAbsent(partition, any -> new ArrayList<>()).add(write));
       }
     }
     return standbys;
@@ -314,14 +312,13 @@ record CommitPlan(
    */
   Map<OriginPartition, List<Call>> intents(TransactionId id) {
     ListMultimap<OriginPartition, Call> parts = LinkedListMultimap.create();
-    standbys.forEach(
-        (partition, writes) -> {
-          for (List<Mutation> some : divide(writes, Mutation::bytesMax)) {
-            parts.put(
-                partition,
-                new Call.Intend(new TransactionCommand.Intent(id, parts.size(), deciders, some)));
-          }
-        });
+    standbys.forEach((partition, writes) -> {
+      for (List<Mutation> some : divide(writes, Mutation::bytesMax)) {
+        parts.put(
+            partition,
+            new Call.Intend(new TransactionCommand.Intent(id, parts.size(), deciders, some)));
+      }
+    });
     return Multimaps.asMap(parts);
   }
 

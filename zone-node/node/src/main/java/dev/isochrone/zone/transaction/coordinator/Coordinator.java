@@ -125,12 +125,11 @@ public final class Coordinator {
               RETRY_AFTER));
     }
     return newId()
-        .map(
-            id -> {
-              Transaction transaction = new Transaction(this, id, options);
-              open.put(id, transaction);
-              return transaction;
-            });
+        .map(id -> {
+          Transaction transaction = new Transaction(this, id, options);
+          open.put(id, transaction);
+          return transaction;
+        });
   }
 
   /** Begins to write the rows of the staged commit or load with this id. */
@@ -156,11 +155,10 @@ public final class Coordinator {
   <T> Step<T> attempt(TimeLimit deadline, Step.Next<TransactionId, T> commit) {
     return calls
         .repeat(Refusals::isTransient, deadline, () -> Step.of(newId()))
-        .then(
-            id -> {
-              attempts.add(id);
-              return Step.done(id).then(commit).always(() -> attempts.remove(id));
-            });
+        .then(id -> {
+          attempts.add(id);
+          return Step.done(id).then(commit).always(() -> attempts.remove(id));
+        });
   }
 
   /**
@@ -171,21 +169,17 @@ public final class Coordinator {
     Routes routes = calls.routes();
     RoundTrips trips = new RoundTrips(calls);
     return Step.of(newId())
-        .then(
-            id -> {
-              Call hold = new Call.Hold(id, tableId, routes.homes());
-              return routes.hasMoves(tableId)
-                  ? Step.refused(Refusals.RANGE_MOVED)
-                  : trips.together(
-                      routes.directory().homes(routes.table(tableId)).stream()
-                          .map(
-                              home ->
-                                  new RegionSurvey(calls, trips)
-                                      .askEach(
-                                          routes.region(home).origin(),
-                                          hold,
-                                          calls.attempt(deadline))));
-            })
+        .then(id -> {
+          Call hold = new Call.Hold(id, tableId, routes.homes());
+          return routes.hasMoves(tableId)
+              ? Step.refused(Refusals.RANGE_MOVED)
+              : trips.together(
+                  routes.directory().homes(routes.table(tableId)).stream()
+                      .map(home ->
+                          new RegionSurvey(calls, trips)
+                              .askEach(
+                                  routes.region(home).origin(), hold, calls.attempt(deadline))));
+        })
         .map(any -> routes.homeVersion())
         .future();
   }
@@ -232,10 +226,8 @@ public final class Coordinator {
                 gateway
                     .directory()
                     .region(region)
-                    .map(
-                        entry ->
-                            new OriginPartition(
-                                entry.origin(), entry.layout().owner(Slot.FIRST).id()))
+                    .map(entry ->
+                        new OriginPartition(entry.origin(), entry.layout().owner(Slot.FIRST).id()))
                     .map(partition -> calls.toLeader(partition, await, calls.attempt(deadline)))
                     .orElseGet(() -> Step.refused(Refusals.OTHER_DIRECTORY)))
         .future();

@@ -109,18 +109,16 @@ public final class DirectSnapshot {
   private boolean getBesideFirst(List<LocatedRow> rows, Map<StoredKey, StoredRow> found) {
     LocatedRow first = rows.get(0);
     List<StoredKey> keys = new ArrayList<>();
-    rows.removeIf(
-        row ->
-            row.partition().id() == first.partition().id()
-                && row.home().equals(first.home())
-                && keys.add(row.place().key()));
+    rows.removeIf(row ->
+        row.partition().id() == first.partition().id()
+            && row.home().equals(first.home())
+            && keys.add(row.place().key()));
     Optional<Reply.Rows> reply =
         hasTime(first) ? node.ownReplicas().get(first, keys, at) : Optional.empty();
-    reply.ifPresent(
-        read -> {
-          read.rows().forEach(row -> found.put(row.key(), row.row()));
-          note(first, read, keys.size(), reads -> reads.addRows(keys, read));
-        });
+    reply.ifPresent(read -> {
+      read.rows().forEach(row -> found.put(row.key(), row.row()));
+      note(first, read, keys.size(), reads -> reads.addRows(keys, read));
+    });
     return reply.isPresent();
   }
 

@@ -147,17 +147,15 @@ final class HeldLocks {
             : new Call.Lock(id, batch.keys());
     return trips
         .send(batch.partition(), call, calls.attempt(deadline))
-        .map(
-            reply ->
-                reply instanceof Reply.Rows rows
-                    ? new Reply.Locked(rows, List.of(), HlcTimestamp.MIN)
-                    : reply)
-        .then(
-            reply ->
-                reply instanceof Reply.Locked locked
-                        && !note(batch, request.mode(), locked, collections)
-                    ? acquire(batch, request, patience, deadline)
-                    : Step.done(reply));
+        .map(reply ->
+            reply instanceof Reply.Rows rows
+                ? new Reply.Locked(rows, List.of(), HlcTimestamp.MIN)
+                : reply)
+        .then(reply ->
+            reply instanceof Reply.Locked locked
+                    && !note(batch, request.mode(), locked, collections)
+                ? acquire(batch, request, patience, deadline)
+                : Step.done(reply));
   }
 
   /**
@@ -167,17 +165,14 @@ final class HeldLocks {
   Step<List<Reply.Locked>> tryAll(
       Map<LockRequest, List<Routes.Batch>> requests, TimeLimit deadline) {
     List<Supplier<Step<Reply>>> all = new ArrayList<>();
-    requests.forEach(
-        (request, batches) ->
-            batches.forEach(
-                batch -> all.add(() -> acquire(batch, request, Duration.ZERO, deadline))));
+    requests.forEach((request, batches) ->
+        batches.forEach(batch -> all.add(() -> acquire(batch, request, Duration.ZERO, deadline))));
     return trips
         .together(Stream.of(all).flatMap(steps -> calls.startTogether(steps).stream()))
-        .map(
-            replies ->
-                Streams.stream(Iterables.filter(replies, Reply.Locked.class))
-                    .filter(reply -> reply.skipped().isEmpty())
-                    .toList());
+        .map(replies ->
+            Streams.stream(Iterables.filter(replies, Reply.Locked.class))
+                .filter(reply -> reply.skipped().isEmpty())
+                .toList());
   }
 
   /** Returns false if a new leader has collected since the call, and so may lack these locks. */
@@ -302,10 +297,8 @@ final class HeldLocks {
     Map<StoredKey, Held> rest =
         after.isPresent() ? held.tailMap(after.get().key(), /* inclusive= */ false) : held;
     return rest.entrySet().stream()
-        .filter(
-            lock ->
-                lock.getValue().region().equals(wanted.region())
-                    && isIn(wanted.slots(), lock.getKey()))
+        .filter(lock ->
+            lock.getValue().region().equals(wanted.region()) && isIn(wanted.slots(), lock.getKey()))
         .limit(Routes.KEYS_PER_CALL)
         .map(lock -> new Reply.Holding(id, lock.getKey(), lock.getValue().mode()))
         .toList();

@@ -145,19 +145,18 @@ public final class Locking {
    */
   public CompletableFuture<Outcome<Step.Ok>> lockAhead(
       List<PlacedKey> fresh, List<PlacedKey> parents, TimeLimit deadline) {
-    return transaction.statement(
-        () -> {
-          SortedMap<StoredKey, PlacedKey> written = PlacedKey.sort(fresh);
-          SortedMap<StoredKey, PlacedKey> shared = PlacedKey.sort(parents);
-          written.keySet().removeIf(key -> locks.modeOf(key) != RowLockMode.NONE);
-          shared
-              .keySet()
-              .removeIf(key -> written.containsKey(key) || isOwn(key, RowLockMode.KEY_SHARE));
-          statements.admit(fresh);
-          statements.admit(parents);
-          transaction.requireRoom(written.size() + shared.size(), 0, /* willWrite= */ true);
-          return tryAll(written, shared, deadline);
-        });
+    return transaction.statement(() -> {
+      SortedMap<StoredKey, PlacedKey> written = PlacedKey.sort(fresh);
+      SortedMap<StoredKey, PlacedKey> shared = PlacedKey.sort(parents);
+      written.keySet().removeIf(key -> locks.modeOf(key) != RowLockMode.NONE);
+      shared
+          .keySet()
+          .removeIf(key -> written.containsKey(key) || isOwn(key, RowLockMode.KEY_SHARE));
+      statements.admit(fresh);
+      statements.admit(parents);
+      transaction.requireRoom(written.size() + shared.size(), 0, /* willWrite= */ true);
+      return tryAll(written, shared, deadline);
+    });
   }
 
   private Step<Step.Ok> tryAll(
@@ -173,22 +172,21 @@ public final class Locking {
     return locks
         .tryAll(ImmutableMap.of(write, ofWritten, share, ofShared), deadline)
         .orElse(refusal -> Step.done(List.of()))
-        .then(
-            replies -> {
-              int count = ofWritten.size();
-              if (replies.size() < count + ofShared.size()
-                  || countRows(replies.subList(0, count)) > 0
-                  || countRows(replies.subList(count, replies.size())) < shared.size()) {
-                SortedSet<StoredKey> asked = locks.dropSince(mark);
-                asked.addAll(Sets.union(written.keySet(), shared.keySet()));
-                return locks.weaken(asked);
-              }
-              replies.forEach(
-                  reply -> reads.sources().add(node.calls().origin(), reply.rows().since()));
-              parentsAhead = replies.subList(count, replies.size());
-              return remember(List.of(), written.keySet(), write, replies.subList(0, count), mark)
-                  .then(any -> Step.OK);
-            });
+        .then(replies -> {
+          int count = ofWritten.size();
+          if (replies.size() < count + ofShared.size()
+              || countRows(replies.subList(0, count)) > 0
+              || countRows(replies.subList(count, replies.size())) < shared.size()) {
+            SortedSet<StoredKey> asked = locks.dropSince(mark);
+            asked.addAll(Sets.union(written.keySet(), shared.keySet()));
+            return locks.weaken(asked);
+          }
+          replies.forEach(
+              reply -> reads.sources().add(node.calls().origin(), reply.rows().since()));
+          parentsAhead = replies.subList(count, replies.size());
+          return remember(List.of(), written.keySet(), write, replies.subList(0, count), mark)
+              .then(any -> Step.OK);
+        });
   }
 
   private static long countRows(List<Reply.Locked> replies) {
@@ -239,18 +237,15 @@ public final class Locking {
             keepsVersion || !transaction.isReadCommitted() ? locked : Set.of(),
             rows,
             request.deadline().get())
-        .then(
-            found -> {
-              if (!keepsVersion) {
-                locked.forEach(key -> onWeakLock(key, found.get(key)));
-              }
-              return statements
-                  .rows(keys, found)
-                  .map(
-                      read ->
-                          new LockedRows(
-                              read, locks.grantedSince(mark), skipped, at, keyChangedAt));
-            });
+        .then(found -> {
+          if (!keepsVersion) {
+            locked.forEach(key -> onWeakLock(key, found.get(key)));
+          }
+          return statements
+              .rows(keys, found)
+              .map(read ->
+                  new LockedRows(read, locks.grantedSince(mark), skipped, at, keyChangedAt));
+        });
   }
 
   private void onWeakLock(StoredKey key, @Nullable StoredRow row) {

@@ -198,13 +198,12 @@ public final class OrderedScan {
             partitions,
             at -> asked.stream().map(source -> scan(source, at, rows, bytes)).toList(),
             deadline)
-        .then(
-            pages -> {
-              low.forEach(queue::remove);
-              Streams.zip(asked.stream(), pages.stream(), Stored::with).forEach(this::enqueue);
-              roundRows = Math.min(GROWTH * roundRows, ROUND_ROWS_MAX);
-              return Step.OK;
-            });
+        .then(pages -> {
+          low.forEach(queue::remove);
+          Streams.zip(asked.stream(), pages.stream(), Stored::with).forEach(this::enqueue);
+          roundRows = Math.min(GROWTH * roundRows, ROUND_ROWS_MAX);
+          return Step.OK;
+        });
   }
 
   /** Hashes spread the rows, so a source rarely exceeds its share by three standard deviations. */

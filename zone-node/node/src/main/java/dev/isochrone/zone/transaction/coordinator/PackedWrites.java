@@ -40,12 +40,11 @@ final class PackedWrites {
 
   /** The writes by key, and those of one row from new to old. Each read makes a new object. */
   List<BufferedWrite> ascending() {
-    return writes.ascending(
-        (index, key, payload) ->
-            new BufferedWrite(
-                new StoredKey(key),
-                targets.get(index),
-                numbers[index],
-                payload.isEmpty() ? Optional.empty() : Optional.of(payload)));
+    return writes.ascending((index, key, payload) ->
+        new BufferedWrite(
+            new StoredKey(key),
+            targets.get(index),
+            numbers[index],
+            payload.isEmpty() ? Optional.empty() : Optional.of(payload)));
   }
 }

@@ -185,16 +185,15 @@ final class Reads {
             .map(key -> !rows.containsKey(key.stored()) && !CommitPlan.isIndex(key.table()))
             .toList();
     return Step.run(get)
-        .map(
-            found -> {
-              for (int i = 0; i < keys.size(); i++) {
-                StoredKey key = keys.get(i).stored();
-                if (isNew.get(i) && found.get(i).document().isPresent() && rows.containsKey(key)) {
-                  needed.put(key, Objects.requireNonNull(rows.remove(key)).orElseThrow());
-                }
-              }
-              return found;
-            });
+        .map(found -> {
+          for (int i = 0; i < keys.size(); i++) {
+            StoredKey key = keys.get(i).stored();
+            if (isNew.get(i) && found.get(i).document().isPresent() && rows.containsKey(key)) {
+              needed.put(key, Objects.requireNonNull(rows.remove(key)).orElseThrow());
+            }
+          }
+          return found;
+        });
   }
 
   /** The rows that must exist, but were not read. */
@@ -291,16 +290,14 @@ final class Reads {
     boolean isOneLog = partitions.stream().map(calls.routes()::log).distinct().count() == 1;
     return survey(isOneLog ? Set.of() : partitions, deadline)
         .then(any -> read(scansAt.apply(timeFor(partitions)), deadline))
-        .then(
-            first -> {
-              HlcTimestamp at = timeFor(partitions);
-              List<RoundTrips.Request> scans = scansAt.apply(at);
-              boolean isMixed =
-                  first.stream()
-                      .anyMatch(page -> at.isAfter(page.at()) || page.since().isAfter(at));
-              return (isMixed ? read(scans, deadline) : Step.done(first))
-                  .then(pages -> rememberAll(scans, pages, deadline).map(any -> pages));
-            });
+        .then(first -> {
+          HlcTimestamp at = timeFor(partitions);
+          List<RoundTrips.Request> scans = scansAt.apply(at);
+          boolean isMixed =
+              first.stream().anyMatch(page -> at.isAfter(page.at()) || page.since().isAfter(at));
+          return (isMixed ? read(scans, deadline) : Step.done(first))
+              .then(pages -> rememberAll(scans, pages, deadline).map(any -> pages));
+        });
   }
 
   private Step<?> rememberAll(
@@ -354,19 +351,18 @@ final class Reads {
     }
     return new RegionSurvey(calls, trips)
         .ask(asked)
-        .then(
-            replies -> {
-              for (int i = 0; i < asked.size(); i++) {
-                for (Reply.Rows reply : replies.get(i)) {
-                  timesOf(asked.get(i)).add(reply.confirmed(), reply.at());
-                }
-              }
-              return moveTo(
-                  regions.stream()
-                      .flatMap(region -> timesOf(region).ofRegion().stream())
-                      .reduce(snapshot, HlcTimestamp::max),
-                  deadline);
-            });
+        .then(replies -> {
+          for (int i = 0; i < asked.size(); i++) {
+            for (Reply.Rows reply : replies.get(i)) {
+              timesOf(asked.get(i)).add(reply.confirmed(), reply.at());
+            }
+          }
+          return moveTo(
+              regions.stream()
+                  .flatMap(region -> timesOf(region).ofRegion().stream())
+                  .reduce(snapshot, HlcTimestamp::max),
+              deadline);
+        });
   }
 
   private FirstTimes timesOf(Origin region) {
@@ -421,11 +417,10 @@ final class Reads {
   /** Raises a snapshot that is not fixed yet above the writes of partitions that it will read. */
   Step<HlcTimestamp> prepare(Set<OriginPartition> partitions, TimeLimit deadline) {
     return survey(partitions, deadline)
-        .map(
-            at -> {
-              adopt(at);
-              return snapshot;
-            });
+        .map(at -> {
+          adopt(at);
+          return snapshot;
+        });
   }
 
   /**
@@ -441,10 +436,8 @@ final class Reads {
             : Math.max(reply.covered().size(), reply.rowsRead()))) {
       reply
           .covered()
-          .forEach(
-              each ->
-                  addRange(
-                      region, each.first(), new Call.Range(each.keys(), homes), each.digest()));
+          .forEach(each ->
+              addRange(region, each.first(), new Call.Range(each.keys(), homes), each.digest()));
     }
     return cover(reply.since(), deadline);
   }
@@ -556,11 +549,10 @@ final class Reads {
                 () ->
                     followSplits(deadline)
                         .then(any -> trips.sendAll(rechecks(unlocked), deadline)));
-    return checked.mapRefusal(
-        refusal -> {
-          contended.addAll(regions());
-          return Refusals.asConflict(refusal);
-        });
+    return checked.mapRefusal(refusal -> {
+      contended.addAll(regions());
+      return Refusals.asConflict(refusal);
+    });
   }
 
   /** Moves the snapshot to the present. Refused unless all rows are as they were read. */
@@ -569,17 +561,15 @@ final class Reads {
     keys.addAll(unlocked);
     renew();
     return followSplits(deadline)
-        .then(
-            any ->
-                read(
-                    RegionSurvey.toLogs(
-                        rechecks(keys).stream().map(RoundTrips.Request::to), calls.routes()),
-                    deadline))
-        .then(
-            times -> {
-              snapshot = times.stream().map(Reply.Rows::at).reduce(snapshot, HlcTimestamp::max);
-              return trips.sendAll(rechecks(keys), deadline);
-            });
+        .then(any ->
+            read(
+                RegionSurvey.toLogs(
+                    rechecks(keys).stream().map(RoundTrips.Request::to), calls.routes()),
+                deadline))
+        .then(times -> {
+          snapshot = times.stream().map(Reply.Rows::at).reduce(snapshot, HlcTimestamp::max);
+          return trips.sendAll(rechecks(keys), deadline);
+        });
   }
 
   /** Divides its ranges, so that each lies in one partition again. */

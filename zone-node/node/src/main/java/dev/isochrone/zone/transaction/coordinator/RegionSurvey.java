@@ -32,12 +32,10 @@ record RegionSurvey(Calls calls, RoundTrips trips) {
     TimeLimit deadline = calls.in(TIME_MAX);
     return trips.together(
         regions.stream()
-            .map(
-                region ->
-                    calls
-                        .repeat(
-                            Refusals::isTransientUnlessAway, deadline, () -> ask(region, deadline))
-                        .orElse(refusal -> Step.done(List.of()))));
+            .map(region ->
+                calls
+                    .repeat(Refusals::isTransientUnlessAway, deadline, () -> ask(region, deadline))
+                    .orElse(refusal -> Step.done(List.of()))));
   }
 
   private Step<List<Reply.Rows>> ask(Origin region, TimeLimit deadline) {
@@ -61,11 +59,8 @@ record RegionSurvey(Calls calls, RoundTrips trips) {
     return trips
         .sendAll(requests, deadline)
         .map(replies -> Lists.transform(replies, Reply.Rows.class::cast))
-        .then(
-            replies ->
-                haveAllSlots(replies)
-                    ? Step.done(replies)
-                    : Step.refused(Refusals.OTHER_DIRECTORY));
+        .then(replies ->
+            haveAllSlots(replies) ? Step.done(replies) : Step.refused(Refusals.OTHER_DIRECTORY));
   }
 
   private static boolean haveAllSlots(List<Reply.Rows> replies) {
@@ -76,9 +71,8 @@ record RegionSurvey(Calls calls, RoundTrips trips) {
   /** A request for the time to one of these partitions in each log. */
   static List<RoundTrips.Request> toLogs(Stream<OriginPartition> partitions, Routes routes) {
     Map<OriginPartition, RoundTrips.Request> byLog = new TreeMap<>();
-    partitions.forEach(
-        partition ->
-            byLog.putIfAbsent(routes.log(partition), new RoundTrips.Request(partition, NO_ROWS)));
+    partitions.forEach(partition ->
+        byLog.putIfAbsent(routes.log(partition), new RoundTrips.Request(partition, NO_ROWS)));
     return List.copyOf(byLog.values());
   }
 }

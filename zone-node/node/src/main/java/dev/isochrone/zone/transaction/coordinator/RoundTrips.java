@@ -80,15 +80,14 @@ final class RoundTrips {
     Duration before = deadline.remaining();
     return calls
         .toLeader(to, call, deadline)
-        .map(
-            reply -> {
-              Duration waited = before.minus(deadline.remaining());
-              calls
-                  .routes()
-                  .directory()
-                  .regionName(to.origin())
-                  .ifPresent(region -> measured.onReply(region, call, reply, waited));
-              return reply;
-            });
+        .map(reply -> {
+          Duration waited = before.minus(deadline.remaining());
+          calls
+              .routes()
+              .directory()
+              .regionName(to.origin())
+              .ifPresent(region -> measured.onReply(region, call, reply, waited));
+          return reply;
+        });
   }
 }

@@ -44,18 +44,15 @@ final class SharedCalls<Q, A> {
   private void await(Q question, CompletableFuture<A> sent, List<CompletableFuture<A>> callers) {
     boolean hasQueue = !sent.isDone() && waiting.putIfAbsent(question, new ArrayList<>()) == null;
     var unused =
-        sent.whenComplete(
-            (answer, failure) -> {
-              List<CompletableFuture<A>> next = hasQueue ? waiting.remove(question) : null;
-              if (next != null && !next.isEmpty()) {
-                send(question, next);
-              }
-              for (CompletableFuture<A> caller : callers) {
-                boolean unusedIsFirst =
-                    failure == null
-                        ? caller.complete(answer)
-                        : caller.completeExceptionally(failure);
-              }
-            });
+        sent.whenComplete((answer, failure) -> {
+          List<CompletableFuture<A>> next = hasQueue ? waiting.remove(question) : null;
+          if (next != null && !next.isEmpty()) {
+            send(question, next);
+          }
+          for (CompletableFuture<A> caller : callers) {
+            boolean unusedIsFirst =
+                failure == null ? caller.complete(answer) : caller.completeExceptionally(failure);
+          }
+        });
   }
 }

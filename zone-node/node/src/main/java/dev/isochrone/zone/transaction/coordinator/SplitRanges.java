@@ -43,32 +43,28 @@ record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
     ScannedRange whole = ranges.get(index);
     List<ScannedRange> parts = new ArrayList<>();
     return read(whole, parts)
-        .then(
-            any -> {
-              Digest sum =
-                  parts.stream()
-                      .map(part -> part.read().digest())
-                      .reduce(Digest.ZERO, Digest::plus);
-              if (!sum.equals(whole.read().digest())) {
-                return Step.refused(Refusals.CHANGED);
-              }
-              ranges.set(index, parts.get(0));
-              ranges.addAll(parts.subList(1, parts.size()));
-              return Step.OK;
-            });
+        .then(any -> {
+          Digest sum =
+              parts.stream().map(part -> part.read().digest()).reduce(Digest.ZERO, Digest::plus);
+          if (!sum.equals(whole.read().digest())) {
+            return Step.refused(Refusals.CHANGED);
+          }
+          ranges.set(index, parts.get(0));
+          ranges.addAll(parts.subList(1, parts.size()));
+          return Step.OK;
+        });
   }
 
   private Step<Step.Ok> read(ScannedRange range, List<ScannedRange> parts) {
     return calls
         .repeat(Refusals::isTransient, deadline, () -> readPage(range, parts))
-        .then(
-            rest -> {
-              Step<Step.Ok> previous = Step.OK;
-              for (ScannedRange each : rest) {
-                previous = previous.then(any -> read(each, parts));
-              }
-              return previous;
-            });
+        .then(rest -> {
+          Step<Step.Ok> previous = Step.OK;
+          for (ScannedRange each : rest) {
+            previous = previous.then(any -> read(each, parts));
+          }
+          return previous;
+        });
   }
 
   /**
@@ -93,20 +89,19 @@ record SplitRanges(Calls calls, RoundTrips trips, TimeLimit deadline) {
     return trips
         .send(
             new OriginPartition(range.region(), segment.partition()), scan, calls.attempt(deadline))
-        .map(
-            reply -> {
-              Reply.Rows page = (Reply.Rows) reply;
-              StoredKeyRange covered = page.covered(segment.keys(), ScanDirection.ASCENDING);
-              StoredKeyRange rest = range.read().range().keys().atOrAbove(covered.to());
-              parts.add(range.part(range.first(), covered, RowDigests.of(page.rows())));
-              return page
-                  .cutAfter()
-                  .flatMap(last -> rest.isByTuple() ? Optional.of(range.first()) : last.slot())
-                  .or(segment::next)
-                  .filter(any -> !rest.isEmpty())
-                  .map(next -> range.part(next, rest, Digest.ZERO))
-                  .stream()
-                  .toList();
-            });
+        .map(reply -> {
+          Reply.Rows page = (Reply.Rows) reply;
+          StoredKeyRange covered = page.covered(segment.keys(), ScanDirection.ASCENDING);
+          StoredKeyRange rest = range.read().range().keys().atOrAbove(covered.to());
+          parts.add(range.part(range.first(), covered, RowDigests.of(page.rows())));
+          return page
+              .cutAfter()
+              .flatMap(last -> rest.isByTuple() ? Optional.of(range.first()) : last.slot())
+              .or(segment::next)
+              .filter(any -> !rest.isEmpty())
+              .map(next -> range.part(next, rest, Digest.ZERO))
+              .stream()
+              .toList();
+        });
   }
 }

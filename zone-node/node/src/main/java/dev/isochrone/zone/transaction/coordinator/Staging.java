@@ -65,28 +65,25 @@ public final class Staging {
     }
     Map<StoredKey, StoredRow> found = new HashMap<>();
     copies.forEach(each -> found.put(each.key(), each.row()));
-    return transaction.statement(
-        () -> {
-          view.statements.admit(keys);
-          return view.statements.rows(keys, found);
-        });
+    return transaction.statement(() -> {
+      view.statements.admit(keys);
+      return view.statements.rows(keys, found);
+    });
   }
 
   /** The last write of each row of a table. */
   public CompletableFuture<Outcome<List<Transaction.Row>>> written(TableSpec table) {
-    return transaction.statement(
-        () ->
-            statements
-                .writes()
-                .payloads()
-                .reading(
-                    () -> {
-                      List<Transaction.Row> rows = new ArrayList<>();
-                      for (StoredKey key : statements.writes().ofTable(table.id())) {
-                        rows.add(statements.row(key, Routes.keyOf(key), Map.of()));
-                      }
-                      return Step.done(rows);
-                    }));
+    return transaction.statement(() ->
+        statements
+            .writes()
+            .payloads()
+            .reading(() -> {
+              List<Transaction.Row> rows = new ArrayList<>();
+              for (StoredKey key : statements.writes().ofTable(table.id())) {
+                rows.add(statements.row(key, Routes.keyOf(key), Map.of()));
+              }
+              return Step.done(rows);
+            }));
   }
 
   /**
@@ -94,27 +91,25 @@ public final class Staging {
    * only for closed tables.
    */
   public CompletableFuture<Outcome<Step.Ok>> validate(TimeLimit deadline) {
-    return transaction.statement(
-        () ->
-            calls.repeat(
-                refusal -> Refusals.isTransient(refusal) && !Refusals.isClosed(refusal),
-                deadline,
-                () -> {
-                  transaction.requireLimits(0, 0);
-                  statements.writes().schemas().check(calls.routes());
-                  return statements.reads().validate(deadline).then(any -> findNeeded(deadline));
-                }));
+    return transaction.statement(() ->
+        calls.repeat(
+            refusal -> Refusals.isTransient(refusal) && !Refusals.isClosed(refusal),
+            deadline,
+            () -> {
+              transaction.requireLimits(0, 0);
+              statements.writes().schemas().check(calls.routes());
+              return statements.reads().validate(deadline).then(any -> findNeeded(deadline));
+            }));
   }
 
   /** Waits until no failover can lose what it has read in tables that were open. */
   public CompletableFuture<Outcome<Step.Ok>> awaitStandbys(TimeLimit deadline) {
     ReadSources sources = statements.reads().sources();
-    return transaction.statement(
-        () ->
-            calls.repeatUnlessAway(
-                Refusals::isOutage,
-                deadline,
-                () -> sources.awaitSafe(calls.routes(), Set.of(), deadline).then(any -> Step.OK)));
+    return transaction.statement(() ->
+        calls.repeatUnlessAway(
+            Refusals::isOutage,
+            deadline,
+            () -> sources.awaitSafe(calls.routes(), Set.of(), deadline).then(any -> Step.OK)));
   }
 
   private Step<Step.Ok> findNeeded(TimeLimit deadline) {

@@ -260,10 +260,8 @@ record Statements(
     int readMax = isFiltered ? ROWS_PER_STATEMENT_MAX : rowsMax;
     return reads
         .survey(cursor.allPartitions(), deadline)
-        .then(
-            at ->
-                reads.scan(
-                    cursor.partition(), cursor.slot(), cursor.range(), readMax, at, deadline))
+        .then(at ->
+            reads.scan(cursor.partition(), cursor.slot(), cursor.range(), readMax, at, deadline))
         .then(
             scanned -> writes.payloads().reading(() -> Step.done(page(cursor, scanned, rowsMax))));
   }

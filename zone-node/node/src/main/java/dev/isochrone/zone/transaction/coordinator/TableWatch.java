@@ -34,10 +34,8 @@ public final class TableWatch {
   public static Step<TableWatch> begin(
       Coordinator node, int tableId, Set<Origin> homes, TimeLimit deadline) {
     return ask(node.calls(), new Call.LastWrite(tableId, /* hasSkipped= */ false), homes, deadline)
-        .map(
-            replies ->
-                new TableWatch(
-                    node.calls(), tableId, Maps.transformValues(replies, Reply.Rows::at)));
+        .map(replies ->
+            new TableWatch(node.calls(), tableId, Maps.transformValues(replies, Reply.Rows::at)));
   }
 
   /**
@@ -48,14 +46,12 @@ public final class TableWatch {
    */
   public Step<Boolean> isWritten(Set<Origin> homes, boolean hasSkipped, TimeLimit deadline) {
     return ask(calls, new Call.LastWrite(tableId, hasSkipped), homes, deadline)
-        .map(
-            replies ->
-                replies.entrySet().stream()
-                    .anyMatch(
-                        each ->
-                            each.getValue()
-                                .since()
-                                .isAfter(begin.getOrDefault(each.getKey(), HlcTimestamp.MIN))));
+        .map(replies ->
+            replies.entrySet().stream()
+                .anyMatch(each ->
+                    each.getValue()
+                        .since()
+                        .isAfter(begin.getOrDefault(each.getKey(), HlcTimestamp.MIN))));
   }
 
   private static Step<Map<OriginPartition, Reply.Rows>> ask(
@@ -64,16 +60,14 @@ public final class TableWatch {
     RegionSurvey survey = new RegionSurvey(calls, new RoundTrips(calls));
     return Step.all(
             homes.stream()
-                .map(
-                    home ->
-                        calls.repeat(
-                            Refusals::isTransient,
-                            deadline,
-                            () -> survey.askEach(home, call, deadline))))
-        .map(
-            byHome -> {
-              byHome.forEach(replies::putAll);
-              return replies;
-            });
+                .map(home ->
+                    calls.repeat(
+                        Refusals::isTransient,
+                        deadline,
+                        () -> survey.askEach(home, call, deadline))))
+        .map(byHome -> {
+          byHome.forEach(replies::putAll);
+          return replies;
+        });
   }
 }

@@ -265,11 +265,10 @@ public final class Transaction {
    */
   public CompletableFuture<Outcome<List<Row>>> get(
       List<RowName> rows, boolean lock, TimeLimit deadline) {
-    return statement(
-        () ->
-            lock || locksAll
-                ? readNamed(statements, rows, /* lock= */ true, deadline)
-                : readNamed(newView().statements, rows, /* lock= */ false, deadline));
+    return statement(() ->
+        lock || locksAll
+            ? readNamed(statements, rows, /* lock= */ true, deadline)
+            : readNamed(newView().statements, rows, /* lock= */ false, deadline));
   }
 
   /** Reads rows without locks, even if the transaction locks all others. */
@@ -288,10 +287,8 @@ public final class Transaction {
   public CompletableFuture<Outcome<List<Row>>> locate(
       View view, List<PlacedKey> keys, TimeLimit deadline) {
     lastView = view;
-    return statement(
-        () ->
-            reads.locate(
-                keys, () -> readPlaced(view.statements, keys, /* lock= */ false, deadline)));
+    return statement(() ->
+        reads.locate(keys, () -> readPlaced(view.statements, keys, /* lock= */ false, deadline)));
   }
 
   /** Waits for the locks of rows, and reads their newest versions. */
@@ -405,24 +402,22 @@ public final class Transaction {
    */
   public CompletableFuture<Outcome<HlcTimestamp>> prepare(
       View view, Map<TableSpec, List<ScanRange>> ranges, TimeLimit deadline) {
-    return statement(
-        () ->
-            node.calls()
-                .repeatUnlessAway(
-                    refusal -> Refusals.isTransient(refusal) && !Refusals.isForOtherDomain(refusal),
-                    deadline,
-                    () -> view.statements.prepare(ranges, deadline)));
+    return statement(() ->
+        node.calls()
+            .repeatUnlessAway(
+                refusal -> Refusals.isTransient(refusal) && !Refusals.isForOtherDomain(refusal),
+                deadline,
+                () -> view.statements.prepare(ranges, deadline)));
   }
 
   /** Pins a view in these regions and in those that it has read, as far as they answer. */
   public CompletableFuture<Outcome<Step.Ok>> pin(
       View view, Set<Origin> regions, TimeLimit deadline) {
     Reads pinned = view.statements.reads();
-    return statement(
-        () ->
-            pinned
-                .pin(new TreeSet<>(Sets.union(regions, pinned.regions())), deadline)
-                .then(any -> Step.OK));
+    return statement(() ->
+        pinned
+            .pin(new TreeSet<>(Sets.union(regions, pinned.regions())), deadline)
+            .then(any -> Step.OK));
   }
 
   /** After a conflict, new views ask all regions of the failed one, until this call. */
@@ -438,11 +433,10 @@ public final class Transaction {
   /** Runs a statement that reads ranges in a view. */
   <T> CompletableFuture<Outcome<T>> readRanges(View view, Step.Start<T> read) {
     lastView = view;
-    return statement(
-        () -> {
-          requireRoomToRead(view.statements, 1);
-          return read.run().map(result -> seen(view.statements, result));
-        });
+    return statement(() -> {
+      requireRoomToRead(view.statements, 1);
+      return read.run().map(result -> seen(view.statements, result));
+    });
   }
 
   public boolean hasWritten(TableSpec table) {
@@ -466,15 +460,14 @@ public final class Transaction {
    * so the caller must roll back, at least to a savepoint.
    */
   public CompletableFuture<Outcome<Step.Ok>> writeAll(List<Write> rows, TimeLimit deadline) {
-    return statement(
-        () -> {
-          statements.admit(Lists.transform(rows, Write::key));
-          Step<?> previous = writes.makeRoom();
-          for (Write row : rows) {
-            previous = previous.then(any -> buffer(row.key(), row.document(), deadline));
-          }
-          return previous.then(any -> Step.OK);
-        });
+    return statement(() -> {
+      statements.admit(Lists.transform(rows, Write::key));
+      Step<?> previous = writes.makeRoom();
+      for (Write row : rows) {
+        previous = previous.then(any -> buffer(row.key(), row.document(), deadline));
+      }
+      return previous.then(any -> Step.OK);
+    });
   }
 
   /** Lets the commit fail if the definition of the table is no longer this one. */
@@ -564,11 +557,10 @@ public final class Transaction {
         locksAll && isNew
             ? locking.acquire(PlacedKey.sort(List.of(placed)), LockRequest.toWrite(deadline))
             : Step.OK;
-    return locked.then(
-        any -> {
-          writes.put(write.withKey(locks.share(key)), placed.directory());
-          return Step.done(placed.key());
-        });
+    return locked.then(any -> {
+      writes.put(write.withKey(locks.share(key)), placed.directory());
+      return Step.done(placed.key());
+    });
   }
 
   /** Marks the present moment for {@link View#asOf}. Marks may be closed in any order. */
@@ -638,15 +630,14 @@ public final class Transaction {
     }
     return node.attempt(deadline, attempt -> startCommit(attempt, concern, deadline))
         .future()
-        .whenComplete(
-            (outcome, failure) -> {
-              if (outcome instanceof Outcome.Refused<?> refused && mayPass(refused.refusal())) {
-                rollback = Ending.CONFLICT;
-                state.set(State.OPEN);
-              } else {
-                afterCommit(outcome);
-              }
-            });
+        .whenComplete((outcome, failure) -> {
+          if (outcome instanceof Outcome.Refused<?> refused && mayPass(refused.refusal())) {
+            rollback = Ending.CONFLICT;
+            state.set(State.OPEN);
+          } else {
+            afterCommit(outcome);
+          }
+        });
   }
 
   /** Lets a running commit end with its present attempt. Thread-safe. */
@@ -674,19 +665,18 @@ public final class Transaction {
     requireLimits(0, 0);
     return reads
         .followSplits(deadline)
-        .then(
-            any ->
-                new Commit(
-                        attempt,
-                        node.calls(),
-                        trips,
-                        locks,
-                        node.sessions(),
-                        survival(deadline),
-                        waivesStandbys,
-                        this::isWorthRepeating,
-                        deadline)
-                    .run(reads, writes, node.memory(), concern));
+        .then(any ->
+            new Commit(
+                    attempt,
+                    node.calls(),
+                    trips,
+                    locks,
+                    node.sessions(),
+                    survival(deadline),
+                    waivesStandbys,
+                    this::isWorthRepeating,
+                    deadline)
+                .run(reads, writes, node.memory(), concern));
   }
 
   /** A session of SQL sets no deadline of its own, but can stop the wait. */

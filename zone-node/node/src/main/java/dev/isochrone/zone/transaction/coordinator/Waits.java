@@ -48,12 +48,11 @@ public final class Waits {
     Set<TransactionId> asked = new HashSet<>();
     // A cycle with a younger transaction is left to that one.
     return leadsBack(holders, other -> other.compareTo(id) < 0 && asked.add(other), deadline)
-        .then(
-            isInCycle -> {
-              boolean isDeadlock = isInCycle && wasInCycle;
-              wasInCycle = isInCycle;
-              return isDeadlock ? Step.refused(DEADLOCK) : Step.OK;
-            });
+        .then(isInCycle -> {
+          boolean isDeadlock = isInCycle && wasInCycle;
+          wasInCycle = isInCycle;
+          return isDeadlock ? Step.refused(DEADLOCK) : Step.OK;
+        });
   }
 
   public void end() {

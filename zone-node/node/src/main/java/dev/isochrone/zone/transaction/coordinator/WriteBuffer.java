@@ -371,12 +371,11 @@ final class WriteBuffer {
     }
     return payloads
         .spill(inOrder)
-        .map(
-            done -> {
-              heapPayloadBytes = 0;
-              nextSpillBytes = HEAP_PAYLOAD_BYTES_MAX;
-              return done;
-            })
+        .map(done -> {
+          heapPayloadBytes = 0;
+          nextSpillBytes = HEAP_PAYLOAD_BYTES_MAX;
+          return done;
+        })
         .orElse(this::keepOnHeap);
   }
 

@@ -98,13 +98,12 @@ public record DeletedRowsFeature(NodeParts node, DeletedRows deleted) implements
   private static ListDeletedAnswer toAnswer(DeletedRows.Page page) {
     ListDeletedAnswer.Builder answer = ListDeletedAnswer.newBuilder();
     page.rows()
-        .forEach(
-            (key, row) ->
-                answer
-                    .addRowBuilder()
-                    .setKey(ProtoBytes.toProto(key.tuple()))
-                    .setIsComplete(row.isComplete())
-                    .addAllDocument(Iterables.transform(row.documents(), ProtoBytes::toProto)));
+        .forEach((key, row) ->
+            answer
+                .addRowBuilder()
+                .setKey(ProtoBytes.toProto(key.tuple()))
+                .setIsComplete(row.isComplete())
+                .addAllDocument(Iterables.transform(row.documents(), ProtoBytes::toProto)));
     page.next().ifPresent(next -> answer.setNext(ProtoBytes.toProto(next.encode())));
     return answer.build();
   }

@@ -145,12 +145,11 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
       return;
     }
     // A call that is made while another is served must not end with that one.
-    Context.ROOT.run(
-        () -> {
-          var unused =
-              UnaryCall.send(
-                  channel, ParticipantsGrpc.getCallMethod(), request, deadline.remaining(), reply);
-        });
+    Context.ROOT.run(() -> {
+      var unused =
+          UnaryCall.send(
+              channel, ParticipantsGrpc.getCallMethod(), request, deadline.remaining(), reply);
+    });
   }
 
   @Override

@@ -126,10 +126,9 @@ final class StatementRunner {
 
   private static List<Transaction.Row> show(List<Transaction.Row> rows, ColumnView view) {
     return rows.stream()
-        .map(
-            row ->
-                new Transaction.Row(
-                    row.key(), row.document().map(view::show), row.version(), row.isErased()))
+        .map(row ->
+            new Transaction.Row(
+                row.key(), row.document().map(view::show), row.version(), row.isErased()))
         .toList();
   }
 
@@ -301,15 +300,12 @@ final class StatementRunner {
                       begun(), plain.table(), plain.range(), order.get(), resume, pageRows)
                   .read(deadline)
               : begun().scan(plain.table(), plain.range(), resume, pageRows, deadline);
-      return read.thenApply(
-              outcome ->
-                  shown.show(
-                      outcome.map(
-                          page ->
-                              new Transaction.Page(
-                                  shown.withoutChunks(page.rows(), Transaction.Row::key),
-                                  page.resume())),
-                      (page, view) -> new Transaction.Page(show(page.rows(), view), page.resume())))
+      return read.thenApply(outcome ->
+              shown.show(
+                  outcome.map(page ->
+                      new Transaction.Page(
+                          shown.withoutChunks(page.rows(), Transaction.Row::key), page.resume())),
+                  (page, view) -> new Transaction.Page(show(page.rows(), view), page.resume())))
           .thenApply(outcome -> outcome.map(this::toResult));
     }
 

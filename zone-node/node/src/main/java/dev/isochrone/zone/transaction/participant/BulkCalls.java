@@ -41,10 +41,9 @@ record BulkCalls(Homes homes, TransactionEnvironment environment) {
         !table.isHidden() && FormatFeature.EXACT_LOSSES.isOn(environment.formatLevel());
     RowCommand.Bulk command = new RowCommand.Bulk(table.isHidden(), isPatch, call.block());
     return Participant.logged(leader.write(command, deadline))
-        .then(
-            at -> {
-              Checks.require(homes.checkFence(routes));
-              return Step.done(new Reply.Done(at.orElseThrow()));
-            });
+        .then(at -> {
+          Checks.require(homes.checkFence(routes));
+          return Step.done(new Reply.Done(at.orElseThrow()));
+        });
   }
 }

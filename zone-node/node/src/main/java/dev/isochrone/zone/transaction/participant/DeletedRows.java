@@ -313,14 +313,13 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
     PartitionReplica leader = eraser.leaderOf(rows.get(0).partition());
     List<RowEraser.Trace> traces = new ArrayList<>();
     return new Step<>(eraser.threads().run(() -> addTraces(routes, leader, rows, traces)))
-        .then(
-            count ->
-                new Step<>(
-                        eraser.write(
-                            new RowEraser.Slice(leader, traces, Optional.empty()),
-                            routes.homeVersion(),
-                            deadline))
-                    .map(any -> count))
+        .then(count ->
+            new Step<>(
+                    eraser.write(
+                        new RowEraser.Slice(leader, traces, Optional.empty()),
+                        routes.homeVersion(),
+                        deadline))
+                .map(any -> count))
         .future();
   }
 
@@ -370,18 +369,17 @@ public record DeletedRows(RowEraser eraser, RowSealer sealer, LongAdder examined
     PartitionReplica leader = eraser.leaderOf(partition);
     return eraser
         .threads()
-        .run(
-            () -> {
-              List<Integer> found = new ArrayList<>();
-              for (int id : tableIds) {
-                eraser.requireAllRows(
-                    routes.directory(), routes.table(id), partition, leader, leader.metadata());
-                if (!leader.store().conflicts().list(id, Optional.empty(), 1).isEmpty()) {
-                  found.add(id);
-                }
-              }
-              return found;
-            });
+        .run(() -> {
+          List<Integer> found = new ArrayList<>();
+          for (int id : tableIds) {
+            eraser.requireAllRows(
+                routes.directory(), routes.table(id), partition, leader, leader.metadata());
+            if (!leader.store().conflicts().list(id, Optional.empty(), 1).isEmpty()) {
+              found.add(id);
+            }
+          }
+          return found;
+        });
   }
 
   private static boolean isDeleted(PartitionReplica leader, StoredKey key) {

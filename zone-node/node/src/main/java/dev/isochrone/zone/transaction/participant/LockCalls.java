@@ -81,11 +81,10 @@ record LockCalls(
       return acquire(leader, call, List.of(), deadline);
     }
     return Step.on(environment.disk(), () -> Step.done(search.findHeld(leader)))
-        .then(
-            held ->
-                held.isEmpty() || call.patience().isZero()
-                    ? acquire(leader, call, held, deadline)
-                    : waitingFor(search.holderOf(held.get(0))));
+        .then(held ->
+            held.isEmpty() || call.patience().isZero()
+                ? acquire(leader, call, held, deadline)
+                : waitingFor(search.holderOf(held.get(0))));
   }
 
   /** The caller asks again after this pause, since no queue tells when its obstacle has gone. */
@@ -138,12 +137,10 @@ record LockCalls(
         turn.isGranted().applyToEither(timeout.thenApply(any -> false), Outcome::done);
     return new Step<>(isGranted)
         .always(() -> timeout.complete(null))
-        .then(
-            yes ->
-                yes
-                    ? acquire(leader, call, deadline)
-                    : Step.done(
-                        new Reply.Waiting(locks.holders(call.id(), turn.key(), call.mode()))));
+        .then(yes ->
+            yes
+                ? acquire(leader, call, deadline)
+                : Step.done(new Reply.Waiting(locks.holders(call.id(), turn.key(), call.mode()))));
   }
 
   private Step<Reply> read(PartitionReplica leader, Call.Acquire call, List<StoredKey> skipped) {
@@ -178,18 +175,16 @@ record LockCalls(
     return reads
         .newest(leader, call.keys())
         .map(Reply.Rows.class::cast)
-        .then(
-            rows -> {
-              Reply locked =
-                  new Reply.Locked(
-                      new Reply.Rows(
-                          at, rows.since(), Confirmed.NONE, rows.rows(), Optional.empty()),
-                      skipped,
-                      keyChangedAt(leader, call.keys()));
-              return call.needsLeader() || isUnvalidated(call, rows)
-                  ? Step.unless(leader.confirmLeadership(Consistency.STRONG)).map(any -> locked)
-                  : Step.done(locked);
-            });
+        .then(rows -> {
+          Reply locked =
+              new Reply.Locked(
+                  new Reply.Rows(at, rows.since(), Confirmed.NONE, rows.rows(), Optional.empty()),
+                  skipped,
+                  keyChangedAt(leader, call.keys()));
+          return call.needsLeader() || isUnvalidated(call, rows)
+              ? Step.unless(leader.confirmLeadership(Consistency.STRONG)).map(any -> locked)
+              : Step.done(locked);
+        });
   }
 
   /** Whether the caller acts on a duplicate or a missing parent, which no commit checks again. */
@@ -248,23 +243,22 @@ record LockCalls(
     return (call.hasSkipped() ? raiseFences(leader) : Step.OK)
         .then(any -> Step.unless(leader.confirmLeadership(Consistency.STRONG)))
         .then(any -> Step.unless(leader.awaitDecided(leader.transactions().writing(table))))
-        .map(
-            any -> {
-              Confirmed own =
-                  leader
-                      .metadata()
-                      .identity()
-                      .map(its -> new Confirmed(List.of(its.self().partition()), its.slots()))
-                      .orElse(Confirmed.NONE);
-              HlcTimestamp written = leader.transactions().events().writtenAt(call.tableId());
-              HlcTimestamp possible = written.max(leader.arrivals().ofSlots());
-              return new Reply.Rows(
-                  possible.max(leader.metadata().time().last()),
-                  call.hasSkipped() ? possible : written,
-                  own,
-                  List.of(),
-                  Optional.empty());
-            });
+        .map(any -> {
+          Confirmed own =
+              leader
+                  .metadata()
+                  .identity()
+                  .map(its -> new Confirmed(List.of(its.self().partition()), its.slots()))
+                  .orElse(Confirmed.NONE);
+          HlcTimestamp written = leader.transactions().events().writtenAt(call.tableId());
+          HlcTimestamp possible = written.max(leader.arrivals().ofSlots());
+          return new Reply.Rows(
+              possible.max(leader.metadata().time().last()),
+              call.hasSkipped() ? possible : written,
+              own,
+              List.of(),
+              Optional.empty());
+        });
   }
 
   /** Afterwards, each write of a skipped node is either applied or will be refused. */

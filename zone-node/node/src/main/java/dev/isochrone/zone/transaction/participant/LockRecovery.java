@@ -97,13 +97,12 @@ public final class LockRecovery {
     for (PartitionEntry partition : self.region().layout().partitions()) {
       replicas
           .find(partition.id())
-          .ifPresent(
-              replica -> {
-                replica.transactions().events().watchOnly(locks::isLocked);
-                if (!replica.isIdle() && replica.isReadyForWrites() && !replica.isAdopting()) {
-                  Step<?> unused = await(replica);
-                }
-              });
+          .ifPresent(replica -> {
+            replica.transactions().events().watchOnly(locks::isLocked);
+            if (!replica.isIdle() && replica.isReadyForWrites() && !replica.isAdopting()) {
+              Step<?> unused = await(replica);
+            }
+          });
     }
   }
 
@@ -164,13 +163,12 @@ public final class LockRecovery {
             Refusals::isTransient,
             calls.in(REPEATS_MAX),
             () -> calls.toNode(region, node, collect, calls.in(SILENCE_MAX)))
-        .then(
-            reply -> {
-              List<Reply.Holding> page = ((Reply.Holdings) reply).locks();
-              page.forEach(lock -> locks.restore(lock.owner(), lock.key(), lock.mode()));
-              return page.size() < Routes.KEYS_PER_CALL
-                  ? Step.OK
-                  : collect(region, node, slots, Optional.of(page.get(page.size() - 1)));
-            });
+        .then(reply -> {
+          List<Reply.Holding> page = ((Reply.Holdings) reply).locks();
+          page.forEach(lock -> locks.restore(lock.owner(), lock.key(), lock.mode()));
+          return page.size() < Routes.KEYS_PER_CALL
+              ? Step.OK
+              : collect(region, node, slots, Optional.of(page.get(page.size() - 1)));
+        });
   }
 }

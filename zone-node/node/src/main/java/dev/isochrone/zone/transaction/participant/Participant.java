@@ -113,11 +113,10 @@ public final class Participant {
     if (call instanceof Call.Get get) {
       return reads
           .get(leader, get)
-          .then(
-              rows ->
-                  homes.routes().lastPatch(get.keys()).isAfter(get.lastPatch())
-                      ? Step.refused(Refusals.OTHER_DIRECTORY)
-                      : Step.done(rows));
+          .then(rows ->
+              homes.routes().lastPatch(get.keys()).isAfter(get.lastPatch())
+                  ? Step.refused(Refusals.OTHER_DIRECTORY)
+                  : Step.done(rows));
     } else if (call instanceof Call.Scan scan) {
       return reads.scan(leader, scan);
     } else if (call instanceof Call.Recheck recheck) {
@@ -141,9 +140,8 @@ public final class Participant {
       return sequenceCalls.draw(leader, draw);
     } else if (call instanceof Call.AwaitHeirs await) {
       return serve(leader, new Call.AwaitStandbys(await.upTo()), deadline)
-          .then(
-              any ->
-                  sequenceCalls.awaitHeirs(leader, await.upTo(), Answers.timeToAnswer(deadline)));
+          .then(any ->
+              sequenceCalls.awaitHeirs(leader, await.upTo(), Answers.timeToAnswer(deadline)));
     } else if (call instanceof Call.Bulk bulk) {
       return bulkCalls.serve(leader, bulk, deadline);
     } else if (call instanceof Call.Prepare prepare) {
@@ -228,18 +226,16 @@ public final class Participant {
     List<RegionEntry> standbys = standbysBy.apply(routes.directory());
     PeerQuorum all = PeerQuorum.resolvedBy(Lists.transform(standbys, RegionEntry::origin), upTo);
     return new Step<>(leader.awaitPeers(all, answerBy).thenApply(Outcome::done))
-        .then(
-            reached ->
-                standbys.stream()
-                    .filter(standby -> !reached.contains(standby.origin()))
-                    .findFirst()
-                    .map(late -> Step.<Reply>refused(lags(late.region())))
-                    .orElse(Step.done(DONE)))
-        .then(
-            done ->
-                (standbys.isEmpty() || bindsNextStandbys(leader, routes, upTo))
-                    ? Step.done(done)
-                    : Step.refused(Refusals.OTHER_DIRECTORY));
+        .then(reached ->
+            standbys.stream()
+                .filter(standby -> !reached.contains(standby.origin()))
+                .findFirst()
+                .map(late -> Step.<Reply>refused(lags(late.region())))
+                .orElse(Step.done(DONE)))
+        .then(done ->
+            (standbys.isEmpty() || bindsNextStandbys(leader, routes, upTo))
+                ? Step.done(done)
+                : Step.refused(Refusals.OTHER_DIRECTORY));
   }
 
   /** After a failback the standbys confirm any time, although the cut may have reverted it. */

@@ -97,11 +97,8 @@ final class SequenceCalls {
             leader
                 .awaitPeers(PeerQuorum.resolvedBy(heirs, upTo), answerBy)
                 .thenApply(Outcome::done))
-        .then(
-            reached ->
-                reached.containsAll(heirs)
-                    ? Step.done(new Reply.Done(upTo))
-                    : Step.refused(HEIR_LAGS));
+        .then(reached ->
+            reached.containsAll(heirs) ? Step.done(new Reply.Done(upTo)) : Step.refused(HEIR_LAGS));
   }
 
   private static boolean isFollowing(@Nullable PeerProgress peer) {
@@ -114,10 +111,8 @@ final class SequenceCalls {
     Optional<Region> preferred = Optional.of(other);
     return directory.tables().values().stream()
         .filter(table -> table.attributes().isTransactional())
-        .filter(
-            table ->
-                TableHomes.of(directory, table).stream()
-                    .anyMatch(home -> home.region().equals(here)))
+        .filter(table ->
+            TableHomes.of(directory, table).stream().anyMatch(home -> home.region().equals(here)))
         .anyMatch(table -> new Standbys(directory).heir(table, here, preferred).equals(preferred));
   }
 }

@@ -119,11 +119,10 @@ public record SnapshotReads(
 
   public Step<Reply> scan(PartitionReplica leader, Call.Scan scan) {
     return open(leader, scan.moment(), List.of(), List.of(scan.range()))
-        .then(
-            view ->
-                (scan.rowsMax() <= SHORT_SCAN_ROWS_MAX && WaitingThread.admitRead())
-                    ? answer(leader, scan, view)
-                    : onDiskThread(() -> answer(leader, scan, view)));
+        .then(view ->
+            (scan.rowsMax() <= SHORT_SCAN_ROWS_MAX && WaitingThread.admitRead())
+                ? answer(leader, scan, view)
+                : onDiskThread(() -> answer(leader, scan, view)));
   }
 
   Step<Reply> recheck(PartitionReplica leader, Call.Recheck recheck) {
@@ -147,10 +146,9 @@ public record SnapshotReads(
             ? Step.unless(WaitingThread.resume(leader.confirmLeadership(moment.confirmation())))
                 .map(any -> lastWriteOfLog(leader, moment.at()))
             : Step.done(new View(moment.at(), HlcTimestamp.MIN, Confirmed.NONE));
-    return first.then(
-        view ->
-            close(leader, view.at())
-                .then(any -> awaitReadable(leader, view, moment.covers(), keys, ranges)));
+    return first.then(view ->
+        close(leader, view.at())
+            .then(any -> awaitReadable(leader, view, moment.covers(), keys, ranges)));
   }
 
   /** One confirmation holds for all partitions that share the log. */
@@ -165,11 +163,10 @@ public record SnapshotReads(
       Optional<PartitionReplica> member =
           replicas
               .findLeader(partition.id())
-              .filter(
-                  other ->
-                      other.groupId().equals(leader.groupId())
-                          && other.checkServing().isEmpty()
-                          && !other.isAdopting());
+              .filter(other ->
+                  other.groupId().equals(leader.groupId())
+                      && other.checkServing().isEmpty()
+                      && !other.isAdopting());
       if (member.isPresent()) {
         // The slots come first, so that the time covers their arrival.
         member.get().metadata().identity().ifPresent(own -> slots.addAll(own.slots()));
@@ -286,10 +283,9 @@ public record SnapshotReads(
       PartitionReplica leader, Visibility visibility, HlcTimestamp at) {
     return visibility
         .spanAround(at)
-        .filter(
-            span ->
-                at.isAfter(span.sealedAt())
-                    || leader.store().history().floor(visibility.table().id()).isAfter(span.from()))
+        .filter(span ->
+            at.isAfter(span.sealedAt())
+                || leader.store().history().floor(visibility.table().id()).isAfter(span.from()))
         .map(LoadState.Span::to)
         .orElse(at.max(visibility.floor()));
   }

@@ -38,10 +38,8 @@ final class StoredLockSearch {
   /** Blocks on the disk. */
   List<StoredKey> findHeld(PartitionReplica leader) {
     return obstacles.keySet().stream()
-        .filter(
-            row ->
-                obstacles.get(row).stream()
-                    .anyMatch(lock -> leader.store().newest(lock).isPresent()))
+        .filter(row ->
+            obstacles.get(row).stream().anyMatch(lock -> leader.store().newest(lock).isPresent()))
         .toList();
   }
 

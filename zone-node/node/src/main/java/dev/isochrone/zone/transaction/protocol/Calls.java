@@ -131,10 +131,9 @@ public final class Calls {
     return gateway
         .directory()
         .origin(in)
-        .flatMap(
-            region ->
-                Optional.ofNullable(region.nodes().get(to))
-                    .map(node -> new Step<>(environment.toNode(region, node, call, deadline))))
+        .flatMap(region ->
+            Optional.ofNullable(region.nodes().get(to))
+                .map(node -> new Step<>(environment.toNode(region, node, call, deadline))))
         .orElseGet(() -> Step.refused(Refusals.OTHER_DIRECTORY));
   }
 
@@ -157,12 +156,10 @@ public final class Calls {
   public <T> Step<T> repeat(
       Predicate<Refusal> isWorthIt, TimeLimit deadline, Step.Start<T> attempt) {
     return Step.run(attempt)
-        .orElse(
-            refusal ->
-                (isWorthIt.test(refusal)
-                        && deadline.remainingNanos() > 2 * pauseFor(refusal).toNanos())
-                    ? pauseAfter(refusal).then(any -> repeat(isWorthIt, deadline, attempt))
-                    : Step.refused(refusal));
+        .orElse(refusal ->
+            (isWorthIt.test(refusal) && deadline.remainingNanos() > 2 * pauseFor(refusal).toNanos())
+                ? pauseAfter(refusal).then(any -> repeat(isWorthIt, deadline, attempt))
+                : Step.refused(refusal));
   }
 
   /** The same for a statement, which gives up within a second on a region that is away. */

@@ -32,11 +32,10 @@ public sealed interface Reply {
     /** The part of a scan's range that this page covers. */
     public StoredKeyRange covered(StoredKeyRange all, ScanDirection direction) {
       return cutAfter
-          .map(
-              last ->
-                  direction == ScanDirection.ASCENDING
-                      ? all.below(all.after(last).from())
-                      : all.atOrAbove(all.positionOf(last)))
+          .map(last ->
+              direction == ScanDirection.ASCENDING
+                  ? all.below(all.after(last).from())
+                  : all.atOrAbove(all.positionOf(last)))
           .orElse(all);
     }
   }

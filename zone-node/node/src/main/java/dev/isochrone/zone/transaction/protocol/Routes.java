@@ -125,9 +125,8 @@ public record Routes(Directory directory) {
   public List<OriginPartition> standbys(LocatedRow row) {
     return new Standbys(directory)
         .presentAndNext(row.table(), row.home().region())
-        .map(
-            heir ->
-                new OriginPartition(heir.origin(), heir.layout().owner(row.place().slot()).id()))
+        .map(heir ->
+            new OriginPartition(heir.origin(), heir.layout().owner(row.place().slot()).id()))
         .toList();
   }
 
@@ -179,10 +178,9 @@ public record Routes(Directory directory) {
       groups.computeIfAbsent(partition, any -> new ArrayList<>()).add(row.place().key());
     }
     List<Batch> batches = new ArrayList<>();
-    groups.forEach(
-        (partition, all) ->
-            Lists.partition(all, KEYS_PER_CALL)
-                .forEach(some -> batches.add(new Batch(partition, some))));
+    groups.forEach((partition, all) ->
+        Lists.partition(all, KEYS_PER_CALL)
+            .forEach(some -> batches.add(new Batch(partition, some))));
     return batches;
   }
 
@@ -247,10 +245,9 @@ public record Routes(Directory directory) {
   public OriginPartition log(OriginPartition partition) {
     return directory
         .origin(partition.origin())
-        .map(
-            region ->
-                new OriginPartition(
-                    region.origin(), region.layout().partition(partition.partition()).log()))
+        .map(region ->
+            new OriginPartition(
+                region.origin(), region.layout().partition(partition.partition()).log()))
         .orElse(partition);
   }
 
@@ -260,9 +257,8 @@ public record Routes(Directory directory) {
     byLog.put(log(partition).partition(), partition);
     directory.origin(partition.origin()).stream()
         .flatMap(region -> region.layout().partitions().stream())
-        .forEach(
-            each ->
-                byLog.putIfAbsent(each.log(), new OriginPartition(partition.origin(), each.id())));
+        .forEach(each ->
+            byLog.putIfAbsent(each.log(), new OriginPartition(partition.origin(), each.id())));
     return List.copyOf(byLog.values());
   }
 
@@ -283,15 +279,13 @@ public record Routes(Directory directory) {
     return directory
         .origin(partition.origin())
         .map(RegionEntry::layout)
-        .filter(
-            layout ->
-                partition.partition() < layout.entries().size()
-                    && !layout.contains(partition.partition()))
-        .map(
-            layout ->
-                new OriginPartition(
-                    partition.origin(),
-                    layout.mergeTarget(layout.entries().get(partition.partition())).id()))
+        .filter(layout ->
+            partition.partition() < layout.entries().size()
+                && !layout.contains(partition.partition()))
+        .map(layout ->
+            new OriginPartition(
+                partition.origin(),
+                layout.mergeTarget(layout.entries().get(partition.partition())).id()))
         .orElse(partition);
   }
 

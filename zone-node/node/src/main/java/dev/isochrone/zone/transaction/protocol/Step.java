@@ -94,13 +94,11 @@ public record Step<T>(CompletableFuture<Outcome<T>> future) {
   public static <T> Step<T> any(Stream<Step<T>> started) {
     CompletableFuture<Outcome<T>> first = new CompletableFuture<>();
     Step<T> last =
-        all(started.map(
-                step ->
-                    step.map(
-                        value -> {
-                          first.complete(Outcome.done(value));
-                          return value;
-                        })))
+        all(started.map(step ->
+            step.map(value -> {
+              first.complete(Outcome.done(value));
+              return value;
+            })))
             .map(values -> values.get(0));
     return new Step<>(first.applyToEither(last.future, outcome -> outcome));
   }
@@ -142,12 +140,11 @@ public record Step<T>(CompletableFuture<Outcome<T>> future) {
       return continueNow(onValue, done.value());
     }
     return new Step<>(
-        future.thenCompose(
-            outcome ->
-                outcome.<Step<U>>fold(
-                        value -> run(() -> onValue.run(value)),
-                        refusal -> run(() -> onRefusal.run(refusal)))
-                    .future));
+        future.thenCompose(outcome ->
+            outcome.<Step<U>>fold(
+                    value -> run(() -> onValue.run(value)),
+                    refusal -> run(() -> onRefusal.run(refusal)))
+                .future));
   }
 
   /** Null unless the step has ended, which most steps at a local leader do at once. */

@@ -47,13 +47,12 @@ public final class Appeals {
     return appeal
         .promise()
         .get()
-        .then(
-            known ->
-                known.isPresent()
-                    ? Step.done(known.get())
-                    : new Step<>(environment.proposeRuling(proposal))
-                        .mapRefusal(Appeals::explain)
-                        .then(answer -> onAnswer(appeal, answer, attemptsLeft - 1)));
+        .then(known ->
+            known.isPresent()
+                ? Step.done(known.get())
+                : new Step<>(environment.proposeRuling(proposal))
+                    .mapRefusal(Appeals::explain)
+                    .then(answer -> onAnswer(appeal, answer, attemptsLeft - 1)));
   }
 
   private Step<Reply> onAnswer(Appeal appeal, Ruling.Answer answer, int attemptsLeft) {

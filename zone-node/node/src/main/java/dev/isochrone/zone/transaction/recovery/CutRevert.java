@@ -73,12 +73,8 @@ record CutRevert(
   private Step<List<Redo>> findCommitted() {
     PartitionIdentity own = leader.metadata().identity().orElseThrow();
     return Step.all(leader.transactions().intents().stream().map(each -> findCommitted(own, each)))
-        .map(
-            all ->
-                all.stream()
-                    .flatMap(Optional::stream)
-                    .sorted(Comparator.comparing(Redo::at))
-                    .toList());
+        .map(all ->
+            all.stream().flatMap(Optional::stream).sorted(Comparator.comparing(Redo::at)).toList());
   }
 
   private Step<Optional<Redo>> findCommitted(
@@ -92,19 +88,17 @@ record CutRevert(
     }
     return verdicts
         .ask(own.self(), intent, /* isOverdue= */ false)
-        .then(
-            verdict -> {
-              if (verdict instanceof Reply.Waiting) {
-                return Step.refused(
-                    Refusal.of(
-                        RefusalCode.NOT_READY,
-                        "transaction " + intent.id() + " is not decided yet"));
-              }
-              return Step.done(
-                  verdict instanceof Reply.Done done
-                      ? Optional.of(new Redo(intent.id(), done.at(), writes))
-                      : Optional.empty());
-            });
+        .then(verdict -> {
+          if (verdict instanceof Reply.Waiting) {
+            return Step.refused(
+                Refusal.of(
+                    RefusalCode.NOT_READY, "transaction " + intent.id() + " is not decided yet"));
+          }
+          return Step.done(
+              verdict instanceof Reply.Done done
+                  ? Optional.of(new Redo(intent.id(), done.at(), writes))
+                  : Optional.empty());
+        });
   }
 
   private Step<Step.Ok> revertAll(List<Redo> redos) {
@@ -138,12 +132,10 @@ record CutRevert(
     // A row that moved to the failed region may return to the last write of its former home.
     Checks.require(new Ownership(home.region(), routes.directory(), leader.metadata()).check(home));
     return Step.on(environment.disk(), () -> Step.done(nextCommand(lost, completed)))
-        .then(
-            command ->
-                command.isEmpty()
-                    ? Step.OK
-                    : log(command.get(), HlcTimestamp.MIN)
-                        .then(any -> revert(home, lost, completed)));
+        .then(command ->
+            command.isEmpty()
+                ? Step.OK
+                : log(command.get(), HlcTimestamp.MIN).then(any -> revert(home, lost, completed)));
   }
 
   private Optional<TransactionCommand.Revert> nextCommand(

@@ -146,15 +146,14 @@ public final class Recovery {
   /** The transactions that have had locks here for long, and have kept writers waiting. */
   public List<Stall> findBlockers(Directory directory) {
     List<Stall> blockers = new ArrayList<>();
-    watches.forEach(
-        (subject, watch) -> {
-          if (subject.partition().isEmpty() && watch.age().compareTo(Stalls.PATIENCE) >= 0) {
-            locks
-                .findBlockedTable(subject.id())
-                .flatMap(directory::table)
-                .ifPresent(table -> blockers.add(describe(subject.id(), table, watch.age())));
-          }
-        });
+    watches.forEach((subject, watch) -> {
+      if (subject.partition().isEmpty() && watch.age().compareTo(Stalls.PATIENCE) >= 0) {
+        locks
+            .findBlockedTable(subject.id())
+            .flatMap(directory::table)
+            .ifPresent(table -> blockers.add(describe(subject.id(), table, watch.age())));
+      }
+    });
     return blockers;
   }
 
@@ -279,19 +278,17 @@ public final class Recovery {
     TransactionId id = ofPrimary.command().id();
     return verdicts
         .confirm(ofPrimary, watch.doubtLimit.isExpired())
-        .then(
-            verdict ->
-                verdict instanceof Reply.Aborted
-                    ? forget(own, id).then(any -> follow(own, id, verdict))
-                    : follow(own, id, verdict));
+        .then(verdict ->
+            verdict instanceof Reply.Aborted
+                ? forget(own, id).then(any -> follow(own, id, verdict))
+                : follow(own, id, verdict));
   }
 
   private Step<?> dropIfEnded(OriginPartition own, TransactionCommand.Intent intent, Watch watch) {
     return verdicts
         .ask(own, intent, watch.doubtLimit.isExpired())
-        .then(
-            verdict ->
-                verdict instanceof Reply.Aborted ? forget(own, intent.id()) : Step.done(verdict));
+        .then(verdict ->
+            verdict instanceof Reply.Aborted ? forget(own, intent.id()) : Step.done(verdict));
   }
 
   private Step<Reply> forget(OriginPartition own, TransactionId id) {

@@ -100,16 +100,15 @@ public record Verdicts(Calls calls, Appeals appeals) {
 
   private Step<Reply> commitAt(OriginPartition deputy, OpenTransactions.Verdict ofPrimary) {
     return send(deputy, new Call.Conclude(ofPrimary.command().forDeputy(ofPrimary.committedAt())))
-        .then(
-            reply -> {
-              if (reply instanceof Reply.Done) {
-                return Step.done(new Reply.Done(ofPrimary.committedAt()));
-              }
-              // The deputy will never commit, but an earlier ruling to commit would still win.
-              return ofPrimary.command().deciders().canAppeal()
-                  ? appeal(ofPrimary, Ruling.ABORT, calls.routes().homeVersion())
-                  : ABORTED;
-            });
+        .then(reply -> {
+          if (reply instanceof Reply.Done) {
+            return Step.done(new Reply.Done(ofPrimary.committedAt()));
+          }
+          // The deputy will never commit, but an earlier ruling to commit would still win.
+          return ofPrimary.command().deciders().canAppeal()
+              ? appeal(ofPrimary, Ruling.ABORT, calls.routes().homeVersion())
+              : ABORTED;
+        });
   }
 
   /** The promise also shows whether another leader has ended the transaction meanwhile. */
@@ -132,11 +131,10 @@ public record Verdicts(Calls calls, Appeals appeals) {
     }
     Call release = new Call.Conclude(new TransactionCommand.Release(promise.id()));
     return (routes.isGone(primary) ? ABORTED : send(primary, new Call.Inquire(promise.id(), 0)))
-        .then(
-            verdict ->
-                verdict instanceof Reply.Aborted
-                    ? appeals.drop(promise.id()).then(any -> send(own, release))
-                    : Step.done(verdict));
+        .then(verdict ->
+            verdict instanceof Reply.Aborted
+                ? appeals.drop(promise.id()).then(any -> send(own, release))
+                : Step.done(verdict));
   }
 
   /** Ends when no participant and no heir can need the verdict any more. */
@@ -152,19 +150,17 @@ public record Verdicts(Calls calls, Appeals appeals) {
     Step<?> followed =
         Step.all(
             commit.others().stream()
-                .filter(
-                    other ->
-                        awaitsReturn ? !routes.isGone(other) : !isLost(routes, other, deciders))
+                .filter(other ->
+                    awaitsReturn ? !routes.isGone(other) : !isLost(routes, other, deciders))
                 .map(other -> send(other, decide)));
     return deciders.deputy().isEmpty()
         ? followed
-        : followed.then(
-            any ->
-                Step.all(
-                    Stream.concat(Stream.of(own), commit.others().stream())
-                        .map(OriginPartition::origin)
-                        .distinct()
-                        .map(region -> awaitSafe(routes, region, verdict))));
+        : followed.then(any ->
+            Step.all(
+                Stream.concat(Stream.of(own), commit.others().stream())
+                    .map(OriginPartition::origin)
+                    .distinct()
+                    .map(region -> awaitSafe(routes, region, verdict))));
   }
 
   /** Waits until the region's standbys or heirs have the transaction's writes for good. */

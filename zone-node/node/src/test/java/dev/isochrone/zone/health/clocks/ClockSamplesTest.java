@@ -103,14 +103,11 @@ class ClockSamplesTest {
     samples
         .withoutExpired(nanos())
         .offset(nanos())
-        .ifPresent(
-            offset ->
-                assertThat(offset.ahead().toNanos() / NANOS_PER_MILLI)
-                    .isBetween(
-                        remote.at(now) - local.at(now) - offset.error().toNanos() / NANOS_PER_MILLI,
-                        remote.at(now)
-                            - local.at(now)
-                            + offset.error().toNanos() / NANOS_PER_MILLI));
+        .ifPresent(offset ->
+            assertThat(offset.ahead().toNanos() / NANOS_PER_MILLI)
+                .isBetween(
+                    remote.at(now) - local.at(now) - offset.error().toNanos() / NANOS_PER_MILLI,
+                    remote.at(now) - local.at(now) + offset.error().toNanos() / NANOS_PER_MILLI));
   }
 
   private ClockSample measure(SimulatedClock local, SimulatedClock remote, RandomGenerator random) {

@@ -28,11 +28,10 @@ class RequestStatsTest {
   private long nanos = -5; // A ticker may start at any value.
   private int clockReads;
   private final RequestStats stats =
-      new RequestStats(
-          () -> {
-            clockReads++;
-            return nanos;
-          });
+      new RequestStats(() -> {
+        clockReads++;
+        return nanos;
+      });
 
   @Test
   void outcomes_haveUniqueIndexAndLabel() {

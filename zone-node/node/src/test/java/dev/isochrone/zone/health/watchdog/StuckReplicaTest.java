@@ -117,11 +117,10 @@ class StuckReplicaTest {
 
     assertThat(leader.stuck)
         .singleElement()
-        .satisfies(
-            e ->
-                assertThat(e)
-                    .hasMessageContaining("partition 0 is stuck")
-                    .hasMessageContaining("commits and applies nothing"));
+        .satisfies(e ->
+            assertThat(e)
+                .hasMessageContaining("partition 0 is stuck")
+                .hasMessageContaining("commits and applies nothing"));
     assertThat(nodes).filteredOn(node -> node != leader).allMatch(node -> node.stuck.isEmpty());
   }
 

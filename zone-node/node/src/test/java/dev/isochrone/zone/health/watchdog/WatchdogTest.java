@@ -209,10 +209,9 @@ class WatchdogTest {
               false,
               /* isFlushing= */ false);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(watchdog.missing(PARTITION).silentMembers())
-                      .containsExactly(Map.entry(other, Duration.ofSeconds(9))));
+          .untilAsserted(() ->
+              assertThat(watchdog.missing(PARTITION).silentMembers())
+                  .containsExactly(Map.entry(other, Duration.ofSeconds(9))));
       assertThat(watchdog.missing(PARTITION).leaderless()).isZero();
 
       progressSample =

@@ -99,20 +99,18 @@ class TermStreamTest {
         new TermStream(channels, new Endpoint(new NodeId("b"), "127.0.0.1", port), SUBJECT);
     AtomicInteger queryCount = new AtomicInteger();
     awaitPolling()
-        .until(
-            () -> {
-              stream.ask(terms::add);
-              return queryCount.incrementAndGet() == 10;
-            });
+        .until(() -> {
+          stream.ask(terms::add);
+          return queryCount.incrementAndGet() == 10;
+        });
     assertThat(terms).isEmpty();
 
     try (RpcServer restarted = member(port)) {
       awaitPolling()
-          .until(
-              () -> {
-                stream.ask(terms::add);
-                return !terms.isEmpty();
-              });
+          .until(() -> {
+            stream.ask(terms::add);
+            return !terms.isEmpty();
+          });
       assertThat(terms).containsOnly(7L);
       assertThat(restarted.port()).isEqualTo(port);
     }

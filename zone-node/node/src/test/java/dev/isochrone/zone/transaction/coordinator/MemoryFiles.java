@@ -79,12 +79,11 @@ public final class MemoryFiles implements TemporaryFile.Factory, Executor {
       byte[] read = new byte[length];
       flushed
           .subMap(position, position + length)
-          .forEach(
-              (at, bytes) -> {
-                int offset = (int) (at - position);
-                System.arraycopy(
-                    bytes.shared(), 0, read, offset, Math.min(bytes.length(), length - offset));
-              });
+          .forEach((at, bytes) -> {
+            int offset = (int) (at - position);
+            System.arraycopy(
+                bytes.shared(), 0, read, offset, Math.min(bytes.length(), length - offset));
+          });
       return Bytes.wrap(read);
     }
 

@@ -10,11 +10,10 @@ import org.junit.jupiter.api.Test;
 class SharedCallsTest {
   private final List<CompletableFuture<Integer>> sent = new ArrayList<>();
   private final SharedCalls<String, Integer> calls =
-      new SharedCalls<>(
-          question -> {
-            sent.add(new CompletableFuture<>());
-            return sent.get(sent.size() - 1);
-          });
+      new SharedCalls<>(question -> {
+        sent.add(new CompletableFuture<>());
+        return sent.get(sent.size() - 1);
+      });
 
   @Test
   void ask_duringACall_sharesTheNextOne() {

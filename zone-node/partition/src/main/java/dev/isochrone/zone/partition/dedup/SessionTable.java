@@ -251,13 +251,12 @@ public final class SessionTable {
     } else if (session != null && session.opened.equals(other.opened())) {
       other
           .results()
-          .forEach(
-              (sequence, result) -> {
-                if (session.results.add(sequence, result)) {
-                  resultCount++;
-                  addToDigest(session, sequence, result, /* sign= */ 1);
-                }
-              });
+          .forEach((sequence, result) -> {
+            if (session.results.add(sequence, result)) {
+              resultCount++;
+              addToDigest(session, sequence, result, /* sign= */ 1);
+            }
+          });
       raiseFloor(session, other.floor());
       while (session.results.size() > bounds.resultsPerSessionMax()) {
         raiseFloor(session, session.results.firstSequence() + 1);

@@ -51,11 +51,10 @@ public record DepartureFlush(List<Departure> departures, List<Peer> regions) {
         ? awaitPeers(replica, deadline)
         : replica
             .propose(new OwnershipCommand.Depart(departures.get(index)))
-            .thenCompose(
-                outcome ->
-                    outcome.fold(
-                        noted -> runFrom(index + 1, replica, deadline),
-                        refusal -> CompletableFuture.completedFuture(Optional.of(refusal))));
+            .thenCompose(outcome ->
+                outcome.fold(
+                    noted -> runFrom(index + 1, replica, deadline),
+                    refusal -> CompletableFuture.completedFuture(Optional.of(refusal))));
   }
 
   private CompletableFuture<Optional<Refusal>> awaitPeers(Replica replica, TimeLimit deadline) {
@@ -71,12 +70,11 @@ public record DepartureFlush(List<Departure> departures, List<Peer> regions) {
             peers.stream().map(Peer::origin).toList(), peers.size(), metadata.outbox().last());
     return replica
         .awaitPeers(all, deadline)
-        .thenApply(
-            reached ->
-                peers.stream()
-                    .filter(peer -> !reached.contains(peer.origin()))
-                    .findFirst()
-                    .map(peer -> notYet(peer.region() + " has not received all its changes")));
+        .thenApply(reached ->
+            peers.stream()
+                .filter(peer -> !reached.contains(peer.origin()))
+                .findFirst()
+                .map(peer -> notYet(peer.region() + " has not received all its changes")));
   }
 
   private Optional<Refusal> checkAllInOutbox(PartitionMetadata metadata, List<Peer> peers) {

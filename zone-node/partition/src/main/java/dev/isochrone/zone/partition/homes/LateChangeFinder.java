@@ -106,12 +106,11 @@ public record LateChangeFinder(Region region, Directory directory) {
     return batch.changes().stream()
         .filter(change -> change.kind() == Change.Kind.ROW)
         .map(Change::key)
-        .flatMap(
-            key ->
-                directory
-                    .table(key.tableId())
-                    .flatMap(table -> Succession.home(directory, table, key))
-                    .stream())
+        .flatMap(key ->
+            directory
+                .table(key.tableId())
+                .flatMap(table -> Succession.home(directory, table, key))
+                .stream())
         .anyMatch(home -> !home.equals(sender));
   }
 
@@ -163,12 +162,11 @@ public record LateChangeFinder(Region region, Directory directory) {
   private SortedMap<Origin, Integer> awaited(Home home) {
     SortedMap<Origin, Integer> awaited = new TreeMap<>();
     home.former()
-        .forEach(
-            (former, version) -> {
-              if (!former.equals(region) && !versions().isForced(former, version)) {
-                directory.region(former).ifPresent(entry -> awaited.put(entry.origin(), version));
-              }
-            });
+        .forEach((former, version) -> {
+          if (!former.equals(region) && !versions().isForced(former, version)) {
+            directory.region(former).ifPresent(entry -> awaited.put(entry.origin(), version));
+          }
+        });
     return awaited;
   }
 

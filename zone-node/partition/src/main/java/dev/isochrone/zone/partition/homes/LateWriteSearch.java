@@ -104,26 +104,21 @@ public final class LateWriteSearch {
     }
     PartitionMetadata log = replica.metadata();
     List<Task> tasks = new ArrayList<>();
-    failovers.forEach(
-        (failed, failedAt) -> {
-          Map<Integer, Map<Region, Integer>> tables = findInherited(current, failed);
-          if (!tables.isEmpty()
-              && log.parts().freeze().homeVersion() >= failedAt
-              && current.overrides().versions().openCut(failed).isEmpty()
-              && !new Ownership(region, current, log).lacksFirstCopy(failed)) {
-            current.regions().keySet().stream()
-                .filter(
-                    other ->
-                        !other.equals(region)
-                            && !failovers.containsKey(other)
-                            && current.departure(other).isEmpty())
-                .forEach(
-                    other ->
-                        tasks.add(
-                            new Task(
-                                other, failed, failedAt, log.identity().orElseThrow(), tables)));
-          }
-        });
+    failovers.forEach((failed, failedAt) -> {
+      Map<Integer, Map<Region, Integer>> tables = findInherited(current, failed);
+      if (!tables.isEmpty()
+          && log.parts().freeze().homeVersion() >= failedAt
+          && current.overrides().versions().openCut(failed).isEmpty()
+          && !new Ownership(region, current, log).lacksFirstCopy(failed)) {
+        current.regions().keySet().stream()
+            .filter(other ->
+                !other.equals(region)
+                    && !failovers.containsKey(other)
+                    && current.departure(other).isEmpty())
+            .forEach(other ->
+                tasks.add(new Task(other, failed, failedAt, log.identity().orElseThrow(), tables)));
+      }
+    });
     return tasks;
   }
 

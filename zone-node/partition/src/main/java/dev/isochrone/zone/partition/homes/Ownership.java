@@ -73,12 +73,11 @@ public record Ownership(Region region, Directory directory, PartitionMetadata me
     }
     List<Region> writers = new ArrayList<>(List.of(home.region()));
     home.former()
-        .forEach(
-            (former, version) -> {
-              if (!hasLastWrites(home, former, version) || lacksFirstCopy(former)) {
-                writers.add(former);
-              }
-            });
+        .forEach((former, version) -> {
+          if (!hasLastWrites(home, former, version) || lacksFirstCopy(former)) {
+            writers.add(former);
+          }
+        });
     if (writers.size() > 1) {
       // Until an heir serves the rows, it also applies the late writes of a failed former home.
       home.former().entrySet().stream()

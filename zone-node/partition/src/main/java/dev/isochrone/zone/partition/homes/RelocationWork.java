@@ -56,10 +56,9 @@ public final class RelocationWork {
     PartitionMetadata metadata = replica.metadata();
     return done.filter(last -> last.task.homeVersion == homeVersion)
         .filter(last -> metadata.identity().equals(Optional.of(last.task.identity)))
-        .filter(
-            last ->
-                metadata.parts().peers().values().stream()
-                    .allMatch(peer -> hasReceived(peer, last.sequence)))
+        .filter(last ->
+            metadata.parts().peers().values().stream()
+                .allMatch(peer -> hasReceived(peer, last.sequence)))
         .map(last -> last.task.identity.slots())
         .orElse(List.of());
   }
@@ -111,9 +110,8 @@ public final class RelocationWork {
         && current.departures().stream().noneMatch(Departure::isPending)
         && current.overrides().versions().openCuts().isEmpty()
         && current.regions().values().stream()
-            .allMatch(
-                each ->
-                    OriginFrontier.hasResolvedFreeze(
-                        metadata, each.origin(), relocation.homeVersion()));
+            .allMatch(each ->
+                OriginFrontier.hasResolvedFreeze(
+                    metadata, each.origin(), relocation.homeVersion()));
   }
 }

@@ -183,16 +183,15 @@ public final class RowHandOver {
     private CompletableFuture<Outcome<ApplyResult.Acknowledged>> propose(RowStep step) {
       return replica
           .propose(new OwnershipCommand.HandOver(chosen))
-          .thenApply(
-              outcome -> {
-                if (outcome instanceof Outcome.Done<?>) {
-                  position = step.upTo();
-                  if (step.isLast()) {
-                    completed = Optional.of(task);
-                  }
-                }
-                return outcome;
-              });
+          .thenApply(outcome -> {
+            if (outcome instanceof Outcome.Done<?>) {
+              position = step.upTo();
+              if (step.isLast()) {
+                completed = Optional.of(task);
+              }
+            }
+            return outcome;
+          });
     }
 
     private boolean choose(KeyedRow row) {

@@ -70,26 +70,24 @@ final class TablePass {
     if (relocation.stage() == Relocation.Stage.COPY) {
       isChosen = key -> handsOver(directory, table, key);
       return rows.next(after, replica.metadata().outbox().trimmed())
-          .map(
-              step ->
-                  propose(
-                      new OwnershipCommand.HandOver(chosen),
-                      !chosen.isEmpty(),
-                      () -> {
-                        lastRows = Optional.of(step);
-                        isDone = step.isLast();
-                      }));
+          .map(step ->
+              propose(
+                  new OwnershipCommand.HandOver(chosen),
+                  !chosen.isEmpty(),
+                  () -> {
+                    lastRows = Optional.of(step);
+                    isDone = step.isLast();
+                  }));
     }
     isChosen = key -> directory.isForeign(table, key, region);
     return lastRows.filter(RowStep::isLast).isPresent()
         ? Optional.of(forgetConflicts(directory))
         : rows.next(after, /* acknowledged= */ Long.MAX_VALUE)
-            .map(
-                step ->
-                    propose(
-                        forget(directory, step.keys()),
-                        !chosen.isEmpty(),
-                        () -> lastRows = Optional.of(step)));
+            .map(step ->
+                propose(
+                    forget(directory, step.keys()),
+                    !chosen.isEmpty(),
+                    () -> lastRows = Optional.of(step)));
   }
 
   /** A row's home hands it over. In a multi-master table the first region by name does. */
@@ -129,10 +127,9 @@ final class TablePass {
       Command command, boolean hasEffect, Runnable onApplied) {
     CompletableFuture<Outcome<ApplyResult.Acknowledged>> applied =
         hasEffect ? replica.propose(command) : FutureOutcomes.done(ApplyResult.Acknowledged.NOTED);
-    return applied.thenApply(
-        outcome -> {
-          outcome.toOptional().ifPresent(noted -> onApplied.run());
-          return outcome;
-        });
+    return applied.thenApply(outcome -> {
+      outcome.toOptional().ifPresent(noted -> onApplied.run());
+      return outcome;
+    });
   }
 }

@@ -100,11 +100,10 @@ public record RestorePage(List<Change> changes, Bytes next, int homeVersion, Slo
       Function<Supplier<Outcome<RestorePage>>, CompletableFuture<Outcome<RestorePage>>> disk) {
     return leader
         .propose(new RetentionCommand.Remove(List.of(), List.of()))
-        .thenCompose(
-            outcome ->
-                outcome.fold(
-                    applied -> disk.apply(() -> read(leader.store(), directory, query)),
-                    refusal -> CompletableFuture.completedFuture(Outcome.refused(refusal))));
+        .thenCompose(outcome ->
+            outcome.fold(
+                applied -> disk.apply(() -> read(leader.store(), directory, query)),
+                refusal -> CompletableFuture.completedFuture(Outcome.refused(refusal))));
   }
 
   private static Outcome<RestorePage> read(PartitionStore store, Directory directory, Query query) {

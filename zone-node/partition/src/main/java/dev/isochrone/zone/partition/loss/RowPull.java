@@ -105,12 +105,11 @@ public final class RowPull {
             page -> purpose.take(page).thenApply(taken -> taken.map(any -> after(slots, page))))
         .exceptionally(
             failure -> Outcome.refused(Refusal.of(RefusalCode.NOT_READY, failure.toString())))
-        .thenCompose(
-            outcome -> {
-              report(region, outcome.fold(next -> Optional.empty(), Optional::of));
-              return outcome.fold(
-                  next -> pull(region, next), refusal -> CompletableFuture.completedFuture(at));
-            });
+        .thenCompose(outcome -> {
+          report(region, outcome.fold(next -> Optional.empty(), Optional::of));
+          return outcome.fold(
+              next -> pull(region, next), refusal -> CompletableFuture.completedFuture(at));
+        });
   }
 
   private Position after(SlotRange slots, RestorePage page) {
@@ -130,11 +129,10 @@ public final class RowPull {
     Optional<Integer> giver = SplitPlan.giverTo(region.layout(), owner);
     return source
         .read(region, owner, own.self(), query)
-        .thenCompose(
-            answer ->
-                answer instanceof Outcome.Refused<?> && giver.isPresent()
-                    ? source.read(region, giver.get(), own.self(), query)
-                    : CompletableFuture.completedFuture(answer));
+        .thenCompose(answer ->
+            answer instanceof Outcome.Refused<?> && giver.isPresent()
+                ? source.read(region, giver.get(), own.self(), query)
+                : CompletableFuture.completedFuture(answer));
   }
 
   private void report(RegionEntry region, Optional<Refusal> refusal) {

@@ -64,13 +64,12 @@ public record StartCheck(TimeGaps gaps, List<Origin> unheard) {
   public Optional<Refusal> checkGive() {
     return unheard.stream()
         .findFirst()
-        .map(
-            peer ->
-                Refusal.of(
-                    RefusalCode.HOME_UNREACHABLE,
-                    "the rows of its split or merge wait until its link to "
-                        + peer
-                        + " is resumed and open, because that region has not confirmed since the partition's start that its disks are its newest"));
+        .map(peer ->
+            Refusal.of(
+                RefusalCode.HOME_UNREACHABLE,
+                "the rows of its split or merge wait until its link to "
+                    + peer
+                    + " is resumed and open, because that region has not confirmed since the partition's start that its disks are its newest"));
   }
 
   /** What the log lacks. It gets each gap also if all peers were heard, so that followers know. */

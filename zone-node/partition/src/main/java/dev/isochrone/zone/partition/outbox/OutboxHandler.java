@@ -83,9 +83,8 @@ public final class OutboxHandler {
 
   /** Begins a copy of all rows for every peer that is not sealed. */
   public void copyToAll() {
-    peers.replaceAll(
-        (peer, progress) ->
-            state.departures().isSealed(peer) ? progress : progress.copying(lastBefore));
+    peers.replaceAll((peer, progress) ->
+        state.departures().isSealed(peer) ? progress : progress.copying(lastBefore));
   }
 
   ApplyResult peerAcked(OutboxCommand.PeerAcked acked) {

@@ -161,11 +161,10 @@ final class GroupCommit {
     }
     return group
         .propose(batch)
-        .thenApply(
-            outcome ->
-                outcome instanceof ProposeOutcome.Applied
-                    ? ApplyResult.Acknowledged.NOTED
-                    : toFailure(outcome));
+        .thenApply(outcome ->
+            outcome instanceof ProposeOutcome.Applied
+                ? ApplyResult.Acknowledged.NOTED
+                : toFailure(outcome));
   }
 
   /**
@@ -282,21 +281,20 @@ final class GroupCommit {
     CompletableFuture<ProposeOutcome> unused =
         propose
             .apply(batch)
-            .whenComplete(
-                (outcome, failure) -> {
-                  synchronized (this) {
-                    inFlight--;
-                    if (outcome instanceof ProposeOutcome.Refused) {
-                      // The log will probably refuse the queued commands too, so don't hold them
-                      // back.
-                      lastEntryCommands = 0;
-                    }
-                    announcedInFlight -= batch.isAnnounced() ? 1 : 0;
-                  }
-                  // Applied commands already have their results. The others must not wait forever.
-                  responseBatch.run(() -> batch.completeRemaining(() -> toFailure(outcome)));
-                  pump();
-                });
+            .whenComplete((outcome, failure) -> {
+              synchronized (this) {
+                inFlight--;
+                if (outcome instanceof ProposeOutcome.Refused) {
+                  // The log will probably refuse the queued commands too, so don't hold them
+                  // back.
+                  lastEntryCommands = 0;
+                }
+                announcedInFlight -= batch.isAnnounced() ? 1 : 0;
+              }
+              // Applied commands already have their results. The others must not wait forever.
+              responseBatch.run(() -> batch.completeRemaining(() -> toFailure(outcome)));
+              pump();
+            });
   }
 
   private static ApplyResult toFailure(@Nullable ProposeOutcome outcome) {

@@ -65,10 +65,9 @@ final class LockWaits {
         return;
       }
       due = new ArrayList<>();
-      waits.removeIf(
-          wait ->
-              (isClosed || wait.isOver().getAsBoolean() || wait.deadline().isExpired())
-                  && due.add(wait));
+      waits.removeIf(wait ->
+          (isClosed || wait.isOver().getAsBoolean() || wait.deadline().isExpired())
+              && due.add(wait));
     }
     for (Wait wait : due) { // Without the lock, because callers continue in here.
       wait.end()

@@ -370,11 +370,10 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     }
     return commit
         .submit(remote)
-        .thenApply(
-            result ->
-                result instanceof ApplyResult.Received received
-                    ? Outcome.done(received)
-                    : Outcome.refused(((ApplyResult.Refused) result).refusal()));
+        .thenApply(result ->
+            result instanceof ApplyResult.Received received
+                ? Outcome.done(received)
+                : Outcome.refused(((ApplyResult.Refused) result).refusal()));
   }
 
   /**
@@ -393,24 +392,21 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     Map<GroupId, ProposalBatch> byLog = new HashMap<>();
     List<CompletableFuture<ApplyResult>> results = new ArrayList<>();
     node.responseBatch()
-        .run(
-            () -> {
-              for (PartitionReplica leader : leaders) {
-                ProposalBatch batch =
-                    byLog.computeIfAbsent(
-                        leader.groupId(),
-                        any -> ProposalBatch.shared(command).encrypt(node.keys()));
-                results.add(leader.commit.submitShared(batch, leader.group));
-              }
-            });
+        .run(() -> {
+          for (PartitionReplica leader : leaders) {
+            ProposalBatch batch =
+                byLog.computeIfAbsent(
+                    leader.groupId(), any -> ProposalBatch.shared(command).encrypt(node.keys()));
+            results.add(leader.commit.submitShared(batch, leader.group));
+          }
+        });
     return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all ->
-                results.stream()
-                    .map(CompletableFuture::join)
-                    .filter(ApplyResult.Refused.class::isInstance)
-                    .findFirst()
-                    .map(result -> ((ApplyResult.Refused) result).refusal()));
+        .thenApply(all ->
+            results.stream()
+                .map(CompletableFuture::join)
+                .filter(ApplyResult.Refused.class::isInstance)
+                .findFirst()
+                .map(result -> ((ApplyResult.Refused) result).refusal()));
   }
 
   /**
@@ -436,23 +432,21 @@ public final class PartitionReplica implements Replica, AutoCloseable {
             ? checkSpace(/* freesSpace= */ false)
             : Optional.empty();
     Optional<Refusal> refusal =
-        full.or(
-            () ->
-                isReadyForWrites() || command instanceof SlotCommand.Split
-                    ? checkClock()
-                    : Optional.of(
-                        Refusal.later(
-                            RefusalCode.NO_LEADER, "this node is not the leader", RETRY_AFTER)));
+        full.or(() ->
+            isReadyForWrites() || command instanceof SlotCommand.Split
+                ? checkClock()
+                : Optional.of(
+                    Refusal.later(
+                        RefusalCode.NO_LEADER, "this node is not the leader", RETRY_AFTER)));
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(Outcome.refused(refusal.get()));
     }
     return commit
         .submit(command)
-        .thenApply(
-            result ->
-                result instanceof ApplyResult.Refused refused
-                    ? Outcome.refused(refused.refusal())
-                    : Outcome.done(ApplyResult.Acknowledged.NOTED));
+        .thenApply(result ->
+            result instanceof ApplyResult.Refused refused
+                ? Outcome.refused(refused.refusal())
+                : Outcome.done(ApplyResult.Acknowledged.NOTED));
   }
 
   /**
@@ -501,9 +495,8 @@ public final class PartitionReplica implements Replica, AutoCloseable {
   public CompletableFuture<Optional<Refusal>> confirmLeadership(Consistency level) {
     CompletableFuture<Confirmation> confirmed =
         level == Consistency.LEASED ? group.confirmLease() : group.confirmLeadership();
-    return confirmed.thenApply(
-        confirmation ->
-            confirmation == Confirmation.CONFIRMED ? checkServing() : Optional.of(NOT_CONFIRMED));
+    return confirmed.thenApply(confirmation ->
+        confirmation == Confirmation.CONFIRMED ? checkServing() : Optional.of(NOT_CONFIRMED));
   }
 
   /** Refuses strong reads if the log may lack writes, or its rows are leaving. */
@@ -576,22 +569,20 @@ public final class PartitionReplica implements Replica, AutoCloseable {
     pausePrepares(PREPARE_PAUSE);
     // The entry follows the prepares that are queued.
     return propose(new TransactionCommand.Mark())
-        .thenCompose(
-            marked ->
-                marked.fold(
-                    done -> awaitNoPrepares(),
-                    refusal -> CompletableFuture.completedFuture(Optional.of(refusal))));
+        .thenCompose(marked ->
+            marked.fold(
+                done -> awaitNoPrepares(),
+                refusal -> CompletableFuture.completedFuture(Optional.of(refusal))));
   }
 
   private CompletableFuture<Optional<Refusal>> awaitNoPrepares() {
     return stateMachine
         .lockWaits()
         .await(() -> !transactions().hasPrepares(), DECISIONS_WAIT)
-        .thenApply(
-            locked -> {
-              pausePrepares(locked.isEmpty() ? PREPARE_PAUSE : Duration.ZERO);
-              return locked.map(any -> DepartureRefusals.HAS_TRANSACTIONS);
-            });
+        .thenApply(locked -> {
+          pausePrepares(locked.isEmpty() ? PREPARE_PAUSE : Duration.ZERO);
+          return locked.map(any -> DepartureRefusals.HAS_TRANSACTIONS);
+        });
   }
 
   /** Ends the pause, because the directory has begun the split or merge. */

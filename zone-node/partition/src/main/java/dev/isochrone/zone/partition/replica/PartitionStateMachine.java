@@ -174,14 +174,13 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
     jointChecks.afterApply(time.last());
     context
         .responseBatch()
-        .run(
-            () -> {
-              if (batch != null) {
-                batch.complete(results);
-              }
-              peerWaits.onApplied(metadata().parts().peers());
-              lockWaits.endDue();
-            });
+        .run(() -> {
+          if (batch != null) {
+            batch.complete(results);
+          }
+          peerWaits.onApplied(metadata().parts().peers());
+          lockWaits.endDue();
+        });
 
     if (!decoded.hasOnlyTimes()) {
       activity.wake();

@@ -96,12 +96,11 @@ final class PeerWaits {
     synchronized (this) {
       SortedMap<Origin, PeerProgress> current = progress;
       Map<Origin, HlcTimestamp> promised = resolved;
-      waits.removeIf(
-          wait -> {
-            List<Origin> reached = wait.quorum().reached(current, promised);
-            boolean isEnd = reached.size() >= wait.quorum().required() || condition.test(wait);
-            return isEnd && ends.add(() -> wait.reached().complete(reached));
-          });
+      waits.removeIf(wait -> {
+        List<Origin> reached = wait.quorum().reached(current, promised);
+        boolean isEnd = reached.size() >= wait.quorum().required() || condition.test(wait);
+        return isEnd && ends.add(() -> wait.reached().complete(reached));
+      });
     }
     ends.forEach(Runnable::run); // Without the lock, because callers continue in here.
   }

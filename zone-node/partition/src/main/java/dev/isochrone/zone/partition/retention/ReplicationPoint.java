@@ -28,14 +28,9 @@ record ReplicationPoint(long written, SortedMap<OriginPartition, Long> received)
   /** Whether a sender has merged since. Its parent sends these changes, under other sequences. */
   boolean isOutdated(PartitionMetadata metadata) {
     return received.entrySet().stream()
-        .anyMatch(
-            from ->
-                from.getValue() > 0
-                    && metadata
-                        .parts()
-                        .cursors()
-                        .getOrDefault(from.getKey(), Cursor.NONE)
-                        .isMerged());
+        .anyMatch(from ->
+            from.getValue() > 0
+                && metadata.parts().cursors().getOrDefault(from.getKey(), Cursor.NONE).isMerged());
   }
 
   /**

@@ -81,22 +81,20 @@ public final class RetentionThread implements AutoCloseable {
     sweepers.keySet().retainAll(new HashSet<>(open));
     Deque<PartitionSweeper> behind = new ArrayDeque<>();
     for (Replica replica : open) {
-      attempt(
-          () -> {
-            PartitionSweeper sweeper = sweepers.computeIfAbsent(replica, newSweeper);
-            sweeper.step();
-            behind.add(sweeper);
-          });
+      attempt(() -> {
+        PartitionSweeper sweeper = sweepers.computeIfAbsent(replica, newSweeper);
+        sweeper.step();
+        behind.add(sweeper);
+      });
     }
     TimeLimit limit = TimeLimit.in(CATCH_UP_MAX, ticker);
     while (!behind.isEmpty()) {
       PartitionSweeper sweeper = behind.remove();
-      attempt(
-          () -> {
-            if (sweeper.catchUp(limit)) {
-              behind.add(sweeper);
-            }
-          });
+      attempt(() -> {
+        if (sweeper.catchUp(limit)) {
+          behind.add(sweeper);
+        }
+      });
     }
   }
 

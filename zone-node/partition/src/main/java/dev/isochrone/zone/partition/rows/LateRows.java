@@ -131,10 +131,9 @@ final class LateRows {
     return candidate.epoch() != Candidate.PASSED_ON
         && !rules.departures().contains(now.origin())
         && candidate.awaited().entrySet().stream()
-            .allMatch(
-                freeze ->
-                    OriginFrontier.receivedFreeze(before.parts(), freeze.getKey())
-                        >= freeze.getValue());
+            .allMatch(freeze ->
+                OriginFrontier.receivedFreeze(before.parts(), freeze.getKey())
+                    >= freeze.getValue());
   }
 
   private Version rewrite(

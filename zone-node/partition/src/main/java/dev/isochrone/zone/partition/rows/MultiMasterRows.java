@@ -158,11 +158,10 @@ public record MultiMasterRows(
     StoredKey key = copy.key();
     Collection<RowVersion> returned = SiblingCodec.decode(key, copy.record()).versions().values();
     return decodeVersions(key, changes.newest(key)).stream()
-        .flatMap(
-            stored ->
-                returned.stream()
-                    .filter(version -> isLoser(version.version().stamp(), stored, rule, lost))
-                    .map(version -> conflict(rule, key, version, new MergedRow(stored, List.of()))))
+        .flatMap(stored ->
+            returned.stream()
+                .filter(version -> isLoser(version.version().stamp(), stored, rule, lost))
+                .map(version -> conflict(rule, key, version, new MergedRow(stored, List.of()))))
         .toList();
   }
 
@@ -344,16 +343,13 @@ public record MultiMasterRows(
     version
         .context()
         .upTo()
-        .forEach(
-            (origin, read) -> {
-              if (origin.equals(self)
-                  || departures.contains(origin)
-                  || departures.keepsUndecided()) {
-                changes
-                    .conflict(new ConflictId(key, new Stamp(read, origin)))
-                    .ifPresent(conflict -> withdraw(changes, conflict));
-              }
-            });
+        .forEach((origin, read) -> {
+          if (origin.equals(self) || departures.contains(origin) || departures.keepsUndecided()) {
+            changes
+                .conflict(new ConflictId(key, new Stamp(read, origin)))
+                .ifPresent(conflict -> withdraw(changes, conflict));
+          }
+        });
   }
 
   private void withdraw(RowChangeSet changes, ConflictRecord conflict) {

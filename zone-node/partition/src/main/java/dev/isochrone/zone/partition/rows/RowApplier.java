@@ -593,17 +593,15 @@ public record RowApplier(
         HomedVersionOrder.compare(newest.map(StoredRow::version), version);
     StoredRow arrived = new StoredRow(version, change.record());
     newest
-        .flatMap(
-            stored ->
-                HeirContext.findLoss(key, stored, arrived, at)
-                    .or(() -> LostMoves.findLoss(change, arrived, stored, named, rules, at))
-                    .or(() -> StartContext.findLoss(change, sender, stored, arrived, at)))
+        .flatMap(stored ->
+            HeirContext.findLoss(key, stored, arrived, at)
+                .or(() -> LostMoves.findLoss(change, arrived, stored, named, rules, at))
+                .or(() -> StartContext.findLoss(change, sender, stored, arrived, at)))
         .filter(loss -> changes.conflict(loss.id()).isEmpty())
-        .ifPresent(
-            loss -> {
-              changes.shareConflict(loss);
-              noteLateVersion(changes, loss, rules, at);
-            });
+        .ifPresent(loss -> {
+          changes.shareConflict(loss);
+          noteLateVersion(changes, loss, rules, at);
+        });
     if (comparison == HomedVersionOrder.Comparison.NEWEST) {
       changes.replace(key, arrived, newest);
     } else if (newest.orElseThrow().version().compareTo(version) > 0) {

@@ -222,9 +222,8 @@ public final class RowChangeSet {
     blocks.forEach(block -> rows.append(block.rows(), block.cause()));
     rowChanges.forEach(
         (key, change) -> rows.replace(key, change.row(), change.replaced(), change.cause()));
-    conflicts.forEach(
-        (id, conflict) ->
-            conflict.ifPresentOrElse(rows::putConflict, () -> rows.removeConflict(id)));
+    conflicts.forEach((id, conflict) ->
+        conflict.ifPresentOrElse(rows::putConflict, () -> rows.removeConflict(id)));
     for (Optional<ConflictRecord> conflict : conflicts.values()) {
       conflict.ifPresent(new CompletedWrites(rows)::onStored);
     }

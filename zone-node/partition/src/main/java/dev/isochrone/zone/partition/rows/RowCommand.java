@@ -221,9 +221,8 @@ public sealed interface RowCommand extends Command
       int number = in.u8();
       Settlement settlement =
           Arrays.stream(Settlement.values())
-              .filter(
-                  known ->
-                      number == WRITTEN ? known == Settlement.REPLAY : known.number() == number)
+              .filter(known ->
+                  number == WRITTEN ? known == Settlement.REPLAY : known.number() == number)
               .findAny()
               .orElseThrow(() -> new FormatException(Problem.NEWER_FORMAT, "settlement " + number));
       Mutation.RoutedBy routedBy =

@@ -26,11 +26,10 @@ public final class RowCounts implements RowObserver {
 
   /** The counts that are not zero. */
   public SortedMap<RowCountKey, Long> counts() {
-    changes.forEach(
-        (key, change) -> {
-          long count = counts.getOrDefault(key, 0L) + change.get();
-          counts = count == 0 ? counts.without(key) : counts.with(key, count);
-        });
+    changes.forEach((key, change) -> {
+      long count = counts.getOrDefault(key, 0L) + change.get();
+      counts = count == 0 ? counts.without(key) : counts.with(key, count);
+    });
     changes.clear();
     return counts;
   }

@@ -59,11 +59,10 @@ public final class RowHandler {
 
   ApplyResult write(RowCommand.Write write) {
     return checkWritable(write.mutations().get(0).key())
-        .orElseGet(
-            () ->
-                write.session().isPresent()
-                    ? writeInSession(write, write.session().get(), state.commandAt())
-                    : execute(write, state.commandAt()));
+        .orElseGet(() ->
+            write.session().isPresent()
+                ? writeInSession(write, write.session().get(), state.commandAt())
+                : execute(write, state.commandAt()));
   }
 
   /** Refuses this partition's share of a joint write unless it could be written now. */

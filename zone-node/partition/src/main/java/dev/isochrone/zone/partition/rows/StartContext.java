@@ -31,11 +31,10 @@ final class StartContext {
         replaced
             .map(row -> RepeatedVersions.decode(key, row))
             .map(row -> onDisks(row, self).orElse(row.version().stamp().at()))
-            .orElseGet(
-                () ->
-                    unverified.stream()
-                        .map(gap -> gap.skipped().after())
-                        .reduce(HlcTimestamp.MAX, HlcTimestamp::min));
+            .orElseGet(() ->
+                unverified.stream()
+                    .map(gap -> gap.skipped().after())
+                    .reduce(HlcTimestamp.MAX, HlcTimestamp::min));
     return CausalContext.EMPTY.with(new Stamp(onDisks, self));
   }
 

@@ -139,10 +139,9 @@ record MergeApplier(
     before
         .parts()
         .cursors()
-        .forEach(
-            (sender, own) ->
-                Optional.ofNullable(child.parts().cursors().get(sender))
-                    .ifPresent(other -> lower.put(sender, own.lower(other))));
+        .forEach((sender, own) ->
+            Optional.ofNullable(child.parts().cursors().get(sender))
+                .ifPresent(other -> lower.put(sender, own.lower(other))));
     return lower;
   }
 
@@ -152,15 +151,12 @@ record MergeApplier(
    */
   private SortedMap<Origin, PeerProgress> peers(PartitionMetadata child) {
     SortedMap<Origin, PeerProgress> peers = new TreeMap<>(before.parts().peers());
-    peers.replaceAll(
-        (peer, own) -> {
-          PeerProgress ofChild =
-              child.parts().peers().getOrDefault(peer, PeerProgress.ofNewRegion());
-          return own.state() == PeerProgress.State.REMOVED
-                  || (own.hasAllRows() && ofChild.hasAllRows())
-              ? own
-              : PeerProgress.ofNewRegion().paused(own.paused());
-        });
+    peers.replaceAll((peer, own) -> {
+      PeerProgress ofChild = child.parts().peers().getOrDefault(peer, PeerProgress.ofNewRegion());
+      return own.state() == PeerProgress.State.REMOVED || (own.hasAllRows() && ofChild.hasAllRows())
+          ? own
+          : PeerProgress.ofNewRegion().paused(own.paused());
+    });
     return peers;
   }
 

@@ -237,10 +237,8 @@ record SplitApplier(
     }
     release
         .rows()
-        .forEach(
-            key ->
-                rows.newest(key)
-                    .ifPresent(row -> rows.remove(key, row, RowObserver.Cause.TRANSFER)));
+        .forEach(key ->
+            rows.newest(key).ifPresent(row -> rows.remove(key, row, RowObserver.Cause.TRANSFER)));
     release.removals().forEach(rows::put);
     return release.isLast() ? Optional.of(with(split().completed())) : Optional.empty();
   }

@@ -83,10 +83,9 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
     return new SplitPlan(
         own.isChild(),
         taker(layout, own)
-            .map(
-                taker ->
-                    new SplitStep.Give(
-                        identity(origin, layout, partition), identity(origin, layout, taker.id()))),
+            .map(taker ->
+                new SplitStep.Give(
+                    identity(origin, layout, partition), identity(origin, layout, taker.id()))),
         Ended.of(region, partition));
   }
 

@@ -62,20 +62,19 @@ public record LogEntry(HlcTimestamp at, HlcTimestamp closed, List<Command> comma
   /** False if the entry certainly has no row, as those of a cluster that was never written to. */
   public boolean mayHaveRows() {
     return !commands.stream()
-        .allMatch(
-            command ->
-                command instanceof PreambleCommand.Init
-                    || command instanceof PreambleCommand.Rule
-                    || command instanceof OutboxCommand.PeerAcked
-                    || command instanceof LossCommand.Started
-                    || command instanceof LossCommand.Unverified
-                    || command instanceof RetentionCommand.Detach
-                    || command instanceof RetentionCommand.Clear
-                    || command instanceof OwnershipCommand.KeepUndecided
-                    || command instanceof OwnershipCommand.FreezeHomes
-                    || command instanceof AdvanceCursors
-                    || (command instanceof RowCommand.Remote remote
-                        && remote.batch().changes().isEmpty()));
+        .allMatch(command ->
+            command instanceof PreambleCommand.Init
+                || command instanceof PreambleCommand.Rule
+                || command instanceof OutboxCommand.PeerAcked
+                || command instanceof LossCommand.Started
+                || command instanceof LossCommand.Unverified
+                || command instanceof RetentionCommand.Detach
+                || command instanceof RetentionCommand.Clear
+                || command instanceof OwnershipCommand.KeepUndecided
+                || command instanceof OwnershipCommand.FreezeHomes
+                || command instanceof AdvanceCursors
+                || (command instanceof RowCommand.Remote remote
+                    && remote.batch().changes().isEmpty()));
   }
 
   /** Whether the entry only closes a time or advances frontiers, as those of idle partitions do. */

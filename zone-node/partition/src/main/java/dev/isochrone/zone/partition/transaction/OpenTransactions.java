@@ -68,12 +68,11 @@ public final class OpenTransactions {
     Tuples(Prepared prepared) {
       this(
           prepared,
-          Suppliers.memoize(
-              () ->
-                  prepared.command().mutations().stream()
-                      .filter(mutation -> !mutation.isCheck())
-                      .map(mutation -> mutation.key().withoutSlot())
-                      .collect(Collectors.toCollection(TreeSet::new))));
+          Suppliers.memoize(() ->
+              prepared.command().mutations().stream()
+                  .filter(mutation -> !mutation.isCheck())
+                  .map(mutation -> mutation.key().withoutSlot())
+                  .collect(Collectors.toCollection(TreeSet::new))));
     }
 
     boolean hasAnyIn(StoredKeyRange range) {

@@ -125,11 +125,8 @@ public final class TransactionHandler {
     RoutingRules rules = RoutingRules.of(state);
     RowLocks others = mutation -> isAnyOther(id, open.blocking(mutation));
     return rows.validate(prepare.mutations(), kept, rules, state.commandAt(), others)
-        .or(
-            () ->
-                prepare.ranges().stream()
-                    .flatMap(range -> validate(id, range).stream())
-                    .findFirst());
+        .or(() ->
+            prepare.ranges().stream().flatMap(range -> validate(id, range).stream()).findFirst());
   }
 
   /** Apply never scans. The leader compares the rows of a range once it is locked. */
@@ -277,15 +274,14 @@ public final class TransactionHandler {
     for (OpenTransactions.Prepared prepared : open.prepares(id)) {
       PartitionRows.Lookup kept =
           Objects.requireNonNullElseGet(keptRows.remove(prepared.at()), rows.rows()::lookup);
-      committedAt.ifPresent(
-          time ->
-              rows.writeValidated(
-                  prepared.command().mutations(),
-                  kept,
-                  prepared.at(),
-                  id.committedAt(time),
-                  RoutingRules.of(state),
-                  state.commandAt()));
+      committedAt.ifPresent(time ->
+          rows.writeValidated(
+              prepared.command().mutations(),
+              kept,
+              prepared.at(),
+              id.committedAt(time),
+              RoutingRules.of(state),
+              state.commandAt()));
       remove(id, prepared.command().part());
     }
     open.remove(id, new OpenTransactions.Decision(committedAt.isPresent(), state.commandAt()));

@@ -63,9 +63,8 @@ final class WriteLocks {
         singles.subMap(from, to).values().stream().map(Lock::prepared),
         blocks.tailMap(from).values().stream()
             .takeWhile(block -> block.first().bytes().compareTo(to) < 0)
-            .filter(
-                block ->
-                    Objects.requireNonNull(block.ceiling(from)).key().bytes().compareTo(to) < 0)
+            .filter(block ->
+                Objects.requireNonNull(block.ceiling(from)).key().bytes().compareTo(to) < 0)
             .map(Block::prepared));
   }
 

@@ -207,12 +207,11 @@ class SessionTableTest {
     assertThat(first.changed()).extracting(SessionRecord::id).containsExactlyInAnyOrder(1L, 2L);
     assertThat(sessions.takeChanges().changed())
         .singleElement()
-        .satisfies(
-            session -> {
-              assertThat(session.id()).isEqualTo(2);
-              assertThat(session.lastUse()).isEqualTo(at(20));
-              assertThat(session.results()).containsOnlyKeys(1L, 2L);
-            });
+        .satisfies(session -> {
+          assertThat(session.id()).isEqualTo(2);
+          assertThat(session.lastUse()).isEqualTo(at(20));
+          assertThat(session.results()).containsOnlyKeys(1L, 2L);
+        });
     assertThat(sessions.takeChanges()).isEqualTo(SessionChanges.NONE);
   }
 

@@ -135,11 +135,10 @@ public class LossRestorerTest {
     rollBack(Duration.ofHours(1));
     regions.replicate();
 
-    regions.responses.run(
-        () -> {
-          var unused = third.receive(last); // It is proposed after this block.
-          restorer.orElseThrow().advance();
-        });
+    regions.responses.run(() -> {
+      var unused = third.receive(last); // It is proposed after this block.
+      restorer.orElseThrow().advance();
+    });
     restore();
 
     assertThat(liveRows(regions.home)).containsExactly(1L, 2L, 3L, 4L);
@@ -286,13 +285,12 @@ public class LossRestorerTest {
 
   private static List<Long> liveRows(PartitionReplica replica) {
     return LongStream.range(0, 10)
-        .filter(
-            row ->
-                replica
-                    .store()
-                    .newest(Entries.key(row))
-                    .filter(stored -> !RecordCodec.isTombstone(stored.record()))
-                    .isPresent())
+        .filter(row ->
+            replica
+                .store()
+                .newest(Entries.key(row))
+                .filter(stored -> !RecordCodec.isTombstone(stored.record()))
+                .isPresent())
         .boxed()
         .toList();
   }

@@ -123,15 +123,13 @@ class GroupCommitRefusalsTest {
 
     assertThat(received).hasSameSizeAs(deadlines);
     assertThat(proposed).doesNotHaveDuplicates().isSorted();
-    received.forEach(
-        (write, code) -> {
-          if (proposed.contains(write)) {
-            assertThat(code).isEqualTo(expected.get(write));
-          } else {
-            assertThat(code.orElseThrow())
-                .isIn(RefusalCode.DEADLINE_PASSED, RefusalCode.OVERLOADED);
-          }
-        });
+    received.forEach((write, code) -> {
+      if (proposed.contains(write)) {
+        assertThat(code).isEqualTo(expected.get(write));
+      } else {
+        assertThat(code.orElseThrow()).isIn(RefusalCode.DEADLINE_PASSED, RefusalCode.OVERLOADED);
+      }
+    });
   }
 
   private void submit(int writes, long end) {

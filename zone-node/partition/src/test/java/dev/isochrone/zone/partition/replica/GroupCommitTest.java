@@ -281,11 +281,10 @@ class GroupCommitTest {
     codes.put(ProposeOutcome.Reason.TOO_LARGE, RefusalCode.TOO_LARGE);
     codes.put(ProposeOutcome.Reason.CLOSED, RefusalCode.NOT_READY);
     assertThat(results.subList(2, 4))
-        .allSatisfy(
-            result -> {
-              assertThat(refusal(result).code()).isEqualTo(codes.get(reason));
-              assertThat(refusal(result).kind()).isNotEqualTo(RefusalKind.UNKNOWN);
-            });
+        .allSatisfy(result -> {
+          assertThat(refusal(result).code()).isEqualTo(codes.get(reason));
+          assertThat(refusal(result).kind()).isNotEqualTo(RefusalKind.UNKNOWN);
+        });
     assertThat(results.get(1)).isNotDone();
   }
 

@@ -187,12 +187,11 @@ class PartitionReplicaTest {
     var unused = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
     var outbox = new LinkedOutbox(replica, () -> true, Optional::empty).forPeer(REMOTE);
     List<Long> ends = new ArrayList<>();
-    inStore.add(
-        () ->
-            ends.add(
-                CompletableFuture.supplyAsync(() -> outbox.read(0, 1 << 20).to())
-                    .completeOnTimeout(-1L, 10, TimeUnit.SECONDS)
-                    .join()));
+    inStore.add(() ->
+        ends.add(
+            CompletableFuture.supplyAsync(() -> outbox.read(0, 1 << 20).to())
+                .completeOnTimeout(-1L, 10, TimeUnit.SECONDS)
+                .join()));
 
     unused = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
     inStore.clear();

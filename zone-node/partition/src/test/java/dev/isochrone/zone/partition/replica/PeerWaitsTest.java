@@ -114,14 +114,13 @@ class PeerWaitsTest {
   /** The peers that have everything and still receive changes. */
   private List<Origin> reached(PeerQuorum quorum) {
     List<Origin> reached = new ArrayList<>();
-    progress.forEach(
-        (peer, state) -> {
-          if (quorum.peers().contains(peer)
-              && state.state() == State.ACTIVE
-              && state.acknowledged() >= quorum.sequence()) {
-            reached.add(peer);
-          }
-        });
+    progress.forEach((peer, state) -> {
+      if (quorum.peers().contains(peer)
+          && state.state() == State.ACTIVE
+          && state.acknowledged() >= quorum.sequence()) {
+        reached.add(peer);
+      }
+    });
     return reached;
   }
 }

@@ -136,15 +136,14 @@ class TimestampAssignerTest {
   }
 
   private List<Command> commands(RandomGenerator random) {
-    return Stream.<Command>generate(
-            () ->
-                random.nextBoolean()
-                    ? write(put(random.nextInt(5), 1))
-                    : Entries.from(
-                        REMOTE,
-                        0,
-                        wallMillis + random.nextInt(5),
-                        change(1, 1, version(wallMillis + random.nextInt(5), REMOTE), 1)))
+    return Stream.<Command>generate(() ->
+            random.nextBoolean()
+                ? write(put(random.nextInt(5), 1))
+                : Entries.from(
+                    REMOTE,
+                    0,
+                    wallMillis + random.nextInt(5),
+                    change(1, 1, version(wallMillis + random.nextInt(5), REMOTE), 1)))
         .limit(random.nextInt(4))
         .toList();
   }
@@ -158,10 +157,9 @@ class TimestampAssignerTest {
   private static ProposalBatch batch(List<Command> commands) {
     return new ProposalBatch(
         commands.stream()
-            .map(
-                command ->
-                    new ProposalBatch.Pending(
-                        command, command.encode(), /* deadline= */ null, new CompletableFuture<>()))
+            .map(command ->
+                new ProposalBatch.Pending(
+                    command, command.encode(), /* deadline= */ null, new CompletableFuture<>()))
             .toList());
   }
 }

@@ -95,10 +95,9 @@ class DeletionHorizonTest {
   }
 
   private static void assertDetected(LongConsumer run) {
-    assertThatThrownBy(
-            () ->
-                LongStream.concat(LongStream.of(RARE_SEED), LongStream.rangeClosed(1, SEEDS))
-                    .forEach(run))
+    assertThatThrownBy(() ->
+            LongStream.concat(LongStream.of(RARE_SEED), LongStream.rangeClosed(1, SEEDS))
+                .forEach(run))
         .isInstanceOf(AssertionError.class);
   }
 

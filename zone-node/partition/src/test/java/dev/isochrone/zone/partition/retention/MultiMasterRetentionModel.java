@@ -140,12 +140,11 @@ final class MultiMasterRetentionModel<R> {
                   .orElse(from.outbox.size());
       case 5, 6, 7, 8, 9, 10, 11, 12 -> survey(from);
       default ->
-          from.links.forEach(
-              (to, link) -> {
-                if (!link.isCut && random.nextBoolean()) {
-                  deliver(from, to, link, random.nextInt(10));
-                }
-              });
+          from.links.forEach((to, link) -> {
+            if (!link.isCut && random.nextBoolean()) {
+              deliver(from, to, link, random.nextInt(10));
+            }
+          });
     }
   }
 

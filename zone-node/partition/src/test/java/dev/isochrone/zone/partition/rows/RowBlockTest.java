@@ -22,11 +22,10 @@ class RowBlockTest {
           new Mutation.RoutedBy(1, 2, 3),
           new RowVersion.WrittenBy(4, 5),
           IntStream.range(1, 9)
-              .mapToObj(
-                  id ->
-                      new RowBlock.Row(
-                          StoredKey.row(7, new Slot(5), KeyTuple.encode(Key.of(id))),
-                          Bytes.wrap(new byte[20])))
+              .mapToObj(id ->
+                  new RowBlock.Row(
+                      StoredKey.row(7, new Slot(5), KeyTuple.encode(Key.of(id))),
+                      Bytes.wrap(new byte[20])))
               .toList());
 
   /** Other versions of zlib may write other bytes, but all read these. */

@@ -392,14 +392,13 @@ class PartitionStateTest {
   private Optional<Bytes> content(long id) {
     return store
         .newest(key(id))
-        .map(
-            row -> {
-              try {
-                return RecordCodec.decode(key(id), row.record()).payload();
-              } catch (FormatException e) {
-                throw new AssertionError(e);
-              }
-            });
+        .map(row -> {
+          try {
+            return RecordCodec.decode(key(id), row.record()).payload();
+          } catch (FormatException e) {
+            throw new AssertionError(e);
+          }
+        });
   }
 
   private static List<RefusalCode> codes(List<ApplyResult> results) {

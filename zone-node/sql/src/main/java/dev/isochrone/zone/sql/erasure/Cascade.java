@@ -111,33 +111,31 @@ public record Cascade(
 
   private List<ErasureEffect> delete(NamedRows rows, boolean isPreview) {
     Multiset<Map.Entry<Table, String>> counts = LinkedHashMultiset.create();
-    transact(
-        (context, transaction) -> {
-          counts.clear();
-          reach
-              .changed()
-              .forEach(table -> context.locks().lockTable(table.spec(), LockMode.ROW_EXCLUSIVE));
-          checkUnchanged();
-          RowWriter writer = new RowWriter(engine.library(), context);
-          writer.cascade(
-              reach::actionOf,
-              (table, isDeleted) ->
-                  counts.add(
-                      Map.entry(table, isDeleted ? ErasureEffect.ERASE : ErasureEffect.DETACH)));
-          EditBatcher edits = writer.edit(rows.table());
-          RowLocker locker = new RowLocker(transaction, rows.table());
-          for (var found = rows.find(context); found.hasNext(); ) {
-            locker
-                .lockForEdit(Batches.take(found), RowLockMode.KEY_WRITE)
-                .forEach(row -> row.filter(rows.filter()).ifPresent(edits::delete));
-          }
-          edits.finish();
-          writer.finish();
-          transaction.runDeferredChecks();
-          if (!isPreview) {
-            transaction.commit();
-          }
-        });
+    transact((context, transaction) -> {
+      counts.clear();
+      reach
+          .changed()
+          .forEach(table -> context.locks().lockTable(table.spec(), LockMode.ROW_EXCLUSIVE));
+      checkUnchanged();
+      RowWriter writer = new RowWriter(engine.library(), context);
+      writer.cascade(
+          reach::actionOf,
+          (table, isDeleted) ->
+              counts.add(Map.entry(table, isDeleted ? ErasureEffect.ERASE : ErasureEffect.DETACH)));
+      EditBatcher edits = writer.edit(rows.table());
+      RowLocker locker = new RowLocker(transaction, rows.table());
+      for (var found = rows.find(context); found.hasNext(); ) {
+        locker
+            .lockForEdit(Batches.take(found), RowLockMode.KEY_WRITE)
+            .forEach(row -> row.filter(rows.filter()).ifPresent(edits::delete));
+      }
+      edits.finish();
+      writer.finish();
+      transaction.runDeferredChecks();
+      if (!isPreview) {
+        transaction.commit();
+      }
+    });
     List<ErasureEffect> effects = new ArrayList<>();
     for (Map.Entry<Table, String> each : counts.elementSet()) {
       String name = nameOf(each.getKey());

@@ -87,21 +87,20 @@ final class EntrySweep {
   private void deleteClaims(Index claims, List<@Nullable Object[]> rows) {
     TableSpec spec = claims.entries().spec();
     List<Row> entries = rows.stream().flatMap(row -> claims.entry(row).stream()).toList();
-    cascade.transact(
-        (context, transaction) -> {
-          var holders =
-              transaction
-                  .table(claims.spec())
-                  .get(Lists.transform(entries, EntryCodec::rowOf), Guard.LOCK);
-          var present = transaction.table(spec).get(Lists.transform(entries, Row::key), Guard.LOCK);
-          for (int i = 0; i < entries.size(); i++) {
-            if (holders.get(i).isEmpty()
-                && present.get(i).equals(Optional.of(entries.get(i).document()))) {
-              transaction.table(spec).delete(entries.get(i).key());
-            }
-          }
-          transaction.commit();
-        });
+    cascade.transact((context, transaction) -> {
+      var holders =
+          transaction
+              .table(claims.spec())
+              .get(Lists.transform(entries, EntryCodec::rowOf), Guard.LOCK);
+      var present = transaction.table(spec).get(Lists.transform(entries, Row::key), Guard.LOCK);
+      for (int i = 0; i < entries.size(); i++) {
+        if (holders.get(i).isEmpty()
+            && present.get(i).equals(Optional.of(entries.get(i).document()))) {
+          transaction.table(spec).delete(entries.get(i).key());
+        }
+      }
+      transaction.commit();
+    });
   }
 
   private void computeAndErase() {
@@ -192,9 +191,8 @@ final class EntrySweep {
     if (!others.removeIf(holder -> batch.containsKey(NamedRows.identity(table, holder)))) {
       return false;
     } else if (!others.isEmpty()) {
-      cascade.transact(
-          (context, transaction) ->
-              others.retainAll(transaction.table(table.spec()).lockUnerased(others)));
+      cascade.transact((context, transaction) ->
+          others.retainAll(transaction.table(table.spec()).lockUnerased(others)));
     }
     return others.isEmpty();
   }

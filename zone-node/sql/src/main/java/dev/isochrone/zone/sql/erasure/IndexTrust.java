@@ -24,14 +24,13 @@ final class IndexTrust {
     this.calls = cascade.calls();
     this.isOn = cascade.store().isOn(FormatFeature.NARROW_ERASURES);
     this.withConflicts =
-        Suppliers.memoize(
-            () ->
-                cascade
-                    .calls()
-                    .findConflicts(
-                        cascade.reach().erased().stream()
-                            .flatMap(table -> table.specs().stream())
-                            .toList()));
+        Suppliers.memoize(() ->
+            cascade
+                .calls()
+                .findConflicts(
+                    cascade.reach().erased().stream()
+                        .flatMap(table -> table.specs().stream())
+                        .toList()));
   }
 
   /** Whether each row whose deletion is still readable has left an entry in the index. */

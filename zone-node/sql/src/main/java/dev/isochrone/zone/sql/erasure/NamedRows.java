@@ -59,13 +59,10 @@ public record NamedRows(Table table, Optional<Key> prefix, Predicate<@Nullable O
                 .parts()
                 .equals(
                     columns.stream()
-                        .flatMap(
-                            at ->
-                                Stream.ofNullable(row[at])
-                                    .map(
-                                        value ->
-                                            KeyValues.encode(
-                                                table.columns().get(at).type(), value)))
+                        .flatMap(at ->
+                            Stream.ofNullable(row[at])
+                                .map(value ->
+                                    KeyValues.encode(table.columns().get(at).type(), value)))
                         .toList()));
   }
 

@@ -69,11 +69,10 @@ public record Reach(
         erased().stream()
             .flatMap(parent -> schema.referencesTo(parent).stream())
             .filter(each -> actionOf(each) == Action.NO_ACTION && !each.isMandatory())
-            .map(
-                each ->
-                    Names.quote(each.key().name())
-                        + " ON "
-                        + SqlObject.textOf(each.child().schema(), each.child().name()))
+            .map(each ->
+                Names.quote(each.key().name())
+                    + " ON "
+                    + SqlObject.textOf(each.child().schema(), each.child().name()))
             .toList();
     if (!keys.isEmpty()) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(

@@ -69,12 +69,10 @@ final class Sweep {
   }
 
   private void search(Table table, Iterator<@Nullable Object[]> versions) {
-    steps.push(
-        () ->
-            nextBatch(
-                table,
-                Iterators.filter(
-                    versions, row -> !open.containsEntry(table, identity(table, row)))));
+    steps.push(() ->
+        nextBatch(
+            table,
+            Iterators.filter(versions, row -> !open.containsEntry(table, identity(table, row)))));
   }
 
   private void nextBatch(Table table, Iterator<@Nullable Object[]> rows) {
@@ -101,13 +99,11 @@ final class Sweep {
   /** A row that has gone to another parent may live on in another home. */
   private void removeLiving(Table table, Set<Key> rows) {
     for (List<Key> keys : Lists.partition(storedKeys(table, rows), KEYS_PER_TRANSACTION)) {
-      cascade.transact(
-          (context, transaction) ->
-              Streams.forEachPair(
-                  keys.stream(),
-                  transaction.table(table.spec()).get(keys, Guard.NONE).stream(),
-                  (key, found) ->
-                      found.ifPresent(any -> rows.remove(NamedRows.identity(table, key)))));
+      cascade.transact((context, transaction) ->
+          Streams.forEachPair(
+              keys.stream(),
+              transaction.table(table.spec()).get(keys, Guard.NONE).stream(),
+              (key, found) -> found.ifPresent(any -> rows.remove(NamedRows.identity(table, key)))));
     }
   }
 

@@ -56,15 +56,14 @@ public final class FragmentThreads implements Executor, AutoCloseable {
   @Override
   public void execute(Runnable task) {
     TimeLimit due = TimeLimit.in(QUEUE_MAX, node.ticker());
-    threads.execute(
-        () -> {
-          long before = notRunningNanos();
-          task.run();
-          long waited = notRunningNanos() - before;
-          if (waited > WAIT_MIN.toNanos() && !due.isExpired() && isWriting()) {
-            LockSupport.parkNanos(Math.min(REST_PER_WAIT * waited, REST_MAX.toNanos()));
-          }
-        });
+    threads.execute(() -> {
+      long before = notRunningNanos();
+      task.run();
+      long waited = notRunningNanos() - before;
+      if (waited > WAIT_MIN.toNanos() && !due.isExpired() && isWriting()) {
+        LockSupport.parkNanos(Math.min(REST_PER_WAIT * waited, REST_MAX.toNanos()));
+      }
+    });
   }
 
   /** Grows while this thread does not run. */

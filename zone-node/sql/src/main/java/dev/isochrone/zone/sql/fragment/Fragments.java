@@ -168,11 +168,10 @@ public final class Fragments implements FragmentServer {
   private Step<Reply> page(
       PartitionReplica replica, Kept fragment, Call.Compute call, TimeLimit deadline) {
     return open(replica, call)
-        .then(
-            view ->
-                Step.on(
-                    fragment.isLong ? longThreads : threads,
-                    () -> Step.done(read(replica, view, fragment, call, deadline))));
+        .then(view ->
+            Step.on(
+                fragment.isLong ? longThreads : threads,
+                () -> Step.done(read(replica, view, fragment, call, deadline))));
   }
 
   private Step<SnapshotReads.View> open(PartitionReplica replica, Call.Compute call) {
@@ -185,10 +184,8 @@ public final class Fragments implements FragmentServer {
       ranges.add(new Call.Range(piece.keys(), call.job().homes()));
       call.job()
           .colocated()
-          .forEach(
-              table ->
-                  ranges.add(
-                      new Call.Range(Piece.keysOf(table, piece.slots()), call.job().homes())));
+          .forEach(table ->
+              ranges.add(new Call.Range(Piece.keysOf(table, piece.slots()), call.job().homes())));
     }
     return reads.open(replica, call.moment(), List.of(), ranges);
   }

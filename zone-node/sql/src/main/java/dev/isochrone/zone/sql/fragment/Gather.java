@@ -117,12 +117,11 @@ public final class Gather {
         pieces.computeIfAbsent(server, any -> new LinkedHashSet<>()).add(Piece.of(location));
       }
     }
-    pieces.forEach(
-        (origin, all) -> {
-          AtHome home = new AtHome(origin);
-          home.rest.addAll(all);
-          homes.add(home);
-        });
+    pieces.forEach((origin, all) -> {
+      AtHome home = new AtHome(origin);
+      home.rest.addAll(all);
+      homes.add(home);
+    });
   }
 
   private Iterable<TableSpec> tables() {
@@ -138,12 +137,11 @@ public final class Gather {
     return calls
         .repeatUnlessAway(
             view::isWorthRepeating, deadline, () -> send(deadline).then(any -> receive(deadline)))
-        .then(
-            outputs ->
-                computation.rowsMax() < Long.MAX_VALUE
-                    ? Step.done(outputs)
-                    : Step.run(() -> send(deadline))
-                        .handle(any -> Step.done(outputs), any -> Step.done(outputs)));
+        .then(outputs ->
+            computation.rowsMax() < Long.MAX_VALUE
+                ? Step.done(outputs)
+                : Step.run(() -> send(deadline))
+                    .handle(any -> Step.done(outputs), any -> Step.done(outputs)));
   }
 
   private Step<Step.Ok> send(TimeLimit deadline) throws RefusedException {
@@ -182,13 +180,10 @@ public final class Gather {
     return copiesAt
         .map(Step::done)
         .orElseGet(() -> view.survey(partitions, deadline))
-        .map(
-            at -> {
-              idle.stream()
-                  .filter(home -> !home.rest.isEmpty())
-                  .forEach(home -> send(home, job, at));
-              return Step.Ok.OK;
-            });
+        .map(at -> {
+          idle.stream().filter(home -> !home.rest.isEmpty()).forEach(home -> send(home, job, at));
+          return Step.Ok.OK;
+        });
   }
 
   private void send(AtHome home, Call.Job job, HlcTimestamp at) {
@@ -222,12 +217,11 @@ public final class Gather {
     return new Step<>(
             CompletableFuture.anyOf(answering.toArray(CompletableFuture<?>[]::new))
                 .thenApply(home -> Outcome.done((AtHome) home)))
-        .then(
-            home -> {
-              Step<Reply> reply = requireNonNull(home.reply);
-              home.reply = null;
-              return reply.then(answer -> accept(home, answer, deadline));
-            });
+        .then(home -> {
+          Step<Reply> reply = requireNonNull(home.reply);
+          home.reply = null;
+          return reply.then(answer -> accept(home, answer, deadline));
+        });
   }
 
   private Step<List<Bytes>> accept(AtHome home, Reply reply, TimeLimit deadline) {
@@ -253,9 +247,8 @@ public final class Gather {
     isClosed = true;
     for (AtHome home : homes) {
       if (home.reply != null || computation.fragment().length() > RegionMerge.RESENT_BYTES_MAX) {
-        home.asked.forEach(
-            partition ->
-                calls.tell(new OriginPartition(home.origin, partition), new Call.Cancel(id)));
+        home.asked.forEach(partition ->
+            calls.tell(new OriginPartition(home.origin, partition), new Call.Cancel(id)));
       }
       home.asked.clear();
     }

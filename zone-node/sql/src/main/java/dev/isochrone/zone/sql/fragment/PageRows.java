@@ -214,10 +214,8 @@ final class PageRows implements Partition {
       return source
           .sealer()
           .open(key, RecordCodec.decode(key, row.record()))
-          .map(
-              document ->
-                  new RowBytes(
-                      key.bytes(), key.tupleOffset(), document.shared(), 0, document.length()))
+          .map(document ->
+              new RowBytes(key.bytes(), key.tupleOffset(), document.shared(), 0, document.length()))
           .orElse(null);
     } catch (FormatException e) {
       throw new Stopped(Scan.corrupt());
@@ -231,10 +229,9 @@ final class PageRows implements Partition {
     if (++checks % (CLOCK_INTERVAL * CLOCK_INTERVAL) == 0) {
       checkWanted
           .get()
-          .ifPresent(
-              refusal -> {
-                throw new Stopped(refusal);
-              });
+          .ifPresent(refusal -> {
+            throw new Stopped(refusal);
+          });
     }
   }
 

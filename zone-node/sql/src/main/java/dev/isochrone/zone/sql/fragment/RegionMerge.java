@@ -96,11 +96,10 @@ final class RegionMerge {
             Call.Compute.Scope.PAGE);
     return calls
         .toLeader(partition, page, calls.attempt(deadline))
-        .then(
-            reply ->
-                reply instanceof Reply.Unknown
-                    ? calls.toLeader(partition, page.withFragment(bytes), calls.attempt(deadline))
-                    : Step.done(reply))
+        .then(reply ->
+            reply instanceof Reply.Unknown
+                ? calls.toLeader(partition, page.withFragment(bytes), calls.attempt(deadline))
+                : Step.done(reply))
         .map(Reply.Computed.class::cast);
   }
 

@@ -107,9 +107,8 @@ final class BackendMessages {
     return Arrays.stream(LockState.Kind.values())
         .filter(kind -> kind.name().equals(lock.getKind()))
         .findAny()
-        .map(
-            kind ->
-                new LockState.Lock(kind, lock.getObject(), lock.getMode(), lock.getIsGranted()));
+        .map(kind ->
+            new LockState.Lock(kind, lock.getObject(), lock.getMode(), lock.getIsGranted()));
   }
 
   private static Optional<Instant> readTime(long millis) {

@@ -168,9 +168,8 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
         waiter.repeat(
             waiter.deadline(),
             refusal -> {
-              unknown.updateAndGet(
-                  earlier ->
-                      refusal.kind() == RefusalKind.UNKNOWN ? Optional.of(refusal) : earlier);
+              unknown.updateAndGet(earlier ->
+                  refusal.kind() == RefusalKind.UNKNOWN ? Optional.of(refusal) : earlier);
               return isWorthRepeating(refusal);
             },
             deadline -> call(method, request));

@@ -152,11 +152,10 @@ record DeletedRowsClient(StoreContext context, ErasureLeaders leaders) {
                         request.getKeyList().subList(answer.getRowCount(), request.getKeyCount()))
                     .filter(rest -> !rest.isEmpty())
                     .map(rest -> request.toBuilder().clearKey().addAllKey(rest).build()))
-        .forEachRemaining(
-            answer ->
-                answer.getRowList().stream()
-                    .map(DeletedRowsClient::decode)
-                    .forEach(row -> found.putAll(row.key(), row.versions())));
+        .forEachRemaining(answer ->
+            answer.getRowList().stream()
+                .map(DeletedRowsClient::decode)
+                .forEach(row -> found.putAll(row.key(), row.versions())));
     return found;
   }
 

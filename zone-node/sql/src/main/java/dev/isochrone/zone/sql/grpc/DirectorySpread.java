@@ -73,10 +73,9 @@ final class DirectorySpread {
         .filter(region -> directory.overrides().versions().counts(region.region()))
         .flatMap(region -> region.nodes().values().stream())
         .filter(other -> !other.id().equals(node.self().id()))
-        .map(
-            other ->
-                new ControllerClient(
-                    node.channels(), List.of(Address.of(other.internal())), ELSEWHERE_MAX))
+        .map(other ->
+            new ControllerClient(
+                node.channels(), List.of(Address.of(other.internal())), ELSEWHERE_MAX))
         .map(other -> other.callAny(DefinitionsGrpc.getAwaitDirectoryMethod(), request))
         .map(call -> call.thenApply(outcome -> outcome.toOptional().isPresent()))
         .reduce(

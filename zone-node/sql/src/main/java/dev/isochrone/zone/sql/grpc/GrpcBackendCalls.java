@@ -49,9 +49,8 @@ record GrpcBackendCalls(Channels channels, NodeBackends own) implements BackendC
       NodeEntry node, ListBackendsRequest.Builder request) {
     return clientOf(node)
         .callAny(SqlSessionsGrpc.getListBackendsMethod(), request.build())
-        .thenApply(
-            outcome ->
-                outcome.fold(answer -> BackendMessages.read(node.id(), answer), Outcome::refused));
+        .thenApply(outcome ->
+            outcome.fold(answer -> BackendMessages.read(node.id(), answer), Outcome::refused));
   }
 
   @Override

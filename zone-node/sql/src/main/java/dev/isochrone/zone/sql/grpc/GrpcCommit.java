@@ -317,12 +317,11 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     var unused =
         calls
             .call(DefinitionsGrpc.getStepCommitMethod(), request.build())
-            .thenAccept(
-                answer ->
-                    answer
-                        .toOptional()
-                        .filter(its -> its.getPhase() == Phase.PHASE_ROLLED_BACK)
-                        .ifPresent(any -> onEnded()));
+            .thenAccept(answer ->
+                answer
+                    .toOptional()
+                    .filter(its -> its.getPhase() == Phase.PHASE_ROLLED_BACK)
+                    .ifPresent(any -> onEnded()));
   }
 
   Duration idleFor() {

@@ -73,12 +73,11 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
     DirectorySpread spread = calls.spread();
     SqlErrors.throwIfRefused(
         waiter.await(
-            spread.awaitHere(
-                () ->
-                    node.controllers()
-                        .newestCopy()
-                        .filter(copy -> copy.access().version() >= version)
-                        .isPresent())));
+            spread.awaitHere(() ->
+                node.controllers()
+                    .newestCopy()
+                    .filter(copy -> copy.access().version() >= version)
+                    .isPresent())));
     boolean unused = waiter.await(spread.awaitOthers(spread.version()));
   }
 

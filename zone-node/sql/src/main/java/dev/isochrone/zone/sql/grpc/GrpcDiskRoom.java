@@ -39,17 +39,15 @@ record GrpcDiskRoom(NodeParts node) implements DiskRoom {
   private CompletableFuture<Optional<Refusal>> ask(NodeEntry other, CheckRoomRequest request) {
     return new ControllerClient(node.channels(), List.of(Address.of(other.internal())), ANSWER_MAX)
         .callAny(DefinitionsGrpc.getCheckRoomMethod(), request)
-        .thenApply(
-            outcome ->
-                outcome
-                    .toOptional()
-                    .filter(answer -> !answer.getHasRoom())
-                    .map(
-                        any ->
-                            Refusal.of(
-                                RefusalCode.DISK_FULL,
-                                "the disk of %s lacks the %s MiB that the transaction needs"
-                                    .formatted(other.id(), request.getBytes() >> 20))));
+        .thenApply(outcome ->
+            outcome
+                .toOptional()
+                .filter(answer -> !answer.getHasRoom())
+                .map(any ->
+                    Refusal.of(
+                        RefusalCode.DISK_FULL,
+                        "the disk of %s lacks the %s MiB that the transaction needs"
+                            .formatted(other.id(), request.getBytes() >> 20))));
   }
 
   void serve(Services servers) {

@@ -127,13 +127,11 @@ final class GrpcErasureCalls implements ErasureCalls {
   private List<TableSpec> droppedChildren(TableSpec parent) {
     List<TableSpec> kept = directory().sqlTables().kept();
     return kept.stream()
-        .filter(
-            each ->
-                each.undropped().attributes().links().parents().contains(parent.undropped().name()))
-        .filter(
-            each ->
-                kept.stream()
-                    .noneMatch(state -> ViewState.isStateOf(state.undropped(), each.undropped())))
+        .filter(each ->
+            each.undropped().attributes().links().parents().contains(parent.undropped().name()))
+        .filter(each ->
+            kept.stream()
+                .noneMatch(state -> ViewState.isStateOf(state.undropped(), each.undropped())))
         .toList();
   }
 

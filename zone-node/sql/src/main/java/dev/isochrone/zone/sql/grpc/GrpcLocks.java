@@ -54,13 +54,12 @@ final class GrpcLocks implements LockEnvironment {
       Map<Region, Set<NodeId>> regions = new TreeMap<>();
       directory
           .regions()
-          .forEach(
-              (region, entry) -> {
-                nodes.putAll(entry.nodes());
-                if (!directory.overrides().versions().isFailedOver(region)) {
-                  regions.put(region, entry.nodes().keySet());
-                }
-              });
+          .forEach((region, entry) -> {
+            nodes.putAll(entry.nodes());
+            if (!directory.overrides().versions().isFailedOver(region)) {
+              regions.put(region, entry.nodes().keySet());
+            }
+          });
       return new Members(
           directory.version(),
           formatLevel,

@@ -134,9 +134,8 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
   public Map<Entry, RowReplay.Write> read(List<Entry> entries) {
     Map<Entry, RowReplay.Write> writes = new HashMap<>();
     callAll(LostRecordsGrpc.getReadMethod(), entries, /* isReplayed= */ false)
-        .forEach(
-            (entry, record) ->
-                unchecked(() -> open(entry, record)).ifPresent(it -> writes.put(entry, it)));
+        .forEach((entry, record) ->
+            unchecked(() -> open(entry, record)).ifPresent(it -> writes.put(entry, it)));
     return writes;
   }
 
@@ -236,12 +235,10 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
       }
       calls.add(
           call(method, home, request.setIsReplayed(isReplayed))
-              .then(
-                  answer -> {
-                    Streams.forEachPair(
-                        asked.stream(), answer.getRecordList().stream(), answers::put);
-                    return Step.OK;
-                  }));
+              .then(answer -> {
+                Streams.forEachPair(asked.stream(), answer.getRecordList().stream(), answers::put);
+                return Step.OK;
+              }));
     }
     return Step.all(calls.stream());
   }
@@ -254,9 +251,8 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
         .flatMap(routes.directory()::origin)
         .filter(heir -> routes.directory().departure(heir.origin()).isEmpty())
         .filter(heir -> routes.directory().holds(row.table(), row.home().region(), heir.region()))
-        .map(
-            heir ->
-                new OriginPartition(heir.origin(), heir.layout().owner(row.place().slot()).id()))
+        .map(heir ->
+            new OriginPartition(heir.origin(), heir.layout().owner(row.place().slot()).id()))
         .orElseGet(() -> routes.partition(row));
   }
 

@@ -185,16 +185,14 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
             .build();
     Context.CancellableContext call = Context.ROOT.withCancellation();
     CompletableFuture<Outcome<Bytes>> result = new CompletableFuture<>();
-    call.run(
-        () -> {
-          var unused =
-              new ControllerClient(node.channels(), List.of(chosen), WORK_MAX)
-                  .callAny(SqlSessionsGrpc.getRunDomainWorkMethod(), request)
-                  .thenAccept(
-                      outcome ->
-                          result.complete(
-                              outcome.map(answer -> Bytes.wrap(answer.getOutput().toByteArray()))));
-        });
+    call.run(() -> {
+      var unused =
+          new ControllerClient(node.channels(), List.of(chosen), WORK_MAX)
+              .callAny(SqlSessionsGrpc.getRunDomainWorkMethod(), request)
+              .thenAccept(outcome ->
+                  result.complete(
+                      outcome.map(answer -> Bytes.wrap(answer.getOutput().toByteArray()))));
+    });
     var unused = result.whenComplete((outcome, failure) -> call.close());
     return result;
   }
@@ -211,12 +209,11 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
             .setAddress(caller.address());
     caller
         .identity()
-        .ifPresent(
-            identity ->
-                request
-                    .setPrincipal(identity.principal().toString())
-                    .addAllGroups(identity.groups().stream().map(Principal::toString).toList())
-                    .setCallerRegion(identity.region().map(Region::name).orElse("")));
+        .ifPresent(identity ->
+            request
+                .setPrincipal(identity.principal().toString())
+                .addAllGroups(identity.groups().stream().map(Principal::toString).toList())
+                .setCallerRegion(identity.region().map(Region::name).orElse("")));
     return request.build();
   }
 
@@ -281,15 +278,14 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
         .awaitHere(() -> globalVersion() >= from.getGlobalVersion())
         .join()
         .map(SqlErrors::of)
-        .or(
-            () ->
-                stores.runDelegated(
-                    caller,
-                    new Region(from.getRegion()),
-                    engine,
-                    DomainWorkWire.fromProto(request),
-                    request.getHiddenIdsMap(),
-                    checkCancelled))
+        .or(() ->
+            stores.runDelegated(
+                caller,
+                new Region(from.getRegion()),
+                engine,
+                DomainWorkWire.fromProto(request),
+                request.getHiddenIdsMap(),
+                checkCancelled))
         .map(Outputs::of)
         .orElseGet(() -> new Outputs().toBytes());
   }
@@ -298,16 +294,15 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
     Optional<Identity> identity =
         Optional.of(request.getPrincipal())
             .filter(name -> !name.isEmpty())
-            .map(
-                name ->
-                    new Identity(
-                        Principal.parse(name),
-                        request.getGroupsList().stream()
-                            .map(Principal::parse)
-                            .collect(Collectors.toSet()),
-                        Optional.of(request.getCallerRegion())
-                            .filter(Region::isName)
-                            .map(Region::new)));
+            .map(name ->
+                new Identity(
+                    Principal.parse(name),
+                    request.getGroupsList().stream()
+                        .map(Principal::parse)
+                        .collect(Collectors.toSet()),
+                    Optional.of(request.getCallerRegion())
+                        .filter(Region::isName)
+                        .map(Region::new)));
     return new Caller.Connection(request.getAddress(), /* hasTls= */ false, identity);
   }
 

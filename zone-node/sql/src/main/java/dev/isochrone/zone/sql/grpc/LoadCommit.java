@@ -124,9 +124,8 @@ final class LoadCommit implements DirectoryChanges.Commit {
     require(
         tables.size() == successors.size()
             && tables.stream()
-                .allMatch(
-                    each ->
-                        each.role() == LoadState.Role.REPLACEMENT && isSuccessor(each.table())));
+                .allMatch(each ->
+                    each.role() == LoadState.Role.REPLACEMENT && isSuccessor(each.table())));
     isFilled = true;
     List<Integer> ids = List.copyOf(successors.keySet());
     return tables.stream().map(each -> hidden.get(ids.indexOf(each.table().id()))).toList();

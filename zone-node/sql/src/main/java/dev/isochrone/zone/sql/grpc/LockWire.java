@@ -43,12 +43,11 @@ final class LockWire {
     claim.skipped().forEach(node -> proto.addSkipped(node.name()));
     claim
         .request()
-        .ifPresent(
-            request ->
-                proto
-                    .setWanted(request.mode().name())
-                    .setSinceHlc(request.since().packed())
-                    .setBid(request.isBid()));
+        .ifPresent(request ->
+            proto
+                .setWanted(request.mode().name())
+                .setSinceHlc(request.since().packed())
+                .setBid(request.isBid()));
     return proto.build();
   }
 

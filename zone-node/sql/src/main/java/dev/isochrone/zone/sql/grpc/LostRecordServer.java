@@ -233,12 +233,11 @@ record LostRecordServer(
       commands.add(new RowCommand.Settle(id, settlement, Routes.routedBy(locate(id)), isReplayed));
     }
     return Step.all(commands.stream().map(command -> new Step<>(leader.propose(command))))
-        .then(
-            any -> {
-              checkSlots(); // Apply ignores a record that a split has taken away.
-              return Step.done(
-                  LostRecordsAnswer.newBuilder().addAllRecord(request.getRecordList()).build());
-            });
+        .then(any -> {
+          checkSlots(); // Apply ignores a record that a split has taken away.
+          return Step.done(
+              LostRecordsAnswer.newBuilder().addAllRecord(request.getRecordList()).build());
+        });
   }
 
   private LocatedRow locate(ConflictId id) throws RefusedException {

@@ -133,13 +133,12 @@ final class NodeErasures implements AutoCloseable {
 
   private CascadeAnswer toAnswer(List<ErasureEffect> effects) {
     var answer = CascadeAnswer.newBuilder().setHlc(context.node().clock().now().packed());
-    effects.forEach(
-        each ->
-            answer
-                .addEffectBuilder()
-                .setRelation(each.relation())
-                .setAction(each.action())
-                .setRows(each.rows()));
+    effects.forEach(each ->
+        answer
+            .addEffectBuilder()
+            .setRelation(each.relation())
+            .setAction(each.action())
+            .setRows(each.rows()));
     return answer.build();
   }
 
@@ -220,10 +219,9 @@ final class NodeErasures implements AutoCloseable {
           .changed()
           .forEach(table -> actions.putAll(table, List.of(Action.SCHEMA, Action.DELETE)));
       return actions.entries().stream()
-          .map(
-              each ->
-                  Demand.toChange(each.getValue(), Permissions.flag(isPreview, "preview"))
-                      .on(rows.table(each.getKey().spec())))
+          .map(each ->
+              Demand.toChange(each.getValue(), Permissions.flag(isPreview, "preview"))
+                  .on(rows.table(each.getKey().spec())))
           .toList();
     }
   }
@@ -248,10 +246,9 @@ final class NodeErasures implements AutoCloseable {
           schema
               .table(table.name())
               .filter(found -> found.spec().id() == table.id())
-              .orElseThrow(
-                  () ->
-                      SqlState.UNDEFINED_TABLE.error(
-                          "this is no table, or it was dropped or replaced meanwhile"));
+              .orElseThrow(() ->
+                  SqlState.UNDEFINED_TABLE.error(
+                      "this is no table, or it was dropped or replaced meanwhile"));
       action.accept(
           new Cascade(
               engine,

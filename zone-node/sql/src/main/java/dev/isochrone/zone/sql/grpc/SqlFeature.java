@@ -141,10 +141,8 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
   public void forwardCancel(CancelKey key, String address) {
     node.directory().get().regions().values().stream()
         .flatMap(region -> region.nodes().values().stream())
-        .filter(
-            other ->
-                CancelKey.canBeOf(key.pid(), other.id().name())
-                    && !other.id().equals(node.self().id()))
+        .filter(other ->
+            CancelKey.canBeOf(key.pid(), other.id().name()) && !other.id().equals(node.self().id()))
         .forEach(other -> cancelAt(other, key, address));
   }
 

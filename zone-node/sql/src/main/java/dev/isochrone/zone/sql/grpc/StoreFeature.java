@@ -128,10 +128,8 @@ final class StoreFeature implements NodeFeature {
     this.fragments =
         parts
             .transactions()
-            .serveFragments(
-                (calls, reads) ->
-                    new Fragments(
-                        calls, reads, fragmentThreads, longFragmentThreads, keptBytesMax));
+            .serveFragments((calls, reads) ->
+                new Fragments(calls, reads, fragmentThreads, longFragmentThreads, keptBytesMax));
   }
 
   NodeStores nodeStores() {

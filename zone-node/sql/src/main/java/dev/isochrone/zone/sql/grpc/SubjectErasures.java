@@ -51,19 +51,17 @@ record SubjectErasures(
       String name, String wrappingKey, SetMultimap<TableSpec, ScanRange> rows, Waiter waiter) {
     var request = CreateSubjectRequest.newBuilder().setName(name).setWrappingKey(wrappingKey);
     List<SubjectScope> scopes = new ArrayList<>();
-    rows.forEach(
-        (table, range) ->
-            scopes.add(
-                range
-                    .prefix()
-                    .map(prefix -> SubjectScope.ofPrefix(table.firstId(), prefix))
-                    .orElse(SubjectScope.all(table.firstId()))));
-    scopes.forEach(
-        scope ->
-            request
-                .addScopeBuilder()
-                .setTableId(scope.table())
-                .setSelector(ProtoBytes.toProto(scope.selector())));
+    rows.forEach((table, range) ->
+        scopes.add(
+            range
+                .prefix()
+                .map(prefix -> SubjectScope.ofPrefix(table.firstId(), prefix))
+                .orElse(SubjectScope.all(table.firstId()))));
+    scopes.forEach(scope ->
+        request
+            .addScopeBuilder()
+            .setTableId(scope.table())
+            .setSelector(ProtoBytes.toProto(scope.selector())));
     rows.keySet().forEach(table -> inEachDomain(table, scopes, Step.REQUIRE_NO_ROWS, waiter));
     var unused = SqlErrors.valueOf(waiter.await(service.create(request.build())));
     if (!isKnownEverywhere(name, any -> true, waiter)) {
@@ -98,15 +96,13 @@ record SubjectErasures(
           tables.get(0),
           waiter,
           cascade ->
-              cascade.transact(
-                  (context, transaction) -> {
-                    tables.forEach(table -> context.locks().lockTable(table, LockMode.SHARE));
-                    tables.forEach(
-                        table ->
-                            inEachDomain(table, subject.scopes(), Step.REQUIRE_NO_ROWS, waiter));
-                    context.store().locks().checkHeld();
-                    forget(name, waiter);
-                  }));
+              cascade.transact((context, transaction) -> {
+                tables.forEach(table -> context.locks().lockTable(table, LockMode.SHARE));
+                tables.forEach(
+                    table -> inEachDomain(table, subject.scopes(), Step.REQUIRE_NO_ROWS, waiter));
+                context.store().locks().checkHeld();
+                forget(name, waiter);
+              }));
     }
     tablesOf(name).stream()
         .filter(table -> !table.attributes().isTransactional())
@@ -134,13 +130,10 @@ record SubjectErasures(
     Optional<Subject> subject = service.subjects().named(name);
     SqlTables all = node.directory().get().sqlTables();
     return all.inUse()
-        .filter(
-            table ->
-                subject.stream()
-                    .allMatch(
-                        known ->
-                            known.scopes().stream()
-                                .anyMatch(scope -> scope.table() == table.firstId())))
+        .filter(table ->
+            subject.stream()
+                .allMatch(known ->
+                    known.scopes().stream().anyMatch(scope -> scope.table() == table.firstId())))
         .filter(all::hasDependents)
         .toList();
   }
@@ -167,9 +160,8 @@ record SubjectErasures(
               STEP_MAX);
       var unused =
           SqlErrors.valueOf(
-              waiter.repeat(
-                  deadline ->
-                      nodes.callAny(ErasureStepsGrpc.getEraseScopesMethod(), request.build())));
+              waiter.repeat(deadline ->
+                  nodes.callAny(ErasureStepsGrpc.getEraseScopesMethod(), request.build())));
     }
   }
 

@@ -56,15 +56,14 @@ final class UnfinishedErasures {
     failures.values().removeIf(failure -> ageOf(failure).compareTo(failure.window()) > 0);
     return failures.values().stream()
         .sorted(Comparator.comparing(this::ageOf).reversed())
-        .map(
-            failure ->
-                new Stall(
-                    "an erasure in " + failure.table(),
-                    "an erasure in %s has deleted its rows, but their past may still be readable"
-                        .formatted(failure.table()),
-                    ageOf(failure),
-                    "run that erasure again, through the same node",
-                    /* isFailure= */ false))
+        .map(failure ->
+            new Stall(
+                "an erasure in " + failure.table(),
+                "an erasure in %s has deleted its rows, but their past may still be readable"
+                    .formatted(failure.table()),
+                ageOf(failure),
+                "run that erasure again, through the same node",
+                /* isFailure= */ false))
         .toList();
   }
 

@@ -89,15 +89,14 @@ public final class Claims {
     Predicate<Map<NodeId, List<Claim>>> isEnough =
         answers -> Iterables.any(homes, home -> cluster.isMajority(answers.keySet(), home));
     return gather(keepers, keeper -> peer(keeper).visit(cluster.self(), table), isEnough)
-        .thenApply(
-            answers -> {
-              answers.values().forEach(local::learn);
-              boolean isGuest = isEnough.test(answers);
-              if (isGuest) {
-                visited.put(table, homes);
-              }
-              return isGuest;
-            });
+        .thenApply(answers -> {
+          answers.values().forEach(local::learn);
+          boolean isGuest = isEnough.test(answers);
+          if (isGuest) {
+            visited.put(table, homes);
+          }
+          return isGuest;
+        });
   }
 
   /** Lets this node learn the fences of its region. False if no majority has answered. */
@@ -115,16 +114,15 @@ public final class Claims {
     if (!request.mode().isStrong()) {
       return local
           .ask(claim, patience)
-          .thenApply(
-              vote ->
-                  new Round(
-                      new Vote(
-                          vote.orElseThrow().blockers(),
-                          vote.orElseThrow().areHolders(),
-                          /* isValid= */ true,
-                          Set.of()),
-                      Set.of(),
-                      lease));
+          .thenApply(vote ->
+              new Round(
+                  new Vote(
+                      vote.orElseThrow().blockers(),
+                      vote.orElseThrow().areHolders(),
+                      /* isValid= */ true,
+                      Set.of()),
+                  Set.of(),
+                  lease));
     }
     strong.add(own);
     TimeLimit end = in(ROUND_MAX);
@@ -132,14 +130,11 @@ public final class Claims {
             own.keepers(),
             keeper -> askKeeper(keeper, claim, patience),
             votes -> isDecided(own, votes))
-        .thenApply(
-            votes -> {
-              votes.values().forEach(vote -> own.addGuests(vote.guests()));
-              return new Round(
-                  count(own, Maps.filterKeys(votes, own::concerns), end),
-                  accepting(own, votes),
-                  lease);
-            });
+        .thenApply(votes -> {
+          votes.values().forEach(vote -> own.addGuests(vote.guests()));
+          return new Round(
+              count(own, Maps.filterKeys(votes, own::concerns), end), accepting(own, votes), lease);
+        });
   }
 
   private CompletableFuture<Optional<Vote>> askKeeper(
@@ -147,15 +142,14 @@ public final class Claims {
     TimeLimit slow = in(SILENCE_MIN);
     return peer(keeper)
         .ask(claim, patience)
-        .thenApply(
-            vote -> {
-              if (vote.isEmpty() && slow.isExpired()) {
-                silent.add(keeper);
-              } else if (vote.isPresent()) {
-                silent.remove(keeper);
-              }
-              return vote;
-            });
+        .thenApply(vote -> {
+          if (vote.isEmpty() && slow.isExpired()) {
+            silent.add(keeper);
+          } else if (vote.isPresent()) {
+            silent.remove(keeper);
+          }
+          return vote;
+        });
   }
 
   private boolean isDecided(OwnClaim own, Map<NodeId, Vote> votes) {
@@ -233,13 +227,12 @@ public final class Claims {
   /** Withdraws requests, and releases all other modes. Completes when a bid would not meet them. */
   public CompletableFuture<?> keepOnly(Map<OwnClaim, Set<LockMode>> kept) {
     List<OwnClaim> published = new ArrayList<>();
-    kept.forEach(
-        (own, modes) -> {
-          if (own.get().isStrong()) {
-            published.add(own);
-          }
-          own.change(modes, Optional.empty());
-        });
+    kept.forEach((own, modes) -> {
+      if (own.get().isStrong()) {
+        published.add(own);
+      }
+      own.change(modes, Optional.empty());
+    });
     for (OwnClaim own : published) {
       if (!own.get().isStrong()) {
         strong.remove(own);
@@ -322,18 +315,17 @@ public final class Claims {
     List<Claim> sent = some.stream().map(own -> own.get().forOthers()).toList();
     return peer(keeper)
         .publish(sent)
-        .thenApply(
-            receipt -> {
-              for (int i = 0; i < sent.size(); i++) {
-                Claim claim = sent.get(i);
-                if (receipt.isEmpty() && claim.isEmpty()) {
-                  missed.add(new MissedRelease(keeper, claim, in(LockKeeper.EXPIRY)));
-                } else if (receipt.isPresent() && claim.holdsStrong()) {
-                  some.get(i).onRenewed(keeper, lease, receipt.get().isHome());
-                }
-              }
-              return receipt;
-            });
+        .thenApply(receipt -> {
+          for (int i = 0; i < sent.size(); i++) {
+            Claim claim = sent.get(i);
+            if (receipt.isEmpty() && claim.isEmpty()) {
+              missed.add(new MissedRelease(keeper, claim, in(LockKeeper.EXPIRY)));
+            } else if (receipt.isPresent() && claim.holdsStrong()) {
+              some.get(i).onRenewed(keeper, lease, receipt.get().isHome());
+            }
+          }
+          return receipt;
+        });
   }
 
   /** Completes when the answers are enough, or no more will come. */
@@ -347,14 +339,13 @@ public final class Claims {
     for (NodeId node : nodes) {
       calls.add(
           call.apply(node)
-              .thenAccept(
-                  answer -> {
-                    answer.ifPresent(value -> answers.put(node, value));
-                    Map<NodeId, T> soFar = new HashMap<>(answers);
-                    if (!result.isDone() && isEnough.test(soFar)) {
-                      result.complete(soFar);
-                    }
-                  }));
+              .thenAccept(answer -> {
+                answer.ifPresent(value -> answers.put(node, value));
+                Map<NodeId, T> soFar = new HashMap<>(answers);
+                if (!result.isDone() && isEnough.test(soFar)) {
+                  result.complete(soFar);
+                }
+              }));
     }
     var unused =
         CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))

@@ -181,11 +181,10 @@ public final class LockKeeper implements LockPeer {
   /** Stores the fences of another keeper, and returns its answer. */
   CompletableFuture<Optional<List<Claim>>> copyFences(LockPeer from) {
     return from.fences()
-        .thenApply(
-            answer -> {
-              answer.ifPresent(claims -> claims.forEach(fences::add));
-              return answer;
-            });
+        .thenApply(answer -> {
+          answer.ifPresent(claims -> claims.forEach(fences::add));
+          return answer;
+        });
   }
 
   /** Stores the claims that another keeper has listed. */
@@ -301,15 +300,13 @@ public final class LockKeeper implements LockPeer {
     return cluster
         .peer(other)
         .collect()
-        .thenAccept(
-            answer ->
-                answer.ifPresent(
-                    its -> {
-                      learn(its.claims());
-                      its.visited().forEach(table -> guests.add(other, table));
-                      uncollected.remove(other);
-                      var unused = copyFences(cluster.peer(other));
-                    }));
+        .thenAccept(answer ->
+            answer.ifPresent(its -> {
+              learn(its.claims());
+              its.visited().forEach(table -> guests.add(other, table));
+              uncollected.remove(other);
+              var unused = copyFences(cluster.peer(other));
+            }));
   }
 
   private synchronized void followHome() {

@@ -132,14 +132,13 @@ class ReplicaIndexTest {
     endEntry();
     fill();
     var writer =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 1; i < 1_000; i++) {
-                put(i - 1, null);
-                put(i, "here");
-                endEntry();
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 1; i < 1_000; i++) {
+            put(i - 1, null);
+            put(i, "here");
+            endEntry();
+          }
+        });
     do {
       ScanFilters.Selection found = select("here").orElseThrow();
       try (StoreSnapshot snapshot = found.snapshot()) {

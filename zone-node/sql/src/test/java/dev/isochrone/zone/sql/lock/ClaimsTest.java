@@ -426,15 +426,14 @@ class ClaimsTest {
       OwnClaim own = claim(name);
       return claims
           .ask(own, new Claim.Request(mode, now(), /* isBid= */ true), Duration.ofMinutes(1))
-          .thenApply(
-              round -> {
-                if (!round.vote().isFree()) {
-                  release(own);
-                  return Optional.empty();
-                }
-                var unused = claims.take(own, mode, round);
-                return Optional.of(own);
-              });
+          .thenApply(round -> {
+            if (!round.vote().isFree()) {
+              release(own);
+              return Optional.empty();
+            }
+            var unused = claims.take(own, mode, round);
+            return Optional.of(own);
+          });
     }
 
     Vote queue(LockMode mode) {

@@ -146,11 +146,10 @@ public final class ChangeSearch {
     List<Located> blocks =
         all.stream()
             .filter(segment -> isDue(segment.span()))
-            .flatMap(
-                segment ->
-                    segments.index(segment).blocks().stream()
-                        .filter(block -> isDue(block.spanOf(query.origin)))
-                        .map(block -> new Located(segment, block)))
+            .flatMap(segment ->
+                segments.index(segment).blocks().stream()
+                    .filter(block -> isDue(block.spanOf(query.origin)))
+                    .map(block -> new Located(segment, block)))
             .toList();
     int count = 2 + query.limit.bytesMax() / HistoryConfig.BLOCK_BYTES / 4;
     upTo = upTo.min(findStart(blocks.stream().map(each -> each.block.spanOf(query.origin)), count));

@@ -117,10 +117,9 @@ public final class HistoryFetch {
     long end = ticker.nanos() + TURN.toNanos();
     attempts
         .entrySet()
-        .removeIf(
-            each ->
-                !logs.containsValue(each.getKey())
-                    || !each.getKey().gap().equals(Optional.of(each.getValue().gap)));
+        .removeIf(each ->
+            !logs.containsValue(each.getKey())
+                || !each.getKey().gap().equals(Optional.of(each.getValue().gap)));
     boolean hasMore = false;
     for (int partition : logs.keySet()) {
       boolean hasPages = step(partition, logs);
@@ -201,10 +200,9 @@ public final class HistoryFetch {
   private Optional<Candidate> findGiver(Gap gap, Map<Integer, HistoryLog> logs) {
     return gap.transfer()
         .map(SlotTransfer::from)
-        .flatMap(
-            from ->
-                Optional.ofNullable(logs.get(from))
-                    .map(giver -> candidate("partition " + from, giver, gap.sourceTime())));
+        .flatMap(from ->
+            Optional.ofNullable(logs.get(from))
+                .map(giver -> candidate("partition " + from, giver, gap.sourceTime())));
   }
 
   /** Leaves out replicas that have yet to take the slots: they have neither history nor a gap. */

@@ -281,12 +281,9 @@ public final class HistoryLog {
       tables.values().forEach(table -> table.active = null);
       Map<SlotSet, SlotSet> unions = new HashMap<>();
       SortedMap<Integer, Series> all = manifest().tables();
-      all.replaceAll(
-          (id, series) ->
-              series.map(
-                  each ->
-                      each.shared(
-                          each.fileId(), unions.computeIfAbsent(each.hidden(), hidden::union))));
+      all.replaceAll((id, series) ->
+          series.map(each ->
+              each.shared(each.fileId(), unions.computeIfAbsent(each.hidden(), hidden::union))));
       return Optional.of(new Manifest(forkedAt, all, /* isInherited= */ true));
     }
   }
@@ -607,13 +604,12 @@ public final class HistoryLog {
   /** The size of each table's history that {@link #evict} can shorten. */
   public synchronized SortedMap<Integer, Long> evictable() {
     SortedMap<Integer, Long> sizes = new TreeMap<>();
-    tables.forEach(
-        (id, table) -> {
-          List<Segment> all = table.series.segments();
-          if (!all.isEmpty() && table.series.latest().isAfter(all.get(0).span().latest())) {
-            sizes.put(id, table.series.bytes());
-          }
-        });
+    tables.forEach((id, table) -> {
+      List<Segment> all = table.series.segments();
+      if (!all.isEmpty() && table.series.latest().isAfter(all.get(0).span().latest())) {
+        sizes.put(id, table.series.bytes());
+      }
+    });
     return sizes;
   }
 

@@ -79,15 +79,14 @@ public record HistoryPage(
   }
 
   public Bytes encode() {
-    return FORMAT.encode(
-        out -> {
-          out.varint(floors.size());
-          floors.forEach((table, floor) -> out.u32(table).hlc(floor));
-          out.varint(blocks.size());
-          blocks.forEach(block -> out.bytes(BlockCodec.encodeEntries(block)));
-          out.u8(next.isPresent() ? 1 : 0);
-          next.ifPresent(start -> out.u64(start.segment).u32(start.offset));
-        });
+    return FORMAT.encode(out -> {
+      out.varint(floors.size());
+      floors.forEach((table, floor) -> out.u32(table).hlc(floor));
+      out.varint(blocks.size());
+      blocks.forEach(block -> out.bytes(BlockCodec.encodeEntries(block)));
+      out.u8(next.isPresent() ? 1 : 0);
+      next.ifPresent(start -> out.u64(start.segment).u32(start.offset));
+    });
   }
 
   public static HistoryPage decode(Bytes bytes) throws FormatException {

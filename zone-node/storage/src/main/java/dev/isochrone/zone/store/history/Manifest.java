@@ -43,23 +43,20 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
   private static final int HAS_ERASURE = 1 << 31;
 
   Bytes encode(boolean canShare) {
-    return FORMAT.encode(
-        out -> {
-          out.u64(position.term()).u64(position.index() + 1).varint(tables.size());
-          tables.forEach(
-              (id, series) -> {
-                out.u32(id).hlc(series.floor()).hlc(series.disorderedUpTo());
-                out.varint(series.segments().size());
-                for (Segment segment : series.segments()) {
-                  out.u64(segment.number())
-                      .u32(segment.bytes() | (segment.hasErasure() ? HAS_ERASURE : 0));
-                  out.hlc(segment.span().earliest()).hlc(segment.span().latest());
-                }
-              });
-          if (canShare) {
-            encodeSharing(out);
-          }
-        });
+    return FORMAT.encode(out -> {
+      out.u64(position.term()).u64(position.index() + 1).varint(tables.size());
+      tables.forEach((id, series) -> {
+        out.u32(id).hlc(series.floor()).hlc(series.disorderedUpTo());
+        out.varint(series.segments().size());
+        for (Segment segment : series.segments()) {
+          out.u64(segment.number()).u32(segment.bytes() | (segment.hasErasure() ? HAS_ERASURE : 0));
+          out.hlc(segment.span().earliest()).hlc(segment.span().latest());
+        }
+      });
+      if (canShare) {
+        encodeSharing(out);
+      }
+    });
   }
 
   /** Most segments hide the same slots, so each set is written once. */

@@ -258,11 +258,10 @@ public final class RowHistory {
     return parts.departures().wasLost(writer)
         && parts.departures().isRemoved(writer)
         && parts.cursors().entrySet().stream()
-            .anyMatch(
-                it ->
-                    it.getKey().origin().equals(writer)
-                        && !it.getValue().isMerged()
-                        && at.isAfter(it.getValue().resolved()));
+            .anyMatch(it ->
+                it.getKey().origin().equals(writer)
+                    && !it.getValue().isMerged()
+                    && at.isAfter(it.getValue().resolved()));
   }
 
   /**
@@ -361,39 +360,35 @@ public final class RowHistory {
         entry ->
             entry.changedAt().isAfter(time)
                 && after.map(last -> entry.key().compareTo(last) > 0).orElse(true);
-    return search(
-        () -> {
-          HistoryLog.View view = log.view(tableId, isMatch);
-          if (view.floor().isAfter(time)) {
-            return refuse(tableId, time, view.floor());
-          }
-          Optional<PartitionIdentity> identity = log.applied().identity();
-          NavigableSet<StoredKey> page = new TreeSet<>();
-          Stream.concat(
-                  view.buffered().stream(),
-                  entries(
-                      view.series().segments(), span -> span.endsAfter(time), SegmentIndex::blocks))
-              .filter(isMatch)
-              .map(OldVersion::key)
-              .filter(key -> identity.map(own -> own.contains(key)).orElse(true))
-              .forEachOrdered(
-                  key -> {
-                    if (page.add(key) && page.size() > max) {
-                      page.pollLast();
-                    }
-                  });
-          return Outcome.done(List.copyOf(page));
-        });
+    return search(() -> {
+      HistoryLog.View view = log.view(tableId, isMatch);
+      if (view.floor().isAfter(time)) {
+        return refuse(tableId, time, view.floor());
+      }
+      Optional<PartitionIdentity> identity = log.applied().identity();
+      NavigableSet<StoredKey> page = new TreeSet<>();
+      Stream.concat(
+              view.buffered().stream(),
+              entries(view.series().segments(), span -> span.endsAfter(time), SegmentIndex::blocks))
+          .filter(isMatch)
+          .map(OldVersion::key)
+          .filter(key -> identity.map(own -> own.contains(key)).orElse(true))
+          .forEachOrdered(key -> {
+            if (page.add(key) && page.size() > max) {
+              page.pollLast();
+            }
+          });
+      return Outcome.done(List.copyOf(page));
+    });
   }
 
   /** Finds the next changes of a feed. The caller then checks the table's {@link #floor}. */
   public Outcome<ChangeSearch.Found> findChanges(ChangeSearch.Query query) {
-    return search(
-        () -> {
-          ChangeSearch changes = new ChangeSearch(query, log, this);
-          ChangeSearch.Found found = changes.run();
-          return changes.hasLateVersion() ? Outcome.refused(LATE) : Outcome.done(found);
-        });
+    return search(() -> {
+      ChangeSearch changes = new ChangeSearch(query, log, this);
+      ChangeSearch.Found found = changes.run();
+      return changes.hasLateVersion() ? Outcome.refused(LATE) : Outcome.done(found);
+    });
   }
 
   Optional<StoredRow> newest(StoredKey key) {
@@ -468,16 +463,14 @@ public final class RowHistory {
     return Streams.stream(
         FluentIterable.from(all)
             .filter(segment -> spans.test(segment.span()))
-            .transformAndConcat(
-                segment ->
-                    FluentIterable.from(blocks.apply(segments.index(segment)))
-                        .filter(block -> spans.test(block.span()))
-                        .transformAndConcat(
-                            block -> {
-                              List<OldVersion> read = segments.read(segment, block);
-                              onBlock.accept(read);
-                              return read;
-                            })));
+            .transformAndConcat(segment ->
+                FluentIterable.from(blocks.apply(segments.index(segment)))
+                    .filter(block -> spans.test(block.span()))
+                    .transformAndConcat(block -> {
+                      List<OldVersion> read = segments.read(segment, block);
+                      onBlock.accept(read);
+                      return read;
+                    })));
   }
 
   /** Runs a search, and repeats it without each segment that turns out to be damaged or deleted. */

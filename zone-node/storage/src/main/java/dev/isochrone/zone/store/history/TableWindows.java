@@ -32,10 +32,9 @@ public record TableWindows(Supplier<Directory> directory, IntSupplier formatLeve
     Optional<Region> region =
         now.regionName(holder).filter(any -> now.origin(departure.origin()).isPresent());
     return now.table(tableId)
-        .filter(
-            table ->
-                table.placement().copies().isAll()
-                    || (region.isPresent() && now.holdsDomain(table, region.get())))
+        .filter(table ->
+            table.placement().copies().isAll()
+                || (region.isPresent() && now.holdsDomain(table, region.get())))
         .isPresent();
   }
 

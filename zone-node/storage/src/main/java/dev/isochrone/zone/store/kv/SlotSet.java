@@ -83,11 +83,10 @@ public final class SlotSet {
   /** All rows and conflict records of these slots, for a store that is small enough. */
   List<KvChange.Put> entriesIn(KvSnapshot store) {
     return ColumnFamily.BY_TABLE.stream()
-        .flatMap(
-            family ->
-                Streams.stream(store.from(family, Bytes.EMPTY))
-                    .filter(entry -> contains(entry.key(), Integer.BYTES))
-                    .map(entry -> new KvChange.Put(family, entry.key(), entry.value())))
+        .flatMap(family ->
+            Streams.stream(store.from(family, Bytes.EMPTY))
+                .filter(entry -> contains(entry.key(), Integer.BYTES))
+                .map(entry -> new KvChange.Put(family, entry.key(), entry.value())))
         .toList();
   }
 

@@ -184,12 +184,11 @@ public final class Memtable {
   /** The outbox records after a sequence. They may include trimmed ones. Lazy. */
   Iterable<OutboxRecord> outboxAfter(long sequence) {
     return FluentIterable.from(outbox.tailMap(sequence, false).entrySet())
-        .transformAndConcat(
-            entry -> {
-              int size = entry.getValue().size();
-              int wanted = (int) Math.min(size, entry.getKey() - sequence);
-              return entry.getValue().subList(size - wanted, size);
-            });
+        .transformAndConcat(entry -> {
+          int size = entry.getValue().size();
+          int wanted = (int) Math.min(size, entry.getKey() - sequence);
+          return entry.getValue().subList(size - wanted, size);
+        });
   }
 
   long outboxBase() {

@@ -87,9 +87,8 @@ public record MemtableView(
   public Iterator<KeyedRow> rows(StoredKeyRange range) {
     return Iterators.concat(
         oldestFirst().stream()
-            .flatMap(
-                memtable ->
-                    memtable.rows().range(range, ScanDirection.ASCENDING, Long.MAX_VALUE).stream())
+            .flatMap(memtable ->
+                memtable.rows().range(range, ScanDirection.ASCENDING, Long.MAX_VALUE).stream())
             .toList()
             .iterator());
   }

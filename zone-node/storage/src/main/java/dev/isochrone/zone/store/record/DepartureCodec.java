@@ -32,10 +32,9 @@ public final class DepartureCodec {
     int number = in.u8();
     Departure.Stage stage =
         Departure.Stage.numbered(number)
-            .orElseThrow(
-                () ->
-                    new FormatException(
-                        FormatException.Problem.NEWER_FORMAT, "departure of stage " + number));
+            .orElseThrow(() ->
+                new FormatException(
+                    FormatException.Problem.NEWER_FORMAT, "departure of stage " + number));
     return new Departure(new Region(region), origin, stage, in.hlc());
   }
 

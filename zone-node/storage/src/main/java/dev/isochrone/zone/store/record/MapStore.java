@@ -75,14 +75,13 @@ record MapStore<K extends Comparable<K>, V>(
 
   /** Adds the engine changes that turn the stored map {@code from} into {@code to}. */
   void changes(SortedMap<K, V> from, SortedMap<K, V> to, List<KvChange> changes) {
-    to.forEach(
-        (key, value) -> {
-          if (!value.equals(from.get(key))) {
-            Bytes encoded = keys.encode(key);
-            Bytes sealed = Envelope.seal(family, encoded, values.encode(value));
-            changes.add(new KvChange.Put(family, encoded, sealed));
-          }
-        });
+    to.forEach((key, value) -> {
+      if (!value.equals(from.get(key))) {
+        Bytes encoded = keys.encode(key);
+        Bytes sealed = Envelope.seal(family, encoded, values.encode(value));
+        changes.add(new KvChange.Put(family, encoded, sealed));
+      }
+    });
     for (K key : from.keySet()) {
       if (!to.containsKey(key)) {
         changes.add(new KvChange.Delete(family, keys.encode(key)));

@@ -52,9 +52,8 @@ public record PartitionMetadata(
         && other.parts.departures().byOrigin().values().stream()
             .allMatch(parts.departures()::hasReached)
         && other.parts.rules().values().stream()
-            .allMatch(
-                rule ->
-                    rule.isDropped() || ActiveRules.find(parts.rules(), rule.tableId()) != null);
+            .allMatch(rule ->
+                rule.isDropped() || ActiveRules.find(parts.rules(), rule.tableId()) != null);
   }
 
   /** Returns a copy with another digest and other counts of rows. */

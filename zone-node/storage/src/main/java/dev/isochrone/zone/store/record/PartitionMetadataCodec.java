@@ -225,12 +225,11 @@ public final class PartitionMetadataCodec {
     lineage
         .loss()
         .filter(Lineage.Loss::isDated)
-        .ifPresent(
-            loss ->
-                out.hlc(loss.since())
-                    .u8(loss.isTooOld() ? 1 : 0)
-                    .hlc(loss.skipped().after())
-                    .hlc(loss.skipped().before()));
+        .ifPresent(loss ->
+            out.hlc(loss.since())
+                .u8(loss.isTooOld() ? 1 : 0)
+                .hlc(loss.skipped().after())
+                .hlc(loss.skipped().before()));
     return out.toBytes();
   }
 

@@ -41,10 +41,9 @@ public final class RecordsDigest {
   /** Reads all covered records. */
   public static Digest compute(KvSnapshot store) {
     return COVERED.stream()
-        .flatMap(
-            keyspace ->
-                Streams.stream(store.from(keyspace.family(), Bytes.EMPTY))
-                    .map(entry -> of(keyspace, entry)))
+        .flatMap(keyspace ->
+            Streams.stream(store.from(keyspace.family(), Bytes.EMPTY))
+                .map(entry -> of(keyspace, entry)))
         .reduce(Digest.ZERO, Digest::plus);
   }
 

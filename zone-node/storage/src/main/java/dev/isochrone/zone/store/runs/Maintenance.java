@@ -207,9 +207,8 @@ final class Maintenance {
       return false;
     }
     Optional<RunStack> own = SharedRuns.unfiltered(list.stacks().get(position), editor.step());
-    own.ifPresent(
-        stack ->
-            commits.commit(list.replace(position, 1, List.of(stack)), NO_RECORDS, editor.step()));
+    own.ifPresent(stack ->
+        commits.commit(list.replace(position, 1, List.of(stack)), NO_RECORDS, editor.step()));
     return own.isPresent() || merge(Optional.of(new MergePolicy.Complete(position, 1)), editor);
   }
 

@@ -88,11 +88,10 @@ final class RunEngine implements FileEngine {
   @Override
   public Optional<KvEntry> row(StoredKey key, boolean caches) {
     Bytes inRuns = RunKeys.of(ColumnFamily.ROWS, key.bytes());
-    return commits.read(
-        list ->
-            list.isComplete()
-                ? list.get(inRuns, caches).map(value -> RunKeys.toEngine(inRuns, value))
-                : FileEngine.super.row(key, caches));
+    return commits.read(list ->
+        list.isComplete()
+            ? list.get(inRuns, caches).map(value -> RunKeys.toEngine(inRuns, value))
+            : FileEngine.super.row(key, caches));
   }
 
   @Override
@@ -290,9 +289,8 @@ final class RunEngine implements FileEngine {
     if (runs.stream().anyMatch(Files::notExists)) {
       throw new StoreException(Problem.DAMAGED, files + " lacks a run");
     }
-    stored.withFrozenFiles(
-        (closed, growing) ->
-            copier.copy(Stream.concat(closed.stream(), runs.stream()).toList(), growing));
+    stored.withFrozenFiles((closed, growing) ->
+        copier.copy(Stream.concat(closed.stream(), runs.stream()).toList(), growing));
   }
 
   @Override

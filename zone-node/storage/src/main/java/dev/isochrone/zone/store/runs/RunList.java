@@ -155,23 +155,22 @@ record RunList(
   }
 
   Bytes encode() {
-    return FORMAT.encode(
-        out -> {
-          out.varint(stacks.size());
-          for (RunStack stack : stacks) {
-            out.bytes(stack.from()).varint(stack.runs().size());
-            stack.runs().forEach(run -> run.description().write(out));
-          }
-          if (!cleared.isEmpty() || unconverted.isPresent() || !withoutTuples.isEmpty()) {
-            out.varint(cleared.size());
-            cleared.forEach(out::u32);
-            unconverted.ifPresent(out::bytes);
-          }
-          if (!withoutTuples.isEmpty()) { // They follow an empty key, which then means nothing.
-            out.bytes(Bytes.EMPTY).varint(withoutTuples.size());
-            withoutTuples.forEach(out::u32);
-          }
-        });
+    return FORMAT.encode(out -> {
+      out.varint(stacks.size());
+      for (RunStack stack : stacks) {
+        out.bytes(stack.from()).varint(stack.runs().size());
+        stack.runs().forEach(run -> run.description().write(out));
+      }
+      if (!cleared.isEmpty() || unconverted.isPresent() || !withoutTuples.isEmpty()) {
+        out.varint(cleared.size());
+        cleared.forEach(out::u32);
+        unconverted.ifPresent(out::bytes);
+      }
+      if (!withoutTuples.isEmpty()) { // They follow an empty key, which then means nothing.
+        out.bytes(Bytes.EMPTY).varint(withoutTuples.size());
+        withoutTuples.forEach(out::u32);
+      }
+    });
   }
 
   /** Decodes a list, and opens its runs. */

@@ -126,11 +126,10 @@ final class SpaceUsage {
             .getGC()
             .getCleanerJobProcessor()
             .queueAt(
-                new RunnableJob(
-                    () -> {
-                      isKnown = true;
-                      wakeCleaner();
-                    }),
+                new RunnableJob(() -> {
+                  isKnown = true;
+                  wakeCleaner();
+                }),
                 start);
   }
 

@@ -160,11 +160,10 @@ class CheckpointManagerTest extends CheckpointedReplica {
     awaitCheckpoint(first, 2 * EVERY_BYTES);
 
     Awaitility.await()
-        .untilAsserted(
-            () ->
-                assertThat(root.resolve("checkpoints"))
-                    .isDirectoryContaining("glob:**00000000000000000020")
-                    .isDirectoryNotContaining("glob:**00000000000000000010"));
+        .untilAsserted(() ->
+            assertThat(root.resolve("checkpoints"))
+                .isDirectoryContaining("glob:**00000000000000000020")
+                .isDirectoryNotContaining("glob:**00000000000000000010"));
     stop(first);
   }
 
@@ -394,15 +393,14 @@ class CheckpointManagerTest extends CheckpointedReplica {
     first.engine().write(KvBatch.of(List.of(new KvChange.Delete(ColumnFamily.ROWS, lost))));
 
     Awaitility.await()
-        .untilAsserted(
-            () -> {
-              first.onFlushed(metadata, 20 * EVERY_BYTES);
-              assertThat(failures)
-                  .singleElement()
-                  .isInstanceOfSatisfying(
-                      StoreException.class,
-                      e -> assertThat(e.problem()).isEqualTo(StoreException.Problem.DAMAGED));
-            });
+        .untilAsserted(() -> {
+          first.onFlushed(metadata, 20 * EVERY_BYTES);
+          assertThat(failures)
+              .singleElement()
+              .isInstanceOfSatisfying(
+                  StoreException.class,
+                  e -> assertThat(e.problem()).isEqualTo(StoreException.Problem.DAMAGED));
+        });
     stop(first);
     assertThat(reopenedAt()).isEqualTo(10);
   }

@@ -124,11 +124,10 @@ abstract class CheckpointedReplica {
   /** A flush makes no checkpoint while another one is being verified, so this repeats the call. */
   void awaitCheckpoint(CheckpointManager checkpoints, long logBytes) {
     Awaitility.await()
-        .until(
-            () -> {
-              checkpoints.onFlushed(metadata, logBytes);
-              return checkpoints.checkpointed().equals(metadata.applied()) || !failures.isEmpty();
-            });
+        .until(() -> {
+          checkpoints.onFlushed(metadata, logBytes);
+          return checkpoints.checkpointed().equals(metadata.applied()) || !failures.isEmpty();
+        });
     assertThat(failures).isEmpty();
   }
 

@@ -129,10 +129,9 @@ final class RunningStore {
   void awaitVerifier() {
     String name = "checkpoint-" + root.getFileName();
     await()
-        .until(
-            () ->
-                Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().equals(name)));
+        .until(() ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals(name)));
   }
 
   static ConditionFactory await() {

@@ -89,11 +89,10 @@ class ChangeSearchTest {
         .map(row -> row.time().millis())
         .containsExactly(4L, 3L);
     assertThat(find(log, 0, new ChangeRun.Limit(9, 1 << 20)))
-        .map(
-            change ->
-                change.before().map(row -> row.time().millis()).orElse(0L)
-                    + "->"
-                    + change.after().time().millis())
+        .map(change ->
+            change.before().map(row -> row.time().millis()).orElse(0L)
+                + "->"
+                + change.after().time().millis())
         .containsExactly("0->2", "0->3", "3->4", "2->5");
   }
 

@@ -92,11 +92,10 @@ class HistoryFetchTest {
             300);
     HistoryLog taker = new HistoryLog(config, PartitionMetadata.EMPTY);
     taker.onInstalled(Histories.metadata(20));
-    onEncoding.add(
-        () -> {
-          assertThat(Thread.holdsLock(taker)).isFalse();
-          taker.purge(Histories.KEY.tableId());
-        });
+    onEncoding.add(() -> {
+      assertThat(Thread.holdsLock(taker)).isFalse();
+      taker.purge(Histories.KEY.tableId());
+    });
     HistoryLog source = Histories.withChanges(20);
 
     assertThat(

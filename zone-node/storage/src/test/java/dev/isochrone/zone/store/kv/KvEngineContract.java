@@ -230,12 +230,9 @@ public abstract class KvEngineContract {
     engine.write(
         KvBatch.of(
             keys.stream()
-                .<KvChange>map(
-                    key ->
-                        new KvChange.Put(
-                            ColumnFamily.ROWS,
-                            new RowKey(key, Samples.version(1)).encode(),
-                            key(1)))
+                .<KvChange>map(key ->
+                    new KvChange.Put(
+                        ColumnFamily.ROWS, new RowKey(key, Samples.version(1)).encode(), key(1)))
                 .toList()));
 
     try (KvSnapshot snapshot = engine.snapshot()) {

@@ -183,11 +183,10 @@ class MaintenanceTest {
 
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              replica.maintain();
-              assertThat(replica.bytesOnDisk()).isLessThan(before + (24 << 20));
-            });
+        .untilAsserted(() -> {
+          replica.maintain();
+          assertThat(replica.bytesOnDisk()).isLessThan(before + (24 << 20));
+        });
     assertThat(status().isConverted()).isTrue();
   }
 

@@ -60,12 +60,11 @@ class OutboxBlocksTest {
 
   private static List<KvChange> append(long after, long upTo, int bytes) {
     return LongStream.rangeClosed(after + 1, upTo)
-        .<KvChange>mapToObj(
-            n ->
-                new KvChange.Put(
-                    ColumnFamily.OUTBOX,
-                    OutboxCodec.key(n),
-                    Bytes.wrap((n + "x".repeat(bytes)).getBytes(UTF_8))))
+        .<KvChange>mapToObj(n ->
+            new KvChange.Put(
+                ColumnFamily.OUTBOX,
+                OutboxCodec.key(n),
+                Bytes.wrap((n + "x".repeat(bytes)).getBytes(UTF_8))))
         .toList();
   }
 }

@@ -296,11 +296,10 @@ class RunDamageTest {
     replica.store().addLoggedBytes(replica.checkpointEveryBytes);
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              replica.write(IntStream.empty());
-              assertThat(replica.failures).singleElement().asString().contains("store locks");
-            });
+        .untilAsserted(() -> {
+          replica.write(IntStream.empty());
+          assertThat(replica.failures).singleElement().asString().contains("store locks");
+        });
   }
 
   @Test

@@ -289,10 +289,9 @@ class RunEngineTest {
     @Override
     public Digest expected(KvSnapshot store) {
       return RunKeys.FAMILIES.stream()
-          .flatMap(
-              family ->
-                  Streams.stream(model.snapshot().from(family, Bytes.EMPTY))
-                      .map(entry -> of(family, entry)))
+          .flatMap(family ->
+              Streams.stream(model.snapshot().from(family, Bytes.EMPTY))
+                  .map(entry -> of(family, entry)))
           .reduce(Digest.ZERO, Digest::plus);
     }
   }
@@ -355,12 +354,11 @@ class RunEngineTest {
       same.accept(snapshot -> snapshot.row(key));
       same.accept(snapshot -> snapshot.get(ColumnFamily.CONFLICTS, key(n / 7 * 7).bytes()));
       same.accept(snapshot -> snapshot.firstAtOrAfter(ColumnFamily.ROWS, bound));
-      same.accept(
-          snapshot ->
-              first(
-                  50,
-                  snapshot.rows(
-                      StoredKeyRange.ofTable(key.tableId()).after(key, direction), direction)));
+      same.accept(snapshot ->
+          first(
+              50,
+              snapshot.rows(
+                  StoredKeyRange.ofTable(key.tableId()).after(key, direction), direction)));
       same.accept(snapshot -> first(ROWS, snapshot.rowsByTuple(tuples, direction)));
       StoredKeyRange slots =
           StoredKeyRange.ofTable(key.tableId())
@@ -368,13 +366,10 @@ class RunEngineTest {
               .below(key(n + 3 * random.nextInt(ROWS)).bytes());
       actual
           .rowsInPlace(slots, direction, /* fillsCache= */ true, KeyedRow.IN_PLACE)
-          .ifPresent(
-              rows ->
-                  assertThat(Streams.stream(rows).filter(row -> !row.row().isRemoved()).toList())
-                      .isEqualTo(
-                          Streams.stream(expected.rows(slots, direction))
-                              .map(KeyedRow::of)
-                              .toList()));
+          .ifPresent(rows ->
+              assertThat(Streams.stream(rows).filter(row -> !row.row().isRemoved()).toList())
+                  .isEqualTo(
+                      Streams.stream(expected.rows(slots, direction)).map(KeyedRow::of).toList()));
     }
   }
 

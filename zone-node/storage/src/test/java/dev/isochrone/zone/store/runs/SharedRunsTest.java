@@ -178,11 +178,9 @@ class SharedRunsTest {
       content.append(Files.readString(run, StandardCharsets.ISO_8859_1));
     }
     return IntStream.range(0, ROWS)
-        .filter(
-            row ->
-                content.indexOf(
-                        new String(replica.value(0, row).shared(), StandardCharsets.ISO_8859_1))
-                    >= 0)
+        .filter(row ->
+            content.indexOf(new String(replica.value(0, row).shared(), StandardCharsets.ISO_8859_1))
+                >= 0)
         .boxed()
         .toList();
   }

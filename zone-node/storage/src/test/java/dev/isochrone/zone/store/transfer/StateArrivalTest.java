@@ -149,14 +149,13 @@ class StateArrivalTest {
     byte[] stream = exported();
 
     StateSource state =
-        arrival.fetch(
-            (held, receiver) -> {
-              receiver.onBegin(new LogPosition(1, 1));
-              for (int at = 0; at < stream.length; at += 1 << 20) {
-                int end = Math.min(stream.length, at + (1 << 20));
-                receiver.onPiece(Bytes.EMPTY, Bytes.wrap(stream).slice(at, end));
-              }
-            });
+        arrival.fetch((held, receiver) -> {
+          receiver.onBegin(new LogPosition(1, 1));
+          for (int at = 0; at < stream.length; at += 1 << 20) {
+            int end = Math.min(stream.length, at + (1 << 20));
+            receiver.onPiece(Bytes.EMPTY, Bytes.wrap(stream).slice(at, end));
+          }
+        });
 
     assertThat(install(state)).isEqualTo(stream);
   }
@@ -195,27 +194,26 @@ class StateArrivalTest {
 
   private StateSource fetch(long bytesMax) throws IOException {
     long before = sentBytes;
-    return arrival.fetch(
-        (held, receiver) ->
-            sender
-                .exports()
-                .send(
-                    Set.copyOf(held),
-                    new StateReceiver() {
-                      @Override
-                      public void onBegin(LogPosition position) throws IOException {
-                        receiver.onBegin(position);
-                      }
+    return arrival.fetch((held, receiver) ->
+        sender
+            .exports()
+            .send(
+                Set.copyOf(held),
+                new StateReceiver() {
+                  @Override
+                  public void onBegin(LogPosition position) throws IOException {
+                    receiver.onBegin(position);
+                  }
 
-                      @Override
-                      public void onPiece(Bytes id, Bytes content) throws IOException {
-                        if (sentBytes - before + content.length() > bytesMax) {
-                          throw new IOException("the connection broke");
-                        }
-                        sentBytes += content.length();
-                        receiver.onPiece(id, content);
-                      }
-                    }));
+                  @Override
+                  public void onPiece(Bytes id, Bytes content) throws IOException {
+                    if (sentBytes - before + content.length() > bytesMax) {
+                      throw new IOException("the connection broke");
+                    }
+                    sentBytes += content.length();
+                    receiver.onPiece(id, content);
+                  }
+                }));
   }
 
   private static byte[] install(StateSource state) throws IOException {

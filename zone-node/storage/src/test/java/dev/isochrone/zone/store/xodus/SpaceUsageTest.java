@@ -137,13 +137,12 @@ class SpaceUsageTest {
     engine.write(
         KvBatch.of(
             IntStream.range(0, values)
-                .mapToObj(
-                    n ->
-                        (KvChange)
-                            new KvChange.Put(
-                                ColumnFamily.ROWS,
-                                Bytes.wrap(new byte[] {(byte) n}),
-                                Bytes.wrap(new byte[VALUE_BYTES])))
+                .mapToObj(n ->
+                    (KvChange)
+                        new KvChange.Put(
+                            ColumnFamily.ROWS,
+                            Bytes.wrap(new byte[] {(byte) n}),
+                            Bytes.wrap(new byte[VALUE_BYTES])))
                 .toList()));
   }
 }

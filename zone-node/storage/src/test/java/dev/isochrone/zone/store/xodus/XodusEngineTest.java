@@ -165,13 +165,12 @@ class XodusEngineTest extends KvEngineContract {
     EnvironmentImpl environment = XodusCleaner.environment(engine);
     environment
         .getLog()
-        .addReadBytesListener(
-            (page, length) -> {
-              if (closing.getState() == Thread.State.NEW) {
-                closing.start(); // It soon waits for the cleaner's thread, which is this one.
-                Awaitility.await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
-              }
-            });
+        .addReadBytesListener((page, length) -> {
+          if (closing.getState() == Thread.State.NEW) {
+            closing.start(); // It soon waits for the cleaner's thread, which is this one.
+            Awaitility.await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
+          }
+        });
 
     environment.getGC().getUtilizationProfile().computeUtilizationFromScratch();
     XodusCleaner.awaitJobs(engine);
@@ -191,11 +190,10 @@ class XodusEngineTest extends KvEngineContract {
     WeakReference<Environment> environment = openAndCloseReadOnly(at(written));
 
     Awaitility.await()
-        .until(
-            () -> {
-              System.gc();
-              return environment.refersTo(null);
-            });
+        .until(() -> {
+          System.gc();
+          return environment.refersTo(null);
+        });
   }
 
   private static WeakReference<Environment> openAndCloseReadOnly(Path at) {
