@@ -122,6 +122,7 @@
     <progressbar.version>0.10.2</progressbar.version>
     <protobuf.version>4.37.1</protobuf.version>
     <ratis.version>3.3.1</ratis.version>
+    <!-- Lucene 10 gives some words other stems than PostgreSQL 15 and stored indexes have. -->
     <lucene.version>9.12.3</lucene.version>
     <re2j.version>1.9</re2j.version>
     <scram.version>3.4</scram.version>
