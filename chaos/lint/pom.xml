@@ -19,6 +19,7 @@
     <lint.modules>**</lint.modules>
     <lint.root>${project.basedir}/../..</lint.root>
     <lint.files>${lint.modules}/src/*/java/**/*.java</lint.files>
+    <lint.client.files>hlc/src/**/*.java,data-model/src/**/*.java,geo-partitioner/src/**/*.java,api/src/**/*.java,client/src/**/*.java,client/import/src/**/*.java</lint.client.files>
   </properties>
 
   <!--
@@ -132,6 +133,51 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compileSourceRoots>${lint.root}</compileSourceRoots>
+          <proc>none</proc>
+          <!-- In a JVM of its own, because Maven's lacks the second compiler. -->
+          <fork>true</fork>
+          <executable>${java.home}/bin/javac</executable>
+          <compilerArgs combine.children="append">
+            <arg>-J-XX:+UseParallelGC</arg>
+            <arg>-J-Xms2g</arg>
+            <arg>-J-Xmx4g</arg>
+            <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+            <arg>-J-XX:+UseTransparentHugePages</arg>
+            <arg>-J-XX:MaxInlineLevel=6</arg>
+            <arg>-J-XX:FreqInlineSize=100</arg>
+            <arg>-J-XX:InlineSmallCode=700</arg>
+            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+            <!-- This module has no classes of its own. -->
+            <arg>-Xlint:-path</arg>
+            <arg>-XDcompilePolicy=simple</arg>
+            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+            <arg>--should-stop=ifError=FLOW</arg>
+            <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -Xep:InlineMeSuggester:OFF -Xep:InlineFormatString:OFF -Xep:MixedMutabilityReturnType:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
+          </compilerArgs>
+          <annotationProcessorPaths>
+            <path>
+              <groupId>com.google.errorprone</groupId>
+              <artifactId>error_prone_core</artifactId>
+              <version>${error-prone.version}</version>
+            </path>
+            <path>
+              <groupId>com.uber.nullaway</groupId>
+              <artifactId>nullaway</artifactId>
+              <version>${nullaway.version}</version>
+            </path>
+          </annotationProcessorPaths>
+        </configuration>
         <executions>
           <execution>
             <id>error-prone</id>
@@ -140,51 +186,21 @@
             </goals>
             <phase>verify</phase>
             <configuration>
-              <compileSourceRoots>${lint.root}</compileSourceRoots>
               <testIncludes>${lint.files}</testIncludes>
-              <testExcludes>**/target/**</testExcludes>
-              <proc>none</proc>
-              <!-- In a JVM of its own, because Maven's lacks the second compiler. -->
-              <fork>true</fork>
-              <executable>${java.home}/bin/javac</executable>
-              <compilerArgs combine.children="append">
-                <arg>-J-XX:+UseParallelGC</arg>
-                <arg>-J-Xms2g</arg>
-                <arg>-J-Xmx4g</arg>
-                <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
-                <arg>-J-XX:+UseTransparentHugePages</arg>
-                <arg>-J-XX:MaxInlineLevel=6</arg>
-                <arg>-J-XX:FreqInlineSize=100</arg>
-                <arg>-J-XX:InlineSmallCode=700</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                <!-- This module has no classes of its own. -->
-                <arg>-Xlint:-path</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -Xep:InlineMeSuggester:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${error-prone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
+              <testExcludes>**/target/**,${lint.client.files}</testExcludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>error-prone-client</id>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
+            <phase>verify</phase>
+            <configuration>
+              <!-- Otherwise the linter would ask for syntax that the client's Java lacks. -->
+              <release>${isochrone.client.release}</release>
+              <testIncludes>${lint.client.files}</testIncludes>
+              <outputDirectory>${project.build.directory}/client-classes</outputDirectory>
             </configuration>
           </execution>
         </executions>

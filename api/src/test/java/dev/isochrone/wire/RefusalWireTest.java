@@ -63,7 +63,7 @@ class RefusalWireTest {
     Refusal read =
         RefusalWire.fromProto(
             dev.isochrone.api.v1.Refusal.newBuilder()
-                .setCodeValue(100)
+                .setCode(dev.isochrone.api.v1.RefusalCode.NOT_LEADER)
                 .setRegion("NO REGION")
                 .setHomeEpoch(-1)
                 .setRetryAfterMillis(-1)

@@ -204,7 +204,7 @@ public final class Main extends CommandGroup implements Program {
         new Main()
             .execute(
                 line -> {
-                  var unused = log.join();
+                  var _ = log.join();
                   return line.setOut(StandardOutput.ofProcess().printer());
                 },
                 args));

@@ -73,7 +73,7 @@ final class Clients implements AutoCloseable {
       if (held == null) {
         held = acquire(caller);
         if (held.client.directory().version() < node.directory().get().version()) {
-          var unused = held.client.refreshDirectory();
+          var _ = held.client.refreshDirectory();
         }
       }
       return held.client;

@@ -78,7 +78,7 @@ final class SqlRun implements Client {
             .connections()
             .openSession(
                 visit.caller(), SessionCalls.user(visit).orElse("console"), SETTINGS, run)) {
-      var unused =
+      var _ =
           visit
               .closed()
               .thenRun(

@@ -78,18 +78,13 @@ public final class LinkReceiver {
   }
 
   private void handle(ReceiverEvent event) {
-    if (event instanceof ReceiverEvent.HelloReceived received) {
-      onHello(received.hello(), received.progress());
-    } else if (event instanceof ReceiverEvent.BatchReceived batch) {
-      received(batch.batch());
-    } else if (event instanceof ReceiverEvent.InvalidMessage invalidMessage) {
-      refuse(invalidMessage.refusal());
-    } else if (event instanceof ReceiverEvent.Applied result) {
-      applied(result);
-    } else if (event instanceof ReceiverEvent.Ended) {
-      end();
-    } else {
-      throw new AssertionError(event);
+    switch (event) {
+      case ReceiverEvent.HelloReceived received -> onHello(received.hello(), received.progress());
+      case ReceiverEvent.BatchReceived batch -> received(batch.batch());
+      case ReceiverEvent.InvalidMessage invalidMessage -> refuse(invalidMessage.refusal());
+      case ReceiverEvent.Applied result -> applied(result);
+      case ReceiverEvent.Ended _ -> end();
+      default -> throw new AssertionError(event);
     }
   }
 

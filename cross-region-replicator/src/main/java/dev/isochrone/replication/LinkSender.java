@@ -174,56 +174,50 @@ public final class LinkSender {
   }
 
   private void handle(SenderEvent event) {
-    if (event instanceof SenderEvent.Tick tick) {
-      tick(tick.nowNanos());
-    } else if (event instanceof SenderEvent.OutboxAdvanced advanced) {
-      announced = announced.later(advanced.announced());
-      settled = Math.max(settled, advanced.settled());
-      // Before a copy of all rows, the watermark has no time, and so is not the later one.
-      outboxLast = Math.max(outboxLast, advanced.announced().sequence());
-    } else if (event instanceof SenderEvent.Read read) {
-      read(read.slice());
-    } else if (event instanceof SenderEvent.ReadFailed readFailed) {
-      pendingReadFrom = NOT_READING;
-      if (phase == Phase.STREAMING) {
-        closeAndRetry(readFailed.why());
+    switch (event) {
+      case SenderEvent.Tick tick -> tick(tick.nowNanos());
+      case SenderEvent.OutboxAdvanced advanced -> {
+        announced = announced.later(advanced.announced());
+        settled = Math.max(settled, advanced.settled());
+        // Before a copy of all rows, the watermark has no time, and so is not the later one.
+        outboxLast = Math.max(outboxLast, advanced.announced().sequence());
       }
-    } else if (event instanceof SenderEvent.Paused) {
-      closeStream("paused");
-      phase = Phase.PAUSED;
-    } else if (event instanceof SenderEvent.Unpaused) {
-      onUnpaused();
-    } else if (event instanceof SenderEvent.Stopped) {
-      closeStream("stopped");
-      phase = Phase.STOPPED;
-    } else if (event instanceof SenderEvent.OnStream onStream) {
-      if (isOpen() && onStream.session() == session) {
-        handleStreamEvent(onStream);
+      case SenderEvent.Read read -> read(read.slice());
+      case SenderEvent.ReadFailed readFailed -> {
+        pendingReadFrom = NOT_READING;
+        if (phase == Phase.STREAMING) {
+          closeAndRetry(readFailed.why());
+        }
       }
-    } else {
-      throw new AssertionError(event);
+      case SenderEvent.Paused _ -> {
+        closeStream("paused");
+        phase = Phase.PAUSED;
+      }
+      case SenderEvent.Unpaused _ -> onUnpaused();
+      case SenderEvent.Stopped _ -> {
+        closeStream("stopped");
+        phase = Phase.STOPPED;
+      }
+      case SenderEvent.OnStream onStream -> {
+        if (isOpen() && onStream.session() == session) {
+          handleStreamEvent(onStream);
+        }
+      }
+      default -> throw new AssertionError(event);
     }
   }
 
   private void handleStreamEvent(SenderEvent.OnStream event) {
-    if (event instanceof SenderEvent.Welcomed welcome) {
-      onWelcome(welcome);
-    } else if (event instanceof SenderEvent.Diverged diverged) {
-      onDiverged(diverged);
-    } else if (event instanceof SenderEvent.Acked ack) {
-      onAck(ack);
-    } else if (event instanceof SenderEvent.Resumed resume) {
-      resumed(resume.sequence());
-    } else if (event instanceof SenderEvent.Blocked) {
-      writable = false;
-    } else if (event instanceof SenderEvent.Writable) {
-      writable = true;
-    } else if (event instanceof SenderEvent.Refused refused) {
-      onRefused(refused.refusal());
-    } else if (event instanceof SenderEvent.Broken broken) {
-      closeAndRetry(broken.why());
-    } else {
-      throw new AssertionError(event);
+    switch (event) {
+      case SenderEvent.Welcomed welcome -> onWelcome(welcome);
+      case SenderEvent.Diverged diverged -> onDiverged(diverged);
+      case SenderEvent.Acked ack -> onAck(ack);
+      case SenderEvent.Resumed resume -> resumed(resume.sequence());
+      case SenderEvent.Blocked _ -> writable = false;
+      case SenderEvent.Writable _ -> writable = true;
+      case SenderEvent.Refused refused -> onRefused(refused.refusal());
+      case SenderEvent.Broken broken -> closeAndRetry(broken.why());
+      default -> throw new AssertionError(event);
     }
   }
 

@@ -119,26 +119,27 @@ class LinkReceiverTranscriptTest {
   }
 
   private static String show(ReceiverAction effect) {
-    if (effect instanceof ReceiverAction.Welcome welcome) {
-      return "welcome on %s: after %s, credits %s, level %s"
-          .formatted(
-              welcome.session(),
-              welcome.applied().cursor(),
-              welcome.credits(),
-              welcome.featureLevel());
-    } else if (effect instanceof ReceiverAction.Propose propose) {
-      ChangeBatch.Interval interval = propose.batch().interval();
-      return "propose %s: (%s, %s]".formatted(propose.proposal(), interval.from(), interval.to());
-    } else if (effect instanceof ReceiverAction.Ack ack) {
-      return "ack on %s: %s, frontier %s"
-          .formatted(ack.session(), ack.sequence(), ack.frontier().packed());
-    } else if (effect instanceof ReceiverAction.Resume resume) {
-      return "resume on %s: after %s".formatted(resume.session(), resume.sequence());
-    } else if (effect instanceof ReceiverAction.Refuse refuse) {
-      return "refuse: " + refuse.refusal().code() + ": " + refuse.refusal().message();
-    } else if (effect instanceof ReceiverAction.DropPending) {
-      return "abandon";
-    }
-    throw new AssertionError(effect);
+    return switch (effect) {
+      case ReceiverAction.Welcome welcome ->
+          "welcome on %s: after %s, credits %s, level %s"
+              .formatted(
+                  welcome.session(),
+                  welcome.applied().cursor(),
+                  welcome.credits(),
+                  welcome.featureLevel());
+      case ReceiverAction.Propose propose -> {
+        ChangeBatch.Interval interval = propose.batch().interval();
+        yield "propose %s: (%s, %s]".formatted(propose.proposal(), interval.from(), interval.to());
+      }
+      case ReceiverAction.Ack ack ->
+          "ack on %s: %s, frontier %s"
+              .formatted(ack.session(), ack.sequence(), ack.frontier().packed());
+      case ReceiverAction.Resume resume ->
+          "resume on %s: after %s".formatted(resume.session(), resume.sequence());
+      case ReceiverAction.Refuse refuse ->
+          "refuse: " + refuse.refusal().code() + ": " + refuse.refusal().message();
+      case ReceiverAction.DropPending _ -> "abandon";
+      default -> throw new AssertionError(effect);
+    };
   }
 }

@@ -142,29 +142,25 @@ class LinkSenderTranscriptTest {
   }
 
   private static String show(SenderAction effect) {
-    if (effect instanceof SenderAction.Open open) {
-      return "open " + open.session();
-    } else if (effect instanceof SenderAction.Read read) {
-      return "read after " + read.from();
-    } else if (effect instanceof SenderAction.Send send) {
-      ChangeBatch batch = send.batch();
-      return "send on %s: (%s, %s] closed %s settled %s%s"
-          .formatted(
-              send.session(),
-              batch.interval().from(),
-              batch.interval().to(),
-              batch.closed().packed(),
-              batch.settled(),
-              batch.endsInsideEntry() ? " inside" : "");
-    } else if (effect instanceof SenderAction.PeerAcked acked) {
-      return "peer acked " + acked.sequence();
-    } else if (effect instanceof SenderAction.ReportLoss loss) {
-      return "report loss up to " + loss.sequence();
-    } else if (effect instanceof SenderAction.ReportBehind) {
-      return "report that the peer needs a copy";
-    } else if (effect instanceof SenderAction.Close close) {
-      return "close " + close.session() + ": " + close.why();
-    }
-    throw new AssertionError(effect);
+    return switch (effect) {
+      case SenderAction.Open open -> "open " + open.session();
+      case SenderAction.Read read -> "read after " + read.from();
+      case SenderAction.Send send -> {
+        ChangeBatch batch = send.batch();
+        yield "send on %s: (%s, %s] closed %s settled %s%s"
+            .formatted(
+                send.session(),
+                batch.interval().from(),
+                batch.interval().to(),
+                batch.closed().packed(),
+                batch.settled(),
+                batch.endsInsideEntry() ? " inside" : "");
+      }
+      case SenderAction.PeerAcked acked -> "peer acked " + acked.sequence();
+      case SenderAction.ReportLoss loss -> "report loss up to " + loss.sequence();
+      case SenderAction.ReportBehind _ -> "report that the peer needs a copy";
+      case SenderAction.Close close -> "close " + close.session() + ": " + close.why();
+      default -> throw new AssertionError(effect);
+    };
   }
 }

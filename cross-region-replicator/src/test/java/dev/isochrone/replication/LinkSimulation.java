@@ -304,17 +304,16 @@ final class LinkSimulation {
     }
 
     private SenderEvent answer(ReceiverAction effect) {
-      if (effect instanceof ReceiverAction.Welcome welcome) {
-        return new SenderEvent.Welcomed(welcome.session(), welcome.applied(), welcome.credits());
-      } else if (effect instanceof ReceiverAction.Ack ack) {
-        return new SenderEvent.Acked(
-            ack.session(), ack.sequence(), ack.frontier(), HlcTimestamp.MIN);
-      } else if (effect instanceof ReceiverAction.Resume resume) {
-        return new SenderEvent.Resumed(resume.session(), resume.sequence());
-      } else if (effect instanceof ReceiverAction.Refuse refuse) {
-        return new SenderEvent.Refused(session, refuse.refusal());
-      }
-      throw new AssertionError(effect);
+      return switch (effect) {
+        case ReceiverAction.Welcome welcome ->
+            new SenderEvent.Welcomed(welcome.session(), welcome.applied(), welcome.credits());
+        case ReceiverAction.Ack ack ->
+            new SenderEvent.Acked(ack.session(), ack.sequence(), ack.frontier(), HlcTimestamp.MIN);
+        case ReceiverAction.Resume resume ->
+            new SenderEvent.Resumed(resume.session(), resume.sequence());
+        case ReceiverAction.Refuse refuse -> new SenderEvent.Refused(session, refuse.refusal());
+        default -> throw new AssertionError(effect);
+      };
     }
 
     private void sendToReceiver(Runnable arrival) {

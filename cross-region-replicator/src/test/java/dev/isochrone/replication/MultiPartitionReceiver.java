@@ -186,7 +186,7 @@ final class MultiPartitionReceiver implements LinkSimulation.ReceivingRegion {
     /** Continues outside of the future, which would swallow a failed check. */
     private void whenDone(
         CompletableFuture<Outcome<Inbox.Applied>> result, Consumer<Outcome<Inbox.Applied>> answer) {
-      var unused =
+      var _ =
           result.thenAccept(outcome ->
               scheduler.execute(() -> {
                 outcome.toOptional().ifPresent(this::requireTrue);

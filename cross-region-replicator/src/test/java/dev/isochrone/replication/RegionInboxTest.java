@@ -135,7 +135,7 @@ class RegionInboxTest implements PartitionDelivery {
     commitTime = Duration.ofMillis(100);
     for (int i = 0; i < 5; i++) {
       isCopying = i < 3;
-      var unused = write(1);
+      var _ = write(1);
     }
     scheduler.runFor(Duration.ofSeconds(1));
 
@@ -222,7 +222,7 @@ class RegionInboxTest implements PartitionDelivery {
   @Test
   void progress_partitionsDiffer_namesLeastAndGreatest() {
     refusals.put(1, RegionReceiver.HANDING_OVER);
-    var unused = write(40);
+    var _ = write(40);
     refusals.clear();
     var answer = region.open(SENDER).progress();
     scheduler.runFor(MOMENT);

@@ -26,6 +26,7 @@ public record Delta<V>(List<V> removed, List<V> added) {
     return ofLists(join(chunks.removed), join(chunks.added));
   }
 
+  @SuppressWarnings("ReferenceEquality") // Equality would compare all unchanged values.
   private static <V> Delta<V> ofLists(List<V> before, List<V> after) {
     int shorter = Math.min(before.size(), after.size());
     int head = 0;

@@ -36,6 +36,7 @@ public final class LastResult<A, R> implements Function<A, R> {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // A shortcut before the comparison of inputs.
   public R apply(A argument) {
     Call<A, R> call = last;
     if (call == null || call.argument() != argument) {

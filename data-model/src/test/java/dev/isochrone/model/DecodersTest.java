@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class DecodersTest {
   /** A format, with a decoder and the matching encoder. */
-  private enum Form {
+  enum Form {
     KEY_TUPLE("key-tuple.hex") {
       @Override
       Bytes decodeAndEncode(Bytes bytes) throws FormatException {

@@ -420,7 +420,7 @@ public final class InProcessCluster implements AutoCloseable {
       if (deadline.isExpired()) {
         throw new IOException("a partition has no leader after " + timeout.toSeconds() + " s");
       }
-      boolean unused = new CountDownLatch(1).await(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = new CountDownLatch(1).await(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -510,14 +510,14 @@ public final class InProcessCluster implements AutoCloseable {
     try {
       CompletionService<Task> ended = new ExecutorCompletionService<>(threads);
       for (Task task : tasks) {
-        var unused =
+        var _ =
             ended.submit(() -> {
               task.run();
               return task;
             });
       }
       for (int i = 0; i < tasks.size(); i++) {
-        Task unused = ended.take().get();
+        var _ = ended.take().get();
       }
     } catch (ExecutionException e) {
       throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);

@@ -135,7 +135,7 @@ final class InProcessControllers {
         if (refused.refusal().kind() == RefusalKind.NEVER || deadline.isExpired()) {
           throw refused.refusal().asException();
         }
-        boolean unused = new CountDownLatch(1).await(pause.nextNanos(), TimeUnit.NANOSECONDS);
+        var _ = new CountDownLatch(1).await(pause.nextNanos(), TimeUnit.NANOSECONDS);
       }
     }
   }

@@ -58,7 +58,7 @@ public final class LocalCertificates {
     Authority.Validity validity =
         new Authority.Validity(Instant.ofEpochMilli(clock.millis()), VALID);
     if (!files.has(CertificateFiles.NODES)) {
-      List<Path> unused = files.createAuthorities(name, validity);
+      var _ = files.createAuthorities(name, validity);
     }
     for (Holder holder : holders) {
       add(files, CertificateFiles.NODES, holder.subject(), validity);
@@ -71,7 +71,7 @@ public final class LocalCertificates {
       CertificateFiles files, String authority, Subject subject, Authority.Validity validity)
       throws IOException {
     if (!files.has(subject.name())) {
-      List<Path> unused =
+      var _ =
           files.add(subject.name(), files.authority(authority).issue(subject, validity), Map.of());
     }
   }

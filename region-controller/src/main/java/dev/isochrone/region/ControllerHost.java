@@ -145,13 +145,13 @@ final class ControllerHost implements AutoCloseable {
 
   /** Runs the step on this thread once in every reconcile interval. */
   void repeat(ScheduledExecutorService thread, Step step) {
-    var unused = schedule(thread, step, config.reconcileInterval());
+    var _ = schedule(thread, step, config.reconcileInterval());
   }
 
   /** Runs the step on this thread in quick rounds, for the first seconds only. */
   void repeatAtStart(ScheduledExecutorService thread, Step step) {
     Future<?> rounds = schedule(thread, step, START_PAUSE);
-    var unused =
+    var _ =
         ticks.schedule(() -> rounds.cancel(false), START_TIME.toMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -186,7 +186,7 @@ final class ControllerHost implements AutoCloseable {
     threads.forEach(ScheduledExecutorService::shutdown);
     try {
       for (ScheduledExecutorService thread : threads) {
-        boolean unused = thread.awaitTermination(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.awaitTermination(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

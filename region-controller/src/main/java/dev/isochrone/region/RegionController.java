@@ -219,7 +219,7 @@ public final class RegionController implements AutoCloseable {
             ticker);
     new DirectoryPropagation(host.config, globalDirectory, started, host.roster, host.ticks, ticker)
         .start();
-    var unused =
+    var _ =
         host.ticks.scheduleWithFixedDelay(
             started::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     return started;

@@ -351,8 +351,7 @@ final class Controllers implements AutoCloseable {
   void registerNodes(Region region, int count) {
     for (int i = 0; i < count; i++) {
       int node = i;
-      var unused =
-          callLeader(at -> at.registerNode(report(region, Places.node(region, node))), region);
+      var _ = callLeader(at -> at.registerNode(report(region, Places.node(region, node))), region);
     }
   }
 

@@ -37,7 +37,7 @@ final class CopyNodes extends DirectoriesGrpc.DirectoriesImplBase implements Aut
       RegisterNodeRequest.Builder request =
           Controllers.report(region, Places.node(region, i)).toBuilder();
       request.getNodeBuilder().getInternalBuilder().setHost("127.0.0.1").setPort(server.port());
-      var unused = controllers.callLeader(at -> at.registerNode(request.build()), region);
+      var _ = controllers.callLeader(at -> at.registerNode(request.build()), region);
     }
   }
 

@@ -91,7 +91,7 @@ class FinalizeUpgradeTest {
       assertThat(finalizeUpgrade(controllers, /* isDryRun= */ false)).as("again").isEmpty();
 
       assertThat(controllers.global("eu-c0").formatLevel()).isEqualTo(FormatLevel.NEWEST);
-      var unused = controllers.callLeader(at -> at.createTable(tableWithDate()), EU);
+      var _ = controllers.callLeader(at -> at.createTable(tableWithDate()), EU);
       assertThat(
               refusal(() -> controllers.callLeader(at -> at.registerNode(oldNode(0, first)), EU)))
           .hasValueSatisfying(
@@ -116,7 +116,7 @@ class FinalizeUpgradeTest {
                         .encode(new GlobalDirectoryCommand.Init(Places.CLUSTER, regions))
                         .shared()))
             .build();
-    var unused = controllers.callLeader(at -> at.submit(init), EU);
+    var _ = controllers.callLeader(at -> at.submit(init), EU);
     for (int i = 0; i < nodes.length; i++) {
       RegisterNodeRequest node = oldNode(i, nodes[i]);
       var unusedNode = controllers.callLeader(at -> at.registerNode(node), EU);

@@ -124,7 +124,7 @@ class FirstStartTest {
         await().atMost(DEADLINE).until(() -> controllers.global(id).unplacedRegions().isEmpty());
       }
       controllers.stop("us-c0");
-      var unused =
+      var _ =
           controllers.callLeader(
               at ->
                   at.createTable(

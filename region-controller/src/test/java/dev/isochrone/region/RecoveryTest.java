@@ -204,7 +204,7 @@ class RecoveryTest {
                 .registerNode(report(EU, Places.node(EU, i % 3))));
       }
     }
-    var unused = Futures.successfulAsList(answers).get();
+    var _ = Futures.successfulAsList(answers).get();
   }
 
   private void awaitCheckpoints(String... ids) {

@@ -216,7 +216,7 @@ class RegionControllerTest {
   }
 
   private static void requireAccepted(Controllers controllers, RegisterNodeRequest request) {
-    var unused = controllers.callLeader(at -> at.registerNode(request), EU);
+    var _ = controllers.callLeader(at -> at.registerNode(request), EU);
   }
 
   private static void requireWipedNodeIsRefused(Controllers controllers) {
@@ -424,7 +424,7 @@ class RegionControllerTest {
 
   private static void createDomain(
       Controllers controllers, String cluster, String name, Region region) {
-    var unused =
+    var _ =
         controllers.callLeader(
             at ->
                 at.createDomain(

@@ -80,7 +80,7 @@ class RemovedVoterTest {
   }
 
   private static void removeAndStop(Controllers controllers, String cluster, String witness) {
-    boolean unused = beginRemoval(controllers, cluster, witness);
+    var _ = beginRemoval(controllers, cluster, witness);
     PendingRemovalsRequest request =
         PendingRemovalsRequest.newBuilder().setClusterId(cluster).build();
     Awaitility.await()

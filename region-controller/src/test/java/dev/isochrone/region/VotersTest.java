@@ -99,7 +99,7 @@ class VotersTest {
   void restore_formerMajorityReturnsUnnoticed_grantsNoLeases_andGivesWay() throws Exception {
     try (Controllers controllers = new Controllers(dir, EU0, US0, SA0).startAll();
         CopyNodes nodes = new CopyNodes()) {
-      int unused = createCluster(controllers, nodes, US, ARBITER);
+      var _ = createCluster(controllers, nodes, US, ARBITER);
       Duration lease = Duration.ofSeconds(20);
       var leases = new LeaseCommand.SetLeases(new LeasePolicy.Settings(lease, Duration.ZERO));
       await()
@@ -148,7 +148,7 @@ class VotersTest {
       await()
           .atMost(DEADLINE)
           .until(() -> client(controllers, EU).submit(init).join() instanceof Outcome.Done<?>);
-      int unused = createCluster(controllers, nodes, US);
+      var _ = createCluster(controllers, nodes, US);
       assertThat(controllers.global("eu-c0").formatLevel()).isEqualTo(FormatLevel.FIRST);
       controllers.stop("us-c0");
 
@@ -231,7 +231,7 @@ class VotersTest {
     try (Controllers controllers = new Controllers(dir, EU0, US_ADDED).startAll();
         CopyNodes nodes = new CopyNodes()) {
       int firstId = createCluster(controllers, nodes, US);
-      int unused = createTable(controllers, "unknown_to_nodes");
+      var _ = createTable(controllers, "unknown_to_nodes");
       await().atMost(DEADLINE).until(() -> controllers.global("us-c0").tables().size() == 2);
       controllers.stop("eu-c0");
       controllers.loseDisk("eu-c0");
@@ -279,7 +279,7 @@ class VotersTest {
   void restore_regionLostTwoOfThreeDisks_acceptsNodesAgain() throws Exception {
     try (Controllers controllers = new Controllers(dir, EU0, EU1, EU2, US0, SA0).startAll();
         CopyNodes nodes = new CopyNodes()) {
-      int unused = createCluster(controllers, nodes, US, ARBITER);
+      var _ = createCluster(controllers, nodes, US, ARBITER);
       await().atMost(DEADLINE).until(() -> controllers.global("eu-c0").controllers().size() == 5);
       Stream.of("eu-c1", "eu-c2").parallel().forEach(controllers::stop);
       controllers.loseDisk("eu-c1");
@@ -337,7 +337,7 @@ class VotersTest {
                 .addingLater(US, ARBITER)
                 .startAll("eu-c0");
         CopyNodes nodes = new CopyNodes()) {
-      int unused = createCluster(controllers, nodes);
+      var _ = createCluster(controllers, nodes);
 
       addWitnesses(controllers);
       awaitVoters(controllers, "us-c0", "eu-c0", "sa-c0", "us-c0");
@@ -367,7 +367,7 @@ class VotersTest {
             controllers.global("eu-c0").unplacedRegions().isEmpty()
                 && controllers.global("eu-c0").controllers().size() > witnesses.length);
     int id = createTable(controllers, "orders");
-    var unused = nodes.copyFrom(controllers, "eu-c0", it -> it.getDirectory().getTableCount() == 1);
+    var _ = nodes.copyFrom(controllers, "eu-c0", it -> it.getDirectory().getTableCount() == 1);
     return id;
   }
 
@@ -378,7 +378,7 @@ class VotersTest {
               .setClusterId(cluster)
               .setRegion(DirectoriesWire.toProto(controllers.spec(region, RegionRole.WITNESS)))
               .build();
-      var unused = controllers.callLeader(at -> at.join(join), EU);
+      var _ = controllers.callLeader(at -> at.join(join), EU);
     }
     controllers.startAll("us-c0", "sa-c0");
   }
@@ -386,7 +386,7 @@ class VotersTest {
   private void removeWitness(Controllers controllers, Region region) {
     BeginRemovalRequest.Builder request = BeginRemovalRequest.newBuilder().setClusterId(cluster);
     request.getRemovalBuilder().setRegion(region.name());
-    var unused = controllers.callLeader(at -> at.beginRemoval(request.build()), US);
+    var _ = controllers.callLeader(at -> at.beginRemoval(request.build()), US);
   }
 
   private int createTable(Controllers controllers, String name) {

@@ -62,7 +62,7 @@ final class LimitedSockets extends ChannelInboundHandlerAdapter {
     if (limit.admit(first.arrived, closed, () -> abort(connection))) {
       connection.pipeline().addFirst(first);
       context.fireChannelRead(connection);
-      var unused = connection.closeFuture().addListener(ended -> closed.complete(null));
+      var _ = connection.closeFuture().addListener(ended -> closed.complete(null));
     } else {
       connection.unsafe().closeForcibly(); // It has no event loop yet.
     }

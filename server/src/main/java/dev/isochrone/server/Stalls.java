@@ -138,7 +138,7 @@ public final class Stalls {
   public void start(String work, Supplier<CompletableFuture<?>> attempt) {
     TimeLimit earlier = running.putIfAbsent(work, TimeLimit.in(PATIENCE, ticker));
     if (earlier == null) {
-      var unused =
+      var _ =
           CompletableFuture.completedFuture(attempt)
               .thenCompose(Supplier::get)
               .whenComplete((result, failure) -> {

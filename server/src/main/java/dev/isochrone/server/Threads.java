@@ -99,7 +99,7 @@ public final class Threads {
                 .uncaughtException(Thread.currentThread(), e);
           }
         };
-    var unused =
+    var _ =
         scheduler.scheduleWithFixedDelay(
             guarded, first.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
   }

@@ -78,8 +78,7 @@ public final class TlsServerSockets implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused =
-        loops.shutdownGracefully(LOOP_QUIET_MILLIS, LOOP_END_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = loops.shutdownGracefully(LOOP_QUIET_MILLIS, LOOP_END_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private ServerChannel createServerChannel(ConnectionLimit limit) {
@@ -116,7 +115,7 @@ public final class TlsServerSockets implements AutoCloseable {
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
       if (closing) {
-        boolean unused = ReferenceCountUtil.release(bytes);
+        var _ = ReferenceCountUtil.release(bytes);
         return;
       }
       if (!started) {
@@ -137,7 +136,7 @@ public final class TlsServerSockets implements AutoCloseable {
       if (isCertificateOptional.getAsBoolean()) {
         handshake.engine().setWantClientAuth(true);
       }
-      var unused =
+      var _ =
           handshake
               .handshakeFuture()
               .addListener(ended -> {
@@ -152,14 +151,14 @@ public final class TlsServerSockets implements AutoCloseable {
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
       if (closing || !(context.channel() instanceof DuplexChannel connection)) {
-        var unused = context.close(promise);
+        var _ = context.close(promise);
         return;
       }
       closing = true;
       if (plaintext) {
-        var unused = context.writeAndFlush(Unpooled.wrappedBuffer(UNEXPECTED_MESSAGE));
+        var _ = context.writeAndFlush(Unpooled.wrappedBuffer(UNEXPECTED_MESSAGE));
       }
-      var unused = connection.shutdownOutput();
+      var _ = connection.shutdownOutput();
       var unusedClosing =
           context
               .executor()

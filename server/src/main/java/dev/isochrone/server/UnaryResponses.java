@@ -25,7 +25,7 @@ public final class UnaryResponses {
       Function<T, A> toProto) {
     // Without a cancel handler, responding to a disconnected caller would throw.
     ((ServerCallStreamObserver<A>) observer).setOnCancelHandler(() -> {});
-    CompletableFuture<Outcome<T>> unused =
+    CompletableFuture<Outcome<T>> _ =
         outcome.whenComplete((result, failure) -> {
           if (failure != null) {
             logFailure(requestId, failure);

@@ -73,7 +73,7 @@ public final class WaitingThread {
   }
 
   private void serve(CompletableFuture<?> result, TimeLimit limit) {
-    var unused = result.whenComplete((value, failure) -> wake());
+    var _ = result.whenComplete((value, failure) -> wake());
     for (runSteps(); !result.isDone() && !limit.isExpired(); runSteps()) {
       LockSupport.parkNanos(this, limit.remainingNanos());
     }

@@ -37,7 +37,7 @@ final class Certificates {
     Certificates certificates = new Certificates(dir);
     Validity validity = new Validity(OVER.from(), Duration.ofDays(100 * 365));
     if (!certificates.files.has(CertificateFiles.NODES)) {
-      List<Path> unused = certificates.files.createAuthorities("test", validity);
+      var _ = certificates.files.createAuthorities("test", validity);
     }
     return certificates;
   }
@@ -74,7 +74,7 @@ final class Certificates {
   void renew(String name, String host) throws IOException {
     Files.delete(file(name + ".crt"));
     Files.delete(file(name + ".key"));
-    TlsConfig unused = node(name, host);
+    var _ = node(name, host);
   }
 
   /** Adds these certificates to the list of revoked ones, and returns its file. */
@@ -107,7 +107,7 @@ final class Certificates {
   private TlsConfig config(String name, String authority, Subject subject, Validity validity)
       throws IOException {
     Authority signer = files.authority(authority);
-    List<Path> unused = files.add(name, signer.issue(subject, validity), Map.of());
+    var _ = files.add(name, signer.issue(subject, validity), Map.of());
     return new TlsConfig(
         file("ca.crt"),
         file(name + ".crt"),

@@ -26,7 +26,7 @@ class LoopTurnsTest {
       runTurn(loop, "a", "b");
       runTurn(loop, "c");
     } finally {
-      var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+      var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
     assertThat(events).containsExactly("begin", "a", "b", "end", "begin", "c", "end");

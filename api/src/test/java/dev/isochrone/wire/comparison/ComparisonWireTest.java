@@ -42,7 +42,10 @@ class ComparisonWireTest {
     answer.addDifferenceBuilder().setKey(ByteString.copyFrom(KEY.bytes().shared()));
     assertThat(message(ComparisonWire.fromProto(answer.build())))
         .startsWith("difference[0].kind: ");
-    answer.getDifferenceBuilder(0).setKindValue(1).setKey(ByteString.EMPTY);
+    answer
+        .getDifferenceBuilder(0)
+        .setKind(dev.isochrone.api.v1.RowDifference.Kind.MISSING)
+        .setKey(ByteString.EMPTY);
     assertThat(message(ComparisonWire.fromProto(answer.build()))).startsWith("difference[0].key: ");
   }
 

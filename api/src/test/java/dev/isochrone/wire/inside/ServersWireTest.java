@@ -26,14 +26,15 @@ class ServersWireTest {
 
   @Test
   void logOrder_withoutLogger_meansAllLoggers_andInvalidNameIsRefused() throws RefusedException {
-    SetLogLevelRequest plain = SetLogLevelRequest.newBuilder().setLevelValue(4).build();
+    SetLogLevelRequest plain =
+        SetLogLevelRequest.newBuilder().setLevel(dev.isochrone.api.v1.LogLevel.DEBUG).build();
 
     assertThat(ServersWire.fromProto(plain).orThrow())
         .isEqualTo(new LogOrder("", LogOrder.OURS, LogLevel.DEBUG));
     assertRefused(ServersWire.fromProto(plain.toBuilder().setLogger("a b").build()), "logger");
     assertRefused(
         ServersWire.fromProto(plain.toBuilder().setLogger("x".repeat(201)).build()), "logger");
-    assertRefused(ServersWire.fromProto(plain.toBuilder().setLevelValue(0).build()), "level");
+    assertRefused(ServersWire.fromProto(plain.toBuilder().clearLevel().build()), "level");
     assertRefused(ServersWire.fromProto(plain.toBuilder().setLevelValue(9).build()), "level");
   }
 

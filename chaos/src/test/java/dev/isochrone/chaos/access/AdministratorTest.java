@@ -60,7 +60,7 @@ class AdministratorTest {
 
   @Test
   void predefinedRoles_giveActionsInAllInterfaces_toTheCurrentRole() throws Exception {
-    var unused = cluster.issue("watcher", Optional.empty());
+    var _ = cluster.issue("watcher", Optional.empty());
     try (Sql dba = create("dba", "SUPERUSER");
         Sql app = create("app", "");
         Sql helper = create("helper", "")) {

@@ -95,7 +95,7 @@ class ConsoleTest {
         "put secrets planted-key {\"word\":\"planted-value\"}",
         "feed create mailer orders",
         "auth enable");
-    var unused = cluster.issue("clerk", Optional.empty());
+    var _ = cluster.issue("clerk", Optional.empty());
     try (Sql sql =
         cluster.connectSql(EU, "root", URLEncoder.encode(PASSWORD, StandardCharsets.UTF_8))) {
       sql.run(
@@ -336,8 +336,7 @@ class ConsoleTest {
       try (IsochroneClient client =
           IsochroneClient.connect(
               cluster.config(region).withTls(cluster.certificate(SecuredCluster.LOCAL)))) {
-        var unused =
-            client.table("notes").put(MARKUP, Document.of(Map.of(MARKUP, MARKUP + region)));
+        var _ = client.table("notes").put(MARKUP, Document.of(Map.of(MARKUP, MARKUP + region)));
       }
     }
     cluster.administer("replication resume --from eu-west --to us-east");

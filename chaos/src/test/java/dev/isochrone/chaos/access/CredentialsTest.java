@@ -293,7 +293,7 @@ class CredentialsTest {
 
   private Optional<TlsConfig> save(Authority.Issued issued) throws IOException {
     Path files = Files.createTempDirectory(dir, "invalid");
-    List<Path> unused = CertificateFiles.of(files).add("caller", issued, Map.of());
+    var _ = CertificateFiles.of(files).add("caller", issued, Map.of());
     return Optional.of(
         TlsConfig.ofClient(
             cluster.tlsFile("ca.crt"), files.resolve("caller.crt"), files.resolve("caller.key")));

@@ -17,7 +17,7 @@ final class FreezingRelay implements AutoCloseable {
 
   FreezingRelay(int port) throws IOException {
     server = new Socket(InetAddress.getLoopbackAddress(), port);
-    var unused =
+    var _ =
         threads.submit(() -> {
           try (Socket client = entrance.accept()) {
             var unusedToo = threads.submit(() -> copy(server, client));

@@ -25,7 +25,6 @@ import dev.isochrone.model.document.Value;
 import dev.isochrone.model.refusal.RefusalCode;
 import dev.isochrone.model.request.Condition;
 import dev.isochrone.model.request.KeyForm;
-import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.model.request.RequestHeader;
 import dev.isochrone.model.request.RowWrite;
 import dev.isochrone.model.request.WriteRequest;
@@ -143,7 +142,7 @@ class GrantsTest {
   void past_olderThanFiveMinutes_needsTheActionHistoryForItsHome() throws Exception {
     cluster.administer(
         "put orders FR/40 {}", "put orders US/40 {}", "grant reader on orders to cert:analyst");
-    TlsConfig unused = cluster.issue("analyst", Optional.empty());
+    var _ = cluster.issue("analyst", Optional.empty());
     List<String> ofThePast =
         List.of("get orders ?/40 --as-of -6m", "scan orders ? --as-of -6m", "history orders ?/40");
 
@@ -316,7 +315,7 @@ class GrantsTest {
           .atMost(DEADLINE)
           .until(() -> {
             for (int i = 0; i < 100; i++) {
-              ReadAnswer unused = reader.table("orders").get("US/1");
+              var _ = reader.table("orders").get("US/1");
             }
             return keys.apply(reader).call().size() >= 2;
           });
@@ -358,7 +357,7 @@ class GrantsTest {
 
   @Test
   void auditLog_hasChangesAndRefusals_withoutKeys() throws Exception {
-    TlsConfig unused = cluster.issue("mallory", Optional.empty());
+    var _ = cluster.issue("mallory", Optional.empty());
     cluster.administer("grant reader on orders to cert:mallory");
     assertThat(cluster.runAs("mallory", "table drop orders --yes").output())
         .contains("NOT_PERMITTED");
@@ -389,7 +388,7 @@ class GrantsTest {
   }
 
   private IsochroneClient connect(String name, Optional<Region> region) throws Exception {
-    TlsConfig unused = cluster.issue(name, region);
+    var _ = cluster.issue(name, region);
     return cluster.connect(name);
   }
 }

@@ -143,7 +143,7 @@ class LocksThroughFaultsTest {
 
       int rounds =
           repeatThroughFaults(
-              2, 2, (unused, random) -> pgbench("--no-vacuum", "--client=4", "--transactions=25"));
+              2, 2, (_, random) -> pgbench("--no-vacuum", "--client=4", "--transactions=25"));
 
       assertThat(
               sql.rows(

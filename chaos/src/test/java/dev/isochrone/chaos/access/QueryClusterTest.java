@@ -393,7 +393,7 @@ class QueryClusterTest {
       CompletableFuture<String> waiting;
       try (IsochroneClient client = cluster.connect(SecuredCluster.LOCAL);
           Transaction other = client.begin()) {
-        var unused = other.getForUpdate(client.jsonTable("countries"), Key.of("c0"));
+        var _ = other.getForUpdate(client.jsonTable("countries"), Key.of("c0"));
         waiting = block(waiter);
 
         assertThat(us.rows(BLOCKERS)).containsExactly("eu-west-a gRPC or internal active");

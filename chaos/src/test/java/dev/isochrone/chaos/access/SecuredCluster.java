@@ -34,7 +34,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -129,7 +128,7 @@ public final class SecuredCluster implements AutoCloseable {
   /** Issues a certificate that is valid for a day. */
   TlsConfig issue(String authority, Subject subject, Instant from) throws IOException {
     CertificateFiles files = CertificateFiles.of(dir.resolve("tls"));
-    List<Path> unused =
+    var _ =
         files.add(
             subject.name(),
             files
@@ -220,7 +219,7 @@ public final class SecuredCluster implements AutoCloseable {
   /** The code with which a call is refused; empty if it succeeds. */
   static Optional<RefusalCode> refusalOf(Callable<?> call) throws Exception {
     try {
-      Object unused = call.call();
+      var _ = call.call();
       return Optional.empty();
     } catch (RefusedException e) {
       return Optional.of(e.refusal().code());

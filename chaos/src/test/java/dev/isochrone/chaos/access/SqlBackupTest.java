@@ -24,7 +24,7 @@ class SqlBackupTest {
 
   @Test
   void restore_ofEverything_hasTheObjectsOfItsMoment_withoutErasedRows() throws Exception {
-    var unused = WrappingKeys.createFile(dir.resolve("backup.key"));
+    var _ = WrappingKeys.createFile(dir.resolve("backup.key"));
     String place = dir.resolve("backup") + " --key file:" + dir.resolve("backup.key");
     String backUp = "backup run --once --to " + place;
     String restore = "restore --from " + place;
@@ -92,7 +92,7 @@ class SqlBackupTest {
 
   @Test
   void restore_nodeDoesNotConfirmTheConstraints_namesThatNode() throws Exception {
-    var unused = WrappingKeys.createFile(dir.resolve("backup.key"));
+    var _ = WrappingKeys.createFile(dir.resolve("backup.key"));
     String place = dir.resolve("backup") + " --key file:" + dir.resolve("backup.key");
     try (SecuredCluster cluster = start("only");
         Sql sql = connect(cluster)) {

@@ -449,7 +449,7 @@ class SqlClusterTest {
     eu.run("CREATE TABLE rates (id int PRIMARY KEY, n int) WITH (locality = 'global')");
     var unusedCertificate = cluster.issue("clerk", Optional.empty());
     cluster.administer("grant writer on rates where home in eu-west to cert:clerk");
-    var unused = client.table("rates").put("eu-west/1", Document.of(Map.of("n", 1)));
+    var _ = client.table("rates").put("eu-west/1", Document.of(Map.of("n", 1)));
 
     try (IsochroneClient clerk =
         await()

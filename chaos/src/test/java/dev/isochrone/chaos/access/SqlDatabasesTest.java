@@ -116,7 +116,7 @@ class SqlDatabasesTest {
 
   @Test
   void table_ofADatabase_hasGrpcViewsUndropsAndRestores() throws Exception {
-    var unused = WrappingKeys.createFile(dir.resolve("key"));
+    var _ = WrappingKeys.createFile(dir.resolve("key"));
     String place = dir.resolve("backup") + " --key file:" + dir.resolve("key");
     root.run("CREATE DATABASE shop");
     try (Sql shop = connect(EU, "root", "shop");

@@ -137,7 +137,7 @@ class SqlPartitionsTest {
 
   @Test
   void restore_ofTheParent_bringsItsPartitions(@TempDir Path dir) throws Exception {
-    var unused = WrappingKeys.createFile(dir.resolve("backup.key"));
+    var _ = WrappingKeys.createFile(dir.resolve("backup.key"));
     String place = dir.resolve("backup") + " --key file:" + dir.resolve("backup.key");
     create("bills");
     cluster.administer("backup run --once --to " + place);

@@ -39,7 +39,7 @@ class SqlRolesTest {
 
     cluster = new SecuredCluster(dir.resolve("cluster"), security -> security);
     password = Files.writeString(dir.resolve("password"), PASSWORD);
-    var unused = cluster.issue("tool", Optional.empty());
+    var _ = cluster.issue("tool", Optional.empty());
     cluster.administer(
         "user create root --password-file " + password,
         "user create old --password-file " + password,
@@ -270,7 +270,7 @@ class SqlRolesTest {
 
   @Test
   void copies_ofProtectedRows_showNoHiddenOne(@TempDir Path dir) throws Exception {
-    var unused = WrappingKeys.createFile(dir.resolve("key"));
+    var _ = WrappingKeys.createFile(dir.resolve("key"));
     String place = dir.resolve("backup") + " --key file:" + dir.resolve("key");
     String restore = "restore --from " + place + " --table docs --as earlier";
     cluster.administer("backup run --once --to " + place);

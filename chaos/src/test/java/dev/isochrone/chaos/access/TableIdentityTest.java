@@ -54,7 +54,7 @@ class TableIdentityTest {
 
   @BeforeAll
   void start(@TempDir Path dir) throws Exception {
-    var unused = WrappingKeys.createFile(dir.resolve("backup.key"));
+    var _ = WrappingKeys.createFile(dir.resolve("backup.key"));
     place = dir.resolve("backup") + " --key file:" + dir.resolve("backup.key");
     cluster = new SecuredCluster(dir.resolve("cluster"), security -> security);
     cluster.administer(
@@ -147,7 +147,7 @@ class TableIdentityTest {
             .findAny()
             .orElseThrow()
             .afterFile();
-    var unused =
+    var _ =
         client
             .table("backups.state")
             .put(new KeyForm.Typed(unfinished.key()), Document.from(unfinished));
@@ -243,7 +243,7 @@ class TableIdentityTest {
         "CREATE TABLE loans (patron int NOT NULL REFERENCES patrons)",
         "INSERT INTO patrons VALUES (7)",
         "INSERT INTO loans VALUES (7)");
-    var unused = cluster.issue("eraser", Optional.empty());
+    var _ = cluster.issue("eraser", Optional.empty());
     String grant = "grant admin on %s where action in schema,delete to cert:eraser";
     cluster.administer(grant.replace("%s", "patrons"));
 
@@ -264,7 +264,7 @@ class TableIdentityTest {
         "CREATE SEQUENCE tickets",
         "CREATE MATERIALIZED VIEW seats AS SELECT id, setval('tickets', id) FROM guests",
         "SELECT setval('tickets', 1)");
-    var unused = cluster.issue("host", Optional.empty());
+    var _ = cluster.issue("host", Optional.empty());
     cluster.administer("grant admin on guests to cert:host");
     cluster.administer("grant admin on seats to cert:host");
 
@@ -283,7 +283,7 @@ class TableIdentityTest {
     erase("migrated 7");
     sql.run("DROP TABLE migrated");
     String undrop = "table undrop migrated --id " + id;
-    var unused = cluster.issue("migrator", Optional.empty());
+    var _ = cluster.issue("migrator", Optional.empty());
     cluster.administer("grant schema on migrated to cert:migrator");
 
     assertRefused(undrop, "--waive-erasures");
@@ -305,7 +305,7 @@ class TableIdentityTest {
     erase("notes 6");
     erase("notes 7");
     sql.run("INSERT INTO notes VALUES (6)");
-    var unused = cluster.issue("designer", Optional.empty());
+    var _ = cluster.issue("designer", Optional.empty());
     cluster.administer("grant schema on notes to cert:designer");
     assertThat(cluster.runAs("designer", "table undrop notes --column body").output())
         .contains("action read");
@@ -429,7 +429,7 @@ class TableIdentityTest {
   private void recordByName(String table, int id) throws Exception {
     TableName name = TableName.parse(table);
     var record = new ErasureRecord(name.toString(), 1, client.backups().catalog().at().packed());
-    var unused =
+    var _ =
         client
             .backups()
             .open(BackupTables.defineErasures(EU))

@@ -320,7 +320,7 @@ class UserTransactionsTest {
   @Test
   void load_followsTheGrantsAndResidencyOfItsTables_andIsAudited(@TempDir Path classes)
       throws Exception {
-    var unused = cluster.issue("clerk", Optional.empty());
+    var _ = cluster.issue("clerk", Optional.empty());
     cluster.administer(
         "grant schema on taxes to cert:clerk",
         "grant writer on taxes to cert:clerk",

@@ -134,7 +134,7 @@ class BackupOutageTest {
 
     run("region failover us-east --isolated");
     eu.run(order("us", "inherited"));
-    var unused = backUpNow(BackupWriter.Progress::restorable);
+    var _ = backUpNow(BackupWriter.Progress::restorable);
 
     assertThat(list()).contains("with --without-latest us-east");
     run(restore(during) + " --table european --as european_then");

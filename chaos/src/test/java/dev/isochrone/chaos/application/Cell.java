@@ -110,7 +110,7 @@ record Cell(Cluster cluster, Sql sql, TableKind kind, String schema, Path dir) {
   /** The URI of a new wrapping key. */
   String newKey() throws IOException {
     Path file = dir.resolve(schema + ".key");
-    var unused = WrappingKeys.createFile(file);
+    var _ = WrappingKeys.createFile(file);
     return "file:" + file;
   }
 }

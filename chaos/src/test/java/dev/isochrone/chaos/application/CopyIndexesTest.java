@@ -87,7 +87,7 @@ class CopyIndexesTest {
     try (Sql us = cluster.connectSql(US);
         IsochroneClient client = cluster.connect(US)) {
       us.run("UPDATE moved SET a = 1000 WHERE a = 7");
-      var unused = client.partitions().merge(US, 3, /* isDryRun= */ false);
+      var _ = client.partitions().merge(US, 3, /* isDryRun= */ false);
       patiently()
           .until(() ->
               client.partitions().layout(US).entries().stream()

@@ -370,7 +370,7 @@ class ErasureTest {
       spread();
     }
     fill();
-    HlcTimestamp unused = backUp();
+    var _ = backUp();
     sql.run(
         "UPDATE customers SET friend = 1", "UPDATE lines SET packer = 1, checker = 1 WHERE id = 2");
     HlcTimestamp before = backUp();
@@ -604,7 +604,7 @@ class ErasureTest {
     sql.run(
         "CREATE MATERIALIZED VIEW names WITH (residency = 'eu') AS SELECT email FROM customers");
     Path key = dir.resolve("eu.key");
-    var unused = WrappingKeys.createFile(key);
+    var _ = WrappingKeys.createFile(key);
     String place = dir.resolve("eu") + " --key file:" + key;
     operator
         .cluster
@@ -669,7 +669,7 @@ class ErasureTest {
   @ValueSource(booleans = {false, true})
   void eraseSubject_relatedTables_leavesNothingDerived(boolean isSpread) throws Exception {
     Path key = dir.resolve(schema + ".key");
-    var unused = WrappingKeys.createFile(key);
+    var _ = WrappingKeys.createFile(key);
     if (isSpread) {
       spread();
       run("subject create %s --rows %s.customers/1 --key file:" + key).requireDone();
@@ -706,7 +706,7 @@ class ErasureTest {
   @Test
   void eraseSubject_rowsAreStillStored_scansOfItsKeyFindNone() throws Exception {
     Path key = dir.resolve(schema + ".key");
-    var unused = WrappingKeys.createFile(key);
+    var _ = WrappingKeys.createFile(key);
     run("table create %s.visits --key person:int64,day:int64 --partition-key-columns 1 --transactional --pinned eu-west")
         .requireDone();
     run("subject create %s --rows %s.visits/1 --key file:" + key).requireDone();
@@ -802,7 +802,7 @@ class ErasureTest {
             Routes.routedBy(located),
             new RowVersion.WrittenBy(spec.versions().schema(), spec.versions().policy()),
             Optional.empty());
-    var unused =
+    var _ =
         operator
             .cluster
             .servers()
@@ -828,7 +828,7 @@ class ErasureTest {
             EraseDeletedRequest.newBuilder()
                 .setTableId(change.getKey().id())
                 .addKey(ProtoBytes.toProto(KeyTuple.encode(change.getValue().key())));
-        var unused =
+        var _ =
             leader
                 .callAny(ErasureStepsGrpc.getEraseDeletedMethod(), request.build())
                 .join()

@@ -200,7 +200,7 @@ class FunctionsTest {
   @Test
   void restoreOfOneTable_bringsTheFunctionsOfItsTriggersAndIndexes(@TempDir Path dir)
       throws Exception {
-    var unused = WrappingKeys.createFile(dir.resolve("key"));
+    var _ = WrappingKeys.createFile(dir.resolve("key"));
     String place = dir.resolve("backup") + " --key file:" + dir.resolve("key");
     eu.run(
         """

@@ -386,7 +386,7 @@ final class Life {
     List<TableSpec> kept =
         schema.droppedTables().stream().filter(table -> table.id() == id).toList();
     assertThat(kept).as("the kept table").hasSize(1);
-    var unused = schema.undropTable(kept.get(0));
+    var _ = schema.undropTable(kept.get(0));
   }
 
   Cluster.Result command(String line) {

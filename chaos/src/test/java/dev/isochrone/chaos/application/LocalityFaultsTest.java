@@ -106,7 +106,7 @@ class LocalityFaultsTest {
   @Tag("full")
   void restore_withAMap_givesEachRegionTheHomeOfItsPredecessor(@TempDir Path dir) throws Exception {
     Region north = new Region("north");
-    var unused = WrappingKeys.createFile(dir.resolve("key"));
+    var _ = WrappingKeys.createFile(dir.resolve("key"));
     String place = dir.resolve("backup") + " --key file:" + dir.resolve("key");
     try (Cluster old = new Cluster(dir.resolve("old"), Set.of(north, new Region("south")));
         Sql sql = old.connectSql(north)) {

@@ -392,7 +392,7 @@ class MultiMasterSqlTest {
         "INSERT INTO by_lww VALUES (1, '?'); INSERT INTO by_merge VALUES (1, '?'), (2, '?'); INSERT INTO by_vector VALUES (1, '?')";
     setLinks(US, "pause");
     eu.run(insert.replace("?", "tea"));
-    HlcTimestamp unused = Cluster.now();
+    var _ = Cluster.now();
     us.run(insert.replace("?", "milk"));
     setLinks(US, "resume");
 

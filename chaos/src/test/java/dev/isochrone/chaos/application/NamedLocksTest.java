@@ -215,7 +215,7 @@ class NamedLocksTest {
       writer.put(client.table("t"), KeyForm.of(2), Document.EMPTY);
       writer.flush();
       var strong = blocked(a, lock(LockMode.SHARE));
-      var unused = writer.commit();
+      var _ = writer.commit();
       assertThat(strong.get()).isEqualTo(DONE);
       var put = new FutureTask<>(() -> client.table("t").put("3", Document.EMPTY));
       new Thread(put).start();

@@ -82,7 +82,7 @@ class NeighboursTest {
         do {
           try (Transaction transaction = client.begin()) {
             transaction.put(counted, new Counted(transaction.list(counted, ScanRange.ALL).size()));
-            var unused = transaction.commit();
+            var _ = transaction.commit();
           }
         } while (!ddl.isDone());
         assertThat(ddl.get()).isEqualTo("00000");

@@ -143,7 +143,7 @@ class NodeConformanceTest {
       sql.run("CREATE TABLE t (id int)");
       Table table = client.table("t");
       sql.run("ALTER TABLE t ADD PRIMARY KEY (id)");
-      var unused = table.put("1", Document.EMPTY);
+      var _ = table.put("1", Document.EMPTY);
       sql.run("ALTER TABLE t RENAME TO away");
       assertThatThrownBy(() -> table.get("1")).hasMessageContaining("NO_SUCH_TABLE");
       sql.run("ALTER TABLE away RENAME TO t");

@@ -98,7 +98,7 @@ final class Operator implements AutoCloseable {
 
   /** Creates a wrapping key, and returns its URI. */
   String newKey(String name) throws IOException {
-    var unused = WrappingKeys.createFile(dir.resolve(name));
+    var _ = WrappingKeys.createFile(dir.resolve(name));
     return "file:" + dir.resolve(name);
   }
 
@@ -149,7 +149,7 @@ final class Operator implements AutoCloseable {
   }
 
   private void split(Region region) throws RefusedException {
-    var unused = client(region).partitions().split(region, 1);
+    var _ = client(region).partitions().split(region, 1);
   }
 
   private void crash(Region region) throws IOException {

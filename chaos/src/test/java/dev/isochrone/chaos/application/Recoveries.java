@@ -30,7 +30,7 @@ final class Recoveries {
             moment,
             " --table " + life.qualified(table.name()) + " --as " + life.qualified("copied"))
         .requireDone();
-    var unused = readRestored(life, moment, table, "copied");
+    var _ = readRestored(life, moment, table, "copied");
     life.ours("DROP TABLE copied", Life.DONE);
   }
 

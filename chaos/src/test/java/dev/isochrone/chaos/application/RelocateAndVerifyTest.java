@@ -224,7 +224,7 @@ class RelocateAndVerifyTest {
   private String status() {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, /* autoFlush= */ true);
-    int unused = Main.run(out, out, "status", "--endpoints", cluster.node(EU).client().address());
+    var _ = Main.run(out, out, "status", "--endpoints", cluster.node(EU).client().address());
     return text.toString();
   }
 

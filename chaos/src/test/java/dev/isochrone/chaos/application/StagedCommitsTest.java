@@ -252,7 +252,7 @@ class StagedCommitsTest {
   @Tag("full")
   void delete_ofAParentWhoseLockDiedWithAPatch_findsTheNewChild() throws Exception {
     eu.run("CREATE TABLE child (id int REFERENCES t)");
-    var unused = hold(us, "CREATE TABLE other (); INSERT INTO child VALUES (1)", Point.APPLYING);
+    var _ = hold(us, "CREATE TABLE other (); INSERT INTO child VALUES (1)", Point.APPLYING);
     var delete = cluster.startBlocked(eu, "DELETE FROM t WHERE id = 1");
     cluster.kill(US);
     cluster.restart(US);

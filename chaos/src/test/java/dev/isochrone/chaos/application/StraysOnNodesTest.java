@@ -60,7 +60,7 @@ class StraysOnNodesTest {
   @Test
   void restore_parentHasMovedSince_takesTheRowsToItsHome(@TempDir Path dir) throws Exception {
     createShop("restored");
-    var unused = WrappingKeys.createFile(dir.resolve("key"));
+    var _ = WrappingKeys.createFile(dir.resolve("key"));
     String place = dir.resolve("backup") + " --key file:" + dir.resolve("key");
     cluster.run(EU, "backup run --once --to " + place, any -> {}).requireDone();
     eu.run("DROP TABLE orders", "UPDATE customers SET sql_home = 'us-east'");

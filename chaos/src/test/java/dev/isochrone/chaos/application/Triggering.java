@@ -39,7 +39,7 @@ final class Triggering {
   private Triggering() {}
 
   static void report(Life life) throws Exception {
-    var unused = life.table(any -> life.operator.areAllServing());
+    var _ = life.table(any -> life.operator.areAllServing());
     String channel = life.schema() + "_" + life.step();
     StringJoiner triggers = new StringJoiner("; ").add(REPORT).add("LISTEN " + channel);
     for (Relation table : life.present().tables()) {

@@ -116,7 +116,7 @@ final class Writes {
     life.note("over gRPC: " + statement);
     String state = life.model.sql.state(statement);
     try {
-      Object unused = call.call();
+      var _ = call.call();
       assertThat(state).as("PostgreSQL's answer to an acknowledged write").isEqualTo(Life.DONE);
     } catch (RefusedException e) {
       if (e.refusal().code() != RefusalCode.CONSTRAINT_VIOLATED || !state.startsWith("23")) {

@@ -308,6 +308,6 @@ class ConfigurationPageTest {
   }
 
   private static String longest(String... names) {
-    return Arrays.stream(names).max(Comparator.comparing(String::length)).orElseThrow();
+    return Arrays.stream(names).max(Comparator.comparingInt(String::length)).orElseThrow();
   }
 }

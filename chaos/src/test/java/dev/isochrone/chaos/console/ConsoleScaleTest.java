@@ -158,13 +158,13 @@ class ConsoleScaleTest {
               .<Callable<?>>mapToObj(i -> () -> client.schema().createTable(table("t" + i)))
               .toList();
       for (Future<?> created : creations.stream().map(threads::submit).toList()) {
-        var unused = created.get();
+        var _ = created.get();
       }
       threads.shutdown();
       assertThat(client.schema().awaitPropagation(directory -> directory.tables().size() == TABLES))
           .isEmpty();
       for (int i = 0; i < 100; i++) {
-        var unused = client.table("t" + i % 10).put("row" + i, Document.of(Map.of("number", i)));
+        var _ = client.table("t" + i % 10).put("row" + i, Document.of(Map.of("number", i)));
       }
     }
   }
@@ -249,7 +249,7 @@ class ConsoleScaleTest {
                     Collectors.mapping(LocalDeployment.Server::name, Collectors.toList())));
     List<String> near = Objects.requireNonNull(servers.get(true));
     List<String> far = Objects.requireNonNull(servers.get(false));
-    var unused =
+    var _ =
         deployment
             .network()
             .orElseThrow()

@@ -243,7 +243,7 @@ class BalancersTest {
   private void repeat(Callable<?> request) {
     while (!isEnded) {
       try {
-        var unused = request.call();
+        var _ = request.call();
       } catch (Exception e) {
         failures.add(e);
       }

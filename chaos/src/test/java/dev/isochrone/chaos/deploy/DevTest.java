@@ -97,8 +97,7 @@ class DevTest {
   @ParameterizedTest
   @ValueSource(strings = {".", "below"})
   void start_dataOfANode_isRefusedAndUntouched(String place) throws Exception {
-    DataDirectory unused =
-        DataDirectory.open(dir().resolve(place).normalize(), new NodeId("a"), new Region("eu"));
+    var _ = DataDirectory.open(dir().resolve(place).normalize(), new NodeId("a"), new Region("eu"));
 
     assertThat(refusal("--port=0")).contains("with its configuration");
     assertThat(dir().resolve("dev.lock")).doesNotExist();

@@ -18,7 +18,7 @@ final class MockAwsProvider {
    * checkout.
    */
   static Tool find() {
-    Tool unused = Terraform.find();
+    var _ = Terraform.find();
     String named = System.getenv("TERRAFORM_STANDIN");
     Path script =
         named == null

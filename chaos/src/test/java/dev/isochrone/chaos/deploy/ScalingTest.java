@@ -133,7 +133,7 @@ class ScalingTest {
       Semaphore outstanding = new Semaphore(512);
       for (long count = 0; ; count++) {
         outstanding.acquire();
-        var unused =
+        var _ =
             notes
                 .putAsync(KeyForm.of(-1 - count % 50_000), NOTE, Condition.None.NONE)
                 .whenComplete((answer, failure) -> outstanding.release());

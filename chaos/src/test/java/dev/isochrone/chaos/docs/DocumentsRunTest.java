@@ -62,7 +62,7 @@ class DocumentsRunTest {
         .filter(page -> page.blocks().stream().anyMatch(Page.Block::isRun))
         .filter(page -> !page.path().equals(TutorialTest.PAGE))
         .filter(page -> page.path().matches(System.getProperty("docs.pages", ".*")))
-        .sorted(Comparator.comparing(page -> LAST.indexOf(page.path())))
+        .sorted(Comparator.comparingInt(page -> LAST.indexOf(page.path())))
         .toList();
   }
 

@@ -23,7 +23,6 @@ import dev.isochrone.model.refusal.RefusalKind;
 import dev.isochrone.model.refusal.RefusedException;
 import dev.isochrone.model.request.Consistency;
 import dev.isochrone.model.request.KeyForm;
-import dev.isochrone.model.request.ReadAnswer;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.wire.RefusalWire;
 import dev.isochrone.wire.grpc.Address;
@@ -191,7 +190,7 @@ class CommitKillsTest {
       Files.delete(stops.resolve("stopped"));
       if (region.equals(US_EAST)) { // The others must unlock the rows without the coordinator.
         for (KeyForm key : rows) {
-          ReadAnswer unused = table.get(key, Consistency.STRONG);
+          var _ = table.get(key, Consistency.STRONG);
         }
       }
       cluster.start(victim);

@@ -96,7 +96,7 @@ final class DrillClients {
 
   private WriteOutcome put(Table table, String row, long value, Condition condition) {
     try {
-      var unused =
+      var _ =
           table.put(
               new KeyForm.Text(row),
               Document.of(Map.of("number", new Value.Int64(value))),

@@ -185,7 +185,7 @@ class OperatorToolsTest {
 
   private static List<String> findings(String endpoint) throws IOException {
     StringWriter out = new StringWriter();
-    int unused = run(out, endpoint, "status", "-o", "json");
+    var _ = run(out, endpoint, "status", "-o", "json");
     List<String> problems = new ArrayList<>();
     for (JsonNode finding : JSON.readTree(out.toString()).path("findings")) {
       assertThat(finding.path("since").asText()).isNotEmpty();

@@ -62,7 +62,7 @@ class BenchTest {
       assertThat(linked.get("samples").longValue()).isPositive();
       assertThat(linked.get("unseen").longValue()).isZero();
 
-      var unused =
+      var _ =
           cluster.client(BenchTable.HOME).setLinkPaused(new LinkOrder(BenchTable.HOME, far, true));
       // The copy has an older version of the row, which must not count.
       JsonNode paused = lag(cluster, "--lag-to us-east --timeout 2s");

@@ -314,7 +314,7 @@ class NearbyReadsTest {
       Map<Consistency, Integer> servedNearby,
       Map<Consistency, Integer> servedAtHome) {
     boolean nearby = read.header().served().region().equals(US_EAST);
-    int unused = (nearby ? servedNearby : servedAtHome).merge(level, 1, Integer::sum);
+    int _ = (nearby ? servedNearby : servedAtHome).merge(level, 1, Integer::sum);
   }
 
   private void pause(boolean paused) {

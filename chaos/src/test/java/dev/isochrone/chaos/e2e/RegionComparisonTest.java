@@ -251,7 +251,7 @@ class RegionComparisonTest {
       }
       stopped.set(true);
       for (Future<?> writer : running) {
-        Object unused = writer.get();
+        var _ = writer.get();
       }
     } finally {
       stopped.set(true);

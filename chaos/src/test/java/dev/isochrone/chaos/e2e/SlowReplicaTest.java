@@ -102,7 +102,7 @@ class SlowReplicaTest {
       var unusedWarmUp = read(client, "warm-up", 4 * READS);
 
       for (Map.Entry<String, Balancing> each : balancings.entrySet()) {
-        var unused = read(client.withBalancing(each.getValue()), each.getKey() + ", usual", READS);
+        var _ = read(client.withBalancing(each.getValue()), each.getKey() + ", usual", READS);
         toxiproxy.add("c", "slow", Direction.ANSWERS, new Toxic.Latency(100, 0));
         assertThat(read(client.withBalancing(each.getValue()), each.getKey() + ", slowed", READS))
             .as(each.getKey())

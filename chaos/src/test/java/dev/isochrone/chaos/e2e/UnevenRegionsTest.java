@@ -255,7 +255,7 @@ class UnevenRegionsTest {
 
   private JsonNode status() throws Exception {
     StringWriter out = new StringWriter();
-    int unused = runReplicationCommand(out, "status", "--from", "eu-west", "-o", "json");
+    var _ = runReplicationCommand(out, "status", "--from", "eu-west", "-o", "json");
     List<JsonNode> links = new ArrayList<>();
     new ObjectMapper().readTree(out.toString()).path("links").forEach(links::add);
     assertThat(links).hasSize(1);

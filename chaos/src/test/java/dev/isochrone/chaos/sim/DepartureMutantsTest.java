@@ -123,7 +123,7 @@ class DepartureMutantsTest {
     for (int i = 0; i < SEEDS; i++) {
       long seed = Scenario.FIRST_SEED_WITH_STEPS + i;
       if (Scenario.of(seed).steps().toString().equals(mutant.steps)) {
-        SimulationResult unused = SimulationResult.run(Scenario.of(seed), seed, mutant);
+        var _ = SimulationResult.run(Scenario.of(seed), seed, mutant);
       }
     }
   }

@@ -121,7 +121,7 @@ final class FaultInjector {
   private void transfer(SimulatedRegion region) {
     leader(region)
         .ifPresent(simulatedReplica -> {
-          boolean unused =
+          var _ =
               simulatedReplica
                   .partition()
                   .group()

@@ -228,7 +228,7 @@ final class FollowingClient {
     }
 
     private void end(Operation.Verdict verdict, @Nullable Version version) {
-      boolean unused = operation.complete(verdict, version, scheduler.millis());
+      var _ = operation.complete(verdict, version, scheduler.millis());
       scheduler.trace(operation.toString());
       sendNext();
     }
@@ -259,7 +259,7 @@ final class FollowingClient {
             return;
           }
           int incarnation = node.incarnation();
-          CompletableFuture<?> unused =
+          CompletableFuture<?> _ =
               call.apply(TimeLimit.in(REQUEST_TIMEOUT, scheduler::nanos))
                   .whenComplete((outcome, failure) -> {
                     if (failure != null) {

@@ -74,7 +74,7 @@ class HomeMutantsTest {
     for (int i = 0; i < SEEDS; i++) {
       long seed = Scenario.FIRST_SEED_WITH_MOVES + i;
       if (Scenario.of(seed).homes() == mutant.homes) {
-        SimulationResult unused = SimulationResult.run(Scenario.of(seed), seed, mutant);
+        var _ = SimulationResult.run(Scenario.of(seed), seed, mutant);
       }
     }
   }

@@ -168,7 +168,7 @@ class MutantsTest {
               });
         }
         if (!deleted.isEmpty()) {
-          var unused = replica.propose(new RetentionCommand.Remove(deleted, List.of()));
+          var _ = replica.propose(new RetentionCommand.Remove(deleted, List.of()));
         }
       }
     },
@@ -220,7 +220,7 @@ class MutantsTest {
 
   private static boolean isDetected(Mutant mutant, long seed) {
     try {
-      SimulationResult unused = SimulationResult.run(Scenario.of(seed), seed, mutant);
+      var _ = SimulationResult.run(Scenario.of(seed), seed, mutant);
       return false;
     } catch (AssertionError e) {
       LOG.debug("{}", e.getMessage(), e);

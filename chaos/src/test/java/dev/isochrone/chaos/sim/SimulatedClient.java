@@ -140,7 +140,7 @@ final class SimulatedClient {
     }
     int incarnation = simulatedReplica.node().incarnation();
     clients.onRequestSent();
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         simulatedReplica
             .replica()
             .write(command(operation, target), TimeLimit.in(REQUEST_TIMEOUT, scheduler::nanos))
@@ -237,7 +237,7 @@ final class SimulatedClient {
       return;
     }
     int incarnation = simulatedReplica.node().incarnation();
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         simulatedReplica
             .replica()
             .confirmLeadership(Consistency.STRONG)

@@ -121,7 +121,7 @@ final class SimulatedController {
       return;
     }
     int incarnation = asked.node().incarnation();
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         flush
             .run(asked.replica(), TimeLimit.in(FLUSH_TIMEOUT, scheduler::nanos))
             .whenComplete((refusal, failure) -> {

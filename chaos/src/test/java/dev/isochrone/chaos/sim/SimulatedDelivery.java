@@ -98,7 +98,7 @@ record SimulatedDelivery(SimulatedCluster cluster, SimulatedNode node)
         () -> {
           if (simulatedReplica.isUp()) {
             int leaderIncarnation = simulatedReplica.node().incarnation();
-            CompletableFuture<?> unused =
+            CompletableFuture<?> _ =
                 deliverLocally(
                         simulatedReplica, origin, part.map(SimulatedDelivery::encodeAndDecode))
                     .thenAccept(outcome ->

@@ -210,8 +210,7 @@ final class SimulatedHomes {
     for (SimulatedNode node : region.nodes()) {
       if (node.directory().homes().current() < frozen) {
         scheduler.count("leaders with an old directory");
-        boolean unused =
-            partition.group().member(leader.get().node().id()).transfer(node.id()).isDone();
+        var _ = partition.group().member(leader.get().node().id()).transfer(node.id()).isDone();
         return;
       }
     }

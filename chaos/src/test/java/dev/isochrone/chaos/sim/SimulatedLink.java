@@ -192,37 +192,39 @@ final class SimulatedLink {
   }
 
   private void perform(SenderAction action) {
-    if (action instanceof SenderAction.Open open) {
-      Hello hello = new Hello(helloTemplate.from(), helloTemplate.to(), open.session());
-      SimulatedNode to = peer.nodes().get(Math.floorMod(nodeIndex, peer.nodes().size()));
-      stream = new SimulatedStream(cluster, this, links.simulatedReplica(), hello, to);
-      stream.open();
-    } else if (action instanceof SenderAction.Read read) {
-      events.add(
-          new SenderEvent.Read(
-              cluster.mutationPoints().outbox(outbox.read(read.from(), read.bytesMax()))));
-    } else if (action instanceof SenderAction.Send send) {
-      if (stream != null) {
-        stream.send(send.batch());
+    switch (action) {
+      case SenderAction.Open open -> {
+        Hello hello = new Hello(helloTemplate.from(), helloTemplate.to(), open.session());
+        SimulatedNode to = peer.nodes().get(Math.floorMod(nodeIndex, peer.nodes().size()));
+        stream = new SimulatedStream(cluster, this, links.simulatedReplica(), hello, to);
+        stream.open();
       }
-    } else if (action instanceof SenderAction.PeerAcked acked) {
-      links.outbox().onApplied(peer.origin(), acked.sequence());
-    } else if (action instanceof SenderAction.ReportLoss loss) {
-      links.outbox().onChangesLost(peer.origin(), loss.sequence());
-    } else if (action instanceof SenderAction.ReportBehind) {
-      links.outbox().onPeerBehind(peer.origin());
-    } else if (action instanceof SenderAction.ReportRemoved) {
-      cluster.mutationPoints().onRegionRemoved(links.outbox(), links.source());
-    } else if (action instanceof SenderAction.Close close) {
-      cluster
-          .scheduler()
-          .trace(links.simulatedReplica() + "->" + peer.peer() + " ends: " + close.why());
-      if (stream != null) {
-        stream.closedBySender();
-        stream = null;
+      case SenderAction.Read read ->
+          events.add(
+              new SenderEvent.Read(
+                  cluster.mutationPoints().outbox(outbox.read(read.from(), read.bytesMax()))));
+      case SenderAction.Send send -> {
+        if (stream != null) {
+          stream.send(send.batch());
+        }
       }
-    } else {
-      throw new AssertionError(action);
+      case SenderAction.PeerAcked acked ->
+          links.outbox().onApplied(peer.origin(), acked.sequence());
+      case SenderAction.ReportLoss loss ->
+          links.outbox().onChangesLost(peer.origin(), loss.sequence());
+      case SenderAction.ReportBehind _ -> links.outbox().onPeerBehind(peer.origin());
+      case SenderAction.ReportRemoved _ ->
+          cluster.mutationPoints().onRegionRemoved(links.outbox(), links.source());
+      case SenderAction.Close close -> {
+        cluster
+            .scheduler()
+            .trace(links.simulatedReplica() + "->" + peer.peer() + " ends: " + close.why());
+        if (stream != null) {
+          stream.closedBySender();
+          stream = null;
+        }
+      }
+      default -> throw new AssertionError(action);
     }
   }
 }

@@ -119,7 +119,7 @@ final class SimulatedLinks implements PartitionReplica.Listener {
     boolean isRequested =
         cluster.wan().isPaused(simulatedReplica.partition().region(), link.peerRegion());
     if (!isSealed(peer) && isPaused(peer) != isRequested) {
-      boolean unused = replica.propose(new OutboxCommand.Pause(peer, isRequested)).isDone();
+      var _ = replica.propose(new OutboxCommand.Pause(peer, isRequested)).isDone();
     }
     link.setPaused(isPaused(peer));
   }

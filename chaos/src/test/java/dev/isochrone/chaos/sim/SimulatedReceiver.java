@@ -87,7 +87,7 @@ final class SimulatedReceiver {
   }
 
   private <T> void whenDone(CompletableFuture<T> result, Consumer<T> next) {
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         result.whenComplete((value, failure) -> {
           if (failure != null) {
             scheduler.fail("an inbox failed", failure);
@@ -98,17 +98,19 @@ final class SimulatedReceiver {
   }
 
   private SenderEvent.OnStream answer(ReceiverAction action) {
-    if (action instanceof ReceiverAction.Welcome welcome) {
-      return new SenderEvent.Welcomed(welcome.session(), welcome.applied(), welcome.credits());
-    } else if (action instanceof ReceiverAction.Ack ack) {
-      return new SenderEvent.Acked(ack.session(), ack.sequence(), ack.frontier(), ack.resolved());
-    } else if (action instanceof ReceiverAction.Resume resume) {
-      return new SenderEvent.Resumed(resume.session(), resume.sequence());
-    } else if (action instanceof ReceiverAction.Refuse refuse) {
-      Refusal refusal = refuse.refusal();
-      scheduler.count("peer refused: " + refusal.code());
-      return new SenderEvent.Refused(hello.session(), refusal);
-    }
-    throw new AssertionError(action);
+    return switch (action) {
+      case ReceiverAction.Welcome welcome ->
+          new SenderEvent.Welcomed(welcome.session(), welcome.applied(), welcome.credits());
+      case ReceiverAction.Ack ack ->
+          new SenderEvent.Acked(ack.session(), ack.sequence(), ack.frontier(), ack.resolved());
+      case ReceiverAction.Resume resume ->
+          new SenderEvent.Resumed(resume.session(), resume.sequence());
+      case ReceiverAction.Refuse refuse -> {
+        Refusal refusal = refuse.refusal();
+        scheduler.count("peer refused: " + refusal.code());
+        yield new SenderEvent.Refused(hello.session(), refusal);
+      }
+      default -> throw new AssertionError(action);
+    };
   }
 }

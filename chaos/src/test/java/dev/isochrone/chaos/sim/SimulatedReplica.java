@@ -116,7 +116,7 @@ final class SimulatedReplica {
             cluster.scheduler().between(10, FLUSH_MAX_MILLIS),
             () -> {
               if (node.isRunning(incarnation)) {
-                boolean unused = replica().store().flushStep();
+                var _ = replica().store().flushStep();
                 scheduleFlush(incarnation);
               }
             });

@@ -111,7 +111,7 @@ final class SimulatedWan {
   void setPaused(SimulatedRegion from, SimulatedRegion to, boolean isPaused) {
     scheduler.trace((isPaused ? "pause " : "resume ") + from.peer() + " => " + to.peer());
     Direction direction = new Direction(from.number(), to.number());
-    boolean unused = isPaused ? paused.add(direction) : paused.remove(direction);
+    var _ = isPaused ? paused.add(direction) : paused.remove(direction);
   }
 
   boolean isPaused(SimulatedRegion from, SimulatedRegion to) {

@@ -231,7 +231,7 @@ class KilledReleaseTest {
 
   private void assertItems(String state) throws Exception {
     Path rows = Files.createTempDirectory(dir, "export").resolve("rows.jsonl");
-    String unused = cluster.command("export", "items", rows.toString(), "--timeout", "60");
+    var _ = cluster.command("export", "items", rows.toString(), "--timeout", "60");
     assertThat(Files.readAllLines(rows))
         .containsExactlyInAnyOrderElementsOf(
             Files.readAllLines(Path.of(writeRows(1, ROWS, state))));

@@ -34,7 +34,7 @@ class ReleasedClientAccessTest {
       for (String version : Release.versions()) {
         Release release = Release.build(version);
         String put = "put orders US/1 {\"by\":\"" + version + "\"}";
-        String unused = release.isochrone((put + options).split(" ", -1));
+        var _ = release.isochrone((put + options).split(" ", -1));
 
         assertThat(release.isochrone(("get orders US/1" + options).split(" ", -1)))
             .contains("\"by\":\"" + version);

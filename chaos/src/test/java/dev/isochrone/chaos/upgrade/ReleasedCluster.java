@@ -89,7 +89,7 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
 
   /** Starts all stopped servers with the release. */
   void startReleased() throws Exception {
-    String unused = release.isochrone("local", "up", "--dir", deployment.directory().toString());
+    var _ = release.isochrone("local", "up", "--dir", deployment.directory().toString());
   }
 
   String endpoints() {
@@ -177,7 +177,7 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
   /** Creates the tables of {@link ReleasedApiClient} with the release. */
   void createTables() throws Exception {
     Path tables = Files.writeString(deployment.directory().resolve("tables.yaml"), TABLES);
-    String unused = releasedCommand("table", "create", "-f", tables.toString());
+    var _ = releasedCommand("table", "create", "-f", tables.toString());
   }
 
   /** Ends the upgrade. From then on, the cluster uses new formats. */
@@ -251,7 +251,7 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
         .ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(() -> {
           assertThat(get(server, "/readyz").statusCode()).isEqualTo(200);
-          String unused = command("status");
+          var _ = command("status");
         });
   }
 

@@ -102,7 +102,7 @@ class ReleasedTenantsTest {
       new Tenants(source).create();
       for (String home : List.of(Tenants.EU, Tenants.US)) {
         sql.run(Tenants.move("bob", home));
-        String unused =
+        var _ =
             source.releasedCommand(
                 "backup", "run", "--once", "--to", place, "--key", key, "--timeout", "60");
       }
@@ -113,7 +113,7 @@ class ReleasedTenantsTest {
         target.finalizeUpgrade();
       }
 
-      String unused = target.command("restore", "--from", place, "--key", key, "--timeout", "60");
+      var _ = target.command("restore", "--from", place, "--key", key, "--timeout", "60");
 
       Tenants restored = new Tenants(target);
       restored.verify();

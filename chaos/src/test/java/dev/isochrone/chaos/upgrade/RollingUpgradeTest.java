@@ -185,7 +185,7 @@ class RollingUpgradeTest {
 
   private static void createTables(ReleasedCluster cluster) throws Exception {
     cluster.createTables();
-    String unused =
+    var _ =
         cluster.releasedCommand(
             "put", ReleasedApiClient.HOMED, NOTE_KEY, "{\"note\": \"" + NOTE + "\"}");
   }

@@ -86,7 +86,7 @@ record Tenants(ReleasedCluster cluster) {
         verifyRoles(sql);
       }
     }
-    String unused = cluster.command("verify", "--indexes", "--timeout", "60");
+    var _ = cluster.command("verify", "--indexes", "--timeout", "60");
   }
 
   private static void verifyConstraints(Sql sql) {

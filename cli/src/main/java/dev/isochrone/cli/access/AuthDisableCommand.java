@@ -58,7 +58,7 @@ final class AuthDisableCommand extends ClientCommand {
     }
     try (Channels channels =
         Channels.open(ChannelConfig.DEFAULT, Ticker.system(), connection.tls().credentials())) {
-      long unused =
+      var _ =
           new AccessDirectoryClient(
                   new ControllerClient(channels, List.of(address)), Optional.empty())
               .change(new AccessChange.SetEnabled(false))

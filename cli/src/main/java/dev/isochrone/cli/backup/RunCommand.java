@@ -228,7 +228,7 @@ final class RunCommand extends ClientCommand {
         err().println("waiting: " + FileErrors.describe(e));
         err().flush();
         hasFailed = true;
-        boolean unused = stop.await(length.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = stop.await(length.toMillis(), TimeUnit.MILLISECONDS);
       }
     }
     return ExitCode.DONE;

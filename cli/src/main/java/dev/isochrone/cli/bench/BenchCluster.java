@@ -90,10 +90,10 @@ public final class BenchCluster implements AutoCloseable {
   private static void encrypt(ClientConfig config, Path key)
       throws IOException, InterruptedException, RefusedException {
     if (!Files.exists(key)) {
-      var unused = WrappingKeys.createFile(key);
+      var _ = WrappingKeys.createFile(key);
     }
     try (IsochroneClient client = IsochroneClient.connect(config)) {
-      var unused = client.encryption().enable(BenchTable.HOME, "file:" + key, Set.of());
+      var _ = client.encryption().enable(BenchTable.HOME, "file:" + key, Set.of());
     }
   }
 

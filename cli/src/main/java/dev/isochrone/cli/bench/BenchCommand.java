@@ -368,7 +368,7 @@ public final class BenchCommand extends PrintingCommand {
       RequestFactory.Started started)
       throws Exception {
     if (workloads.contains(Workload.PATCH)) {
-      Table unused = client.table(BenchTable.COUNTERS); // Refuses if it is missing.
+      var _ = client.table(BenchTable.COUNTERS); // Refuses if it is missing.
     }
     boolean usesTable =
         workloads.stream().anyMatch(workload -> workload != Workload.TRANSFER && !workload.isSql());

@@ -168,7 +168,7 @@ final class BenchRunner implements AutoCloseable {
           "warm-up",
           puts,
           new ClosedLoop.Run(plan.maxConcurrency(), plan.warmUp(), plan.rate()));
-      var unused = probe.awaitLags();
+      var _ = probe.awaitLags();
       List<LagReport.Run> runs = new ArrayList<>();
       for (int i = 0; i < plan.repeat(); i++) {
         RunResult written =
@@ -204,7 +204,7 @@ final class BenchRunner implements AutoCloseable {
           CompletableFuture<HomeMove> move = probe.move(to);
           runs.add(new MoveProbe.Run(to, run(bar, "to " + to, requests::put, each)));
           try {
-            HomeMove unused = move.join();
+            var _ = move.join();
           } catch (CompletionException e) {
             PutWindow.rethrow(e);
           }

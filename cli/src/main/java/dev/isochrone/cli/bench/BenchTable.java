@@ -88,7 +88,7 @@ public final class BenchTable {
       throws RefusedException, InterruptedException {
     if (client.directory().table(table.name()).isEmpty()) {
       TableSpec created = client.schema().createTable(table);
-      var unused = client.schema().awaitPropagation(copy -> copy.table(created.id()).isPresent());
+      var _ = client.schema().awaitPropagation(copy -> copy.table(created.id()).isPresent());
     }
     return client.table(table.name().toString());
   }
@@ -130,12 +130,12 @@ public final class BenchTable {
         TableAttributes.Change attributes = TableAttributes.Change.to(table.attributes());
         Optional<TableSpec> existing = client.directory().table(table.name());
         if (existing.isEmpty()) {
-          var unused = client.schema().createTable(table, attributes);
+          var _ = client.schema().createTable(table, attributes);
         } else if (!attributes.isMetBy(existing.get().attributes())) {
-          var unused = client.schema().setAttributes(table.name(), attributes);
+          var _ = client.schema().setAttributes(table.name(), attributes);
         }
       }
-      var unused =
+      var _ =
           client
               .schema()
               .awaitPropagation(

@@ -6,7 +6,6 @@ import dev.isochrone.model.refusal.RefusedException;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -81,7 +80,7 @@ final class ClosedLoop {
         progress.accept(now - begin);
         nextReport += TimeUnit.SECONDS.toNanos(1);
       }
-      CompletableFuture<?> unused =
+      var _ =
           requests
               .send(random.nextInt(rows))
               .whenComplete(answers.callback(params.rate().isSet() ? begin + due : now));

@@ -40,7 +40,7 @@ record DevTraining(Program program, Path dir) {
               "dev",
               () -> {
                 try (PrintWriter out = new PrintWriter(output)) {
-                  int unused =
+                  int _ =
                       program.execute(line -> line.setOut(out), "dev", "--port=0", "--dir=" + dir);
                 }
               });

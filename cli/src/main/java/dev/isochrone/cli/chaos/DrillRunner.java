@@ -128,7 +128,7 @@ final class DrillRunner {
       return RunRecord.Result.of(results);
     } finally {
       // This never throws, so it can't hide an earlier failure.
-      boolean unused = scratch.toFile().delete();
+      var _ = scratch.toFile().delete();
     }
   }
 
@@ -154,7 +154,7 @@ final class DrillRunner {
       throw e;
     }
     leaderships.addAll(result.leaderships());
-    Path unused = write(result, drillCluster, view, json);
+    var _ = write(result, drillCluster, view, json);
     return result;
   }
 

@@ -35,7 +35,7 @@ public final class InterruptHandler implements AutoCloseable {
 
   private void await(long secondsMax) {
     try {
-      boolean unused = finished.await(secondsMax, TimeUnit.SECONDS);
+      var _ = finished.await(secondsMax, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -45,7 +45,7 @@ public final class InterruptHandler implements AutoCloseable {
   public void close() {
     finished.countDown();
     try {
-      boolean unused = Runtime.getRuntime().removeShutdownHook(hook);
+      var _ = Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
       return; // The JVM is shutting down; the hook no longer waits, because of the countDown above.
     }

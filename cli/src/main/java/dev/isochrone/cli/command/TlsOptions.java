@@ -44,7 +44,7 @@ public final class TlsOptions {
     if (files.isEmpty()) {
       return client;
     }
-    Credentials unused = open(files.get()); // Reports an invalid file before connecting.
+    var _ = open(files.get()); // Reports an invalid file before connecting.
     return client.withTls(files.get());
   }
 

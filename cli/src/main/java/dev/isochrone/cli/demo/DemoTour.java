@@ -184,7 +184,7 @@ final class DemoTour {
   }
 
   private boolean isAmericaFailedOver() throws RefusedException, InterruptedException {
-    LeaseState unused = client.failovers().leases(); // It fetches the directory.
+    var _ = client.failovers().leases(); // It fetches the directory.
     return client.directory().overrides().versions().isFailedOver(US_EAST);
   }
 
@@ -199,7 +199,7 @@ final class DemoTour {
     output.chapter(
         "More rows to try: cities (GeoNames, CC BY 4.0), whose countries select their homes");
     TableName name = client.schema().createTable(DemoTable.cities()).name();
-    Set<NodeId> unused =
+    Set<NodeId> _ =
         client.schema().awaitPropagation(directory -> directory.tables().containsKey(name));
     Table table = client.table(name.toString());
     try (ProgressBar bar = Terminal.progressBar("   cities", cities.size()).showSpeed().build()) {

@@ -25,7 +25,7 @@ final class DemoWait {
       if (check.holds()) {
         return;
       }
-      boolean unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
     throw new IllegalStateException(failure + " within " + SECONDS_MAX + " s");
   }

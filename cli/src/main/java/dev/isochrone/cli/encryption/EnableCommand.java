@@ -23,8 +23,7 @@ final class EnableCommand extends RegionKeysCommand {
   @Override
   protected ExitCode run() throws Exception {
     String uri = key.uri().toString();
-    var unused =
-        callRegions((encryption, region) -> encryption.enable(region, uri, without.nodes()));
+    var _ = callRegions((encryption, region) -> encryption.enable(region, uri, without.nodes()));
     return ExitCode.DONE;
   }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 final class RetireCommand extends RegionKeysCommand {
   @Override
   protected ExitCode run() throws Exception {
-    var unused = callRegions(Encryption::retire);
+    var _ = callRegions(Encryption::retire);
     return ExitCode.DONE;
   }
 }

@@ -19,8 +19,7 @@ final class RewrapCommand extends RegionKeysCommand {
   @Override
   protected ExitCode run() throws Exception {
     String uri = key.uri().toString();
-    var unused =
-        callRegions((encryption, region) -> encryption.rewrap(region, uri, without.nodes()));
+    var _ = callRegions((encryption, region) -> encryption.rewrap(region, uri, without.nodes()));
     return ExitCode.DONE;
   }
 }

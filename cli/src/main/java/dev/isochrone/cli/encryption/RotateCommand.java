@@ -21,7 +21,7 @@ final class RotateCommand extends RegionKeysCommand {
 
   @Override
   protected ExitCode run() throws Exception {
-    var unused = callRegions((encryption, region) -> encryption.rotate(region, without.nodes()));
+    var _ = callRegions((encryption, region) -> encryption.rotate(region, without.nodes()));
     return ExitCode.DONE;
   }
 }

@@ -106,7 +106,7 @@ public final class FeedCommand extends CommandGroup {
     void follow(IsochroneClient client) throws Exception {
       try (GroupMember member = client.feedGroups().join(name)) {
         while (wanted() > 0) {
-          var unused = unlessPassing(() -> consume(member));
+          var _ = unlessPassing(() -> consume(member));
         }
       }
     }
@@ -137,7 +137,7 @@ public final class FeedCommand extends CommandGroup {
                   columns(),
                   groups.stream().flatMap(group -> group.toOptional().stream()).toList()));
       for (Outcome<FeedGroups.Status> group : groups) {
-        var unused = group.orThrow(); // After the others were printed.
+        var _ = group.orThrow(); // After the others were printed.
       }
       return ExitCode.DONE;
     }

@@ -40,7 +40,7 @@ final class CutCommand extends Subcommand {
             .orElseThrow(() ->
                 new InputException(
                     "this cluster has no proxies between its servers; create one in another --dir with: isochrone local up --proxies"));
-    var unused =
+    var _ =
         network.rejectConnections(
             ProxyNetwork.Traffic.between(inside, outside, /* oneWay= */ false));
     out().println(region + " is cut off from the other regions");

@@ -166,7 +166,7 @@ final class UpCommand extends PrintingCommand {
     try (IsochroneClient client = IsochroneClient.connect(deployment.clientConfig())) {
       for (Region region : client.directory().regions().keySet()) {
         if (client.encryption().status(region).primary() == 0) {
-          var unused = client.encryption().enable(region, key.toString(), Set.of());
+          var _ = client.encryption().enable(region, key.toString(), Set.of());
         }
       }
     }

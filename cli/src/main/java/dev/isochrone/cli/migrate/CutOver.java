@@ -90,7 +90,7 @@ final class CutOver {
     ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "migrate-pause"));
     try {
-      var unused = timer.schedule(this::cancel, PAUSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = timer.schedule(this::cancel, PAUSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
       setFence(Source.Fence.PAUSED);
       progress.print("pausing", "the source refuses writes");
       Set<String> writers = awaitWriters();

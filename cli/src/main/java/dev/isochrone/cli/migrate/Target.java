@@ -189,7 +189,7 @@ final class Target implements AutoCloseable {
                     PublishedTable.list(table.key(), column -> "?::" + column.type())),
             key.toArray());
     if (found.isEmpty()) {
-      var unused = transaction(); // Fails if a failover has lost the row.
+      var _ = transaction(); // Fails if a failover has lost the row.
     }
     return found.stream().findAny();
   }

@@ -46,7 +46,7 @@ record HistoryWait(IsochroneClient client, NodeId leaving, PrintWriter progress)
                 + leaving
                 + ". To give that history up, stop the node and repeat the command");
       }
-      boolean unused = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
+      var _ = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
     }
     if (answers > 0) {
       throw notDrained(

@@ -117,7 +117,7 @@ final class MoveRunner {
           throw stuck.orElseThrow().asException();
         }
       }
-      boolean unused = new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
       try {
         left = client.moves().replace(leaving, by, /* isDryRun= */ false);
       } catch (RefusedException e) {

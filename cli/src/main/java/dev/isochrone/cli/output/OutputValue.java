@@ -25,16 +25,15 @@ public final class OutputValue {
   }
 
   static String text(Object value, Function<TableName, String> labels) {
-    if (value instanceof TableName table) {
-      return labels.apply(table);
-    } else if (value instanceof Optional<?> optional) {
-      return optional.isPresent() ? text(optional.get(), labels) : "-";
-    } else if (value instanceof Collection<?> values) {
-      return values.isEmpty()
-          ? "-"
-          : values.stream().map(Object::toString).collect(Collectors.joining(", "));
-    }
-    return value.toString();
+    return switch (value) {
+      case TableName table -> labels.apply(table);
+      case Optional<?> optional -> optional.isPresent() ? text(optional.get(), labels) : "-";
+      case Collection<?> values ->
+          values.isEmpty()
+              ? "-"
+              : values.stream().map(Object::toString).collect(Collectors.joining(", "));
+      case null, default -> value.toString();
+    };
   }
 
   /** Sets a member of a JSON object, unless the value is an empty {@link Optional}. */
@@ -51,25 +50,23 @@ public final class OutputValue {
    * {@link Object#toString}.
    */
   private static JsonNode json(Object value) {
-    if (value instanceof JsonNode node) {
-      return node;
-    } else if (value instanceof Boolean bool) {
-      return NODES.booleanNode(bool);
-    } else if (value instanceof Integer number) {
-      return NODES.numberNode(number.intValue());
-    } else if (value instanceof Long number) {
-      return NODES.numberNode(number.longValue());
-    } else if (value instanceof Double number) {
-      return NODES.numberNode(number.doubleValue());
-    } else if (value instanceof Collection<?> values) {
-      ArrayNode array = NODES.arrayNode();
-      values.forEach(element -> array.add(json(element)));
-      return array;
-    } else if (value instanceof Map<?, ?> map) {
-      ObjectNode object = NODES.objectNode();
-      map.forEach((name, element) -> put(object, name.toString(), element));
-      return object;
-    }
-    return NODES.textNode(value.toString());
+    return switch (value) {
+      case JsonNode node -> node;
+      case Boolean bool -> NODES.booleanNode(bool);
+      case Integer number -> NODES.numberNode(number.intValue());
+      case Long number -> NODES.numberNode(number.longValue());
+      case Double number -> NODES.numberNode(number.doubleValue());
+      case Collection<?> values -> {
+        ArrayNode array = NODES.arrayNode();
+        values.forEach(element -> array.add(json(element)));
+        yield array;
+      }
+      case Map<?, ?> map -> {
+        ObjectNode object = NODES.objectNode();
+        map.forEach((name, element) -> put(object, name.toString(), element));
+        yield object;
+      }
+      case null, default -> NODES.textNode(value.toString());
+    };
   }
 }

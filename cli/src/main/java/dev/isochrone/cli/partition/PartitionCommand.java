@@ -53,7 +53,7 @@ public final class PartitionCommand extends CommandGroup {
         err.println("still waiting: " + e.refusal().message());
       }
       err.flush();
-      boolean unused = new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -67,7 +67,7 @@ public final class AddRegionCommand extends PrintingCommand {
       ClusterInitializer controllers =
           new ClusterInitializer(new ControllerClient(channels, voters));
       for (RegionSpec spec : specs) {
-        Object unused = InitCommand.repeat(() -> controllers.addRegion(spec), deadline);
+        Object _ = InitCommand.repeat(() -> controllers.addRegion(spec), deadline);
       }
     }
     output.print(

@@ -89,7 +89,7 @@ public final class DevCommand extends Subcommand {
 
   @Override
   public Integer call() throws Exception {
-    ServerLog unused = ServerLog.start(LogConfig.DEFAULT);
+    var _ = ServerLog.start(LogConfig.DEFAULT);
     ServerLifetime lifetime = new ServerLifetime();
     try (DevDirectory data = DevDirectory.open(dir);
         ShutdownSequence shutdown = new ShutdownSequence(lifetime)) {

@@ -101,7 +101,7 @@ public final class InitCommand extends PrintingCommand {
       TimeLimit deadline = TimeLimit.in(Duration.ofSeconds(timeoutSeconds), ticker);
       ClusterId cluster = create(initializer, foundingFile, deadline);
       if (mode.isPresent()) {
-        var unused = repeat(() -> initializer.setLeases(cluster, mode.get().settings()), deadline);
+        var _ = repeat(() -> initializer.setLeases(cluster, mode.get().settings()), deadline);
       }
       print(foundingFile, specs, cluster, mode);
       return ExitCode.DONE;
@@ -140,7 +140,7 @@ public final class InitCommand extends PrintingCommand {
           || deadline.isExpired()) {
         return outcome.orThrow();
       }
-      boolean unused = never.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = never.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -44,7 +44,7 @@ final class ServerLifetime {
    * already ended.
    */
   void onEnd(Runnable action) {
-    var unused = end.thenRun(action);
+    var _ = end.thenRun(action);
   }
 
   /** Ends the server when the stream ends. */
@@ -54,7 +54,7 @@ final class ServerLifetime {
 
   private void readToEnd(InputStream stream) {
     try {
-      long unused = stream.transferTo(OutputStream.nullOutputStream());
+      var _ = stream.transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
       // A stream that can't be read has ended, too.
     }

@@ -53,7 +53,7 @@ final class ServerLog implements LogControl {
     loggers.getLogger("org.apache.ratis").setLevel(Level.OFF);
     loggers.addTurboFilter(new QuietLibraries());
     ServerLog log = new ServerLog(loggers, recent);
-    LogLevel unused = log.setLevel(LogOrder.OURS, config.level());
+    var _ = log.setLevel(LogOrder.OURS, config.level());
     return log;
   }
 

@@ -7,7 +7,6 @@ import dev.isochrone.cli.command.ExitCode;
 import dev.isochrone.cli.command.InputException;
 import dev.isochrone.cli.command.Program;
 import dev.isochrone.cli.command.Subcommand;
-import dev.isochrone.client.ClientConfig;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,7 +57,7 @@ public final class ShellCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException, InputException {
-    ClientConfig unused = endpoints.loginConfig(); // Refuses invalid options at once.
+    var _ = endpoints.loginConfig(); // Refuses invalid options at once.
     Map<String, String> defaults = new HashMap<>();
     for (OptionSpec option : commandLine().getParseResult().matchedOptionsSet()) {
       defaults.put(option.longestName(), String.join(",", option.originalStringValues()));

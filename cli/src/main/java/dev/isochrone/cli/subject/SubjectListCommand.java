@@ -39,7 +39,7 @@ final class SubjectListCommand extends ClientCommand {
     IsochroneClient client = connect();
     SortedMap<NodeId, Outcome<List<Status>>> answers = new SubjectAdmin(client).list("");
     if (answers.values().stream().noneMatch(answer -> answer instanceof Outcome.Done<?>)) {
-      var unused = answers.values().iterator().next().orThrow();
+      var _ = answers.values().iterator().next().orThrow();
     }
     List<String> problems = new ArrayList<>();
     SortedMap<NodeId, Outcome<List<Status>>> answered = new TreeMap<>();

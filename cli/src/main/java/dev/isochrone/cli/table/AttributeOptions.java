@@ -35,7 +35,7 @@ final class AttributeOptions {
   }
 
   TableAttributes.Change toChange() throws InputException {
-    var unused = Inputs.parse("--ttl: ", () -> TablePart.attributes(null, null, ttl));
+    var _ = Inputs.parse("--ttl: ", () -> TablePart.attributes(null, null, ttl));
     return Inputs.parse("--history: ", () -> TablePart.attributes(history, transactional, ttl));
   }
 }

@@ -177,7 +177,7 @@ class EncryptionAtRestTest {
     assertThat(Command.run(readLog).code()).isZero();
     Path away = Files.move(keyFile(), secrets.resolve("away"));
     assertThat(Command.run(readLog).err()).contains("needs its keys", "does not exist");
-    var unused = WrappingKeys.createFile(keyFile());
+    var _ = WrappingKeys.createFile(keyFile());
 
     assertThatThrownBy(() -> cluster.start(LAGGING)).hasMessageContaining("is the wrong key");
 
@@ -252,7 +252,7 @@ class EncryptionAtRestTest {
       String key = (canary.equals(before) ? "old-" : "new-") + i;
       String text = canary.text() + UUID.randomUUID() + "x".repeat(bytes);
       Document document = Document.of(Map.of("text", new Value.Text(text)));
-      var unused = table().put(key, document);
+      var _ = table().put(key, document);
       written.put(key, document);
     }
   }

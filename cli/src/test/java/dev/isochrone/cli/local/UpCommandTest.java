@@ -73,7 +73,7 @@ class UpCommandTest {
 
   @Test
   void faults_unknownRegionOrNoProxies_areRefused(@TempDir Path dir) throws Exception {
-    var unused = LocalDeployment.create(dir, PLAIN, LocalClusterOption.commandLine());
+    var _ = LocalDeployment.create(dir, PLAIN, LocalClusterOption.commandLine());
 
     assertThatThrownBy(
             CommandLine.populateCommand(new CrashCommand(), "x-on", "--dir=" + dir)::call)
@@ -85,7 +85,7 @@ class UpCommandTest {
   private static List<String> differing(LocalDeploymentFile file, String options)
       throws InputException {
     UpCommand up = new UpCommand();
-    var unused =
+    var _ =
         new CommandLine(up).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(options.split(" "));
     return up.differingOptions(file);
   }

@@ -48,7 +48,7 @@ final class BackedUpCluster implements AutoCloseable {
     regions = new SmallRegions(Files.createDirectories(parent.resolve(first)), names);
     regions.startAll(names);
     if (!Files.exists(dir.resolve("backup.key"))) {
-      var unused = WrappingKeys.createFile(dir.resolve("backup.key"));
+      var _ = WrappingKeys.createFile(dir.resolve("backup.key"));
     }
     eventually(() -> done(run("status")));
     client =

@@ -136,7 +136,7 @@ class BackupDrillTest {
           }
         };
     try {
-      var unused =
+      var _ =
           new Restore(
                   cluster.client, List.of(backup()), order, new SubjectCipher(this::open), killer)
               .run();
@@ -172,7 +172,7 @@ class BackupDrillTest {
       try {
         BackupWriter writer = BackupWriter.open(context, Archive.openOrCreate(dying(), key()));
         while (stop.getCount() > 0) {
-          var unused = writer.runRound(Duration.ofMillis(300), stop);
+          var _ = writer.runRound(Duration.ofMillis(300), stop);
         }
       } catch (CancellationException e) {
         kills.incrementAndGet();

@@ -124,7 +124,7 @@ class BackupTest {
   }
 
   private void createAllKindsOfRows() throws Exception {
-    var unused = WrappingKeys.createFile(dir.resolve("c42.key"));
+    var _ = WrappingKeys.createFile(dir.resolve("c42.key"));
     Files.writeString(dir.resolve("password"), "a long password");
     cluster.runAll(
         """
@@ -347,7 +347,7 @@ class BackupTest {
     cluster.assertRefused(restore, "comes from another backup, or had another name");
     Files.delete(rows);
     cluster.assertRefused(restore, "is missing");
-    var unused = WrappingKeys.createFile(dir.resolve("other.key"));
+    var _ = WrappingKeys.createFile(dir.resolve("other.key"));
     cluster.assertRefused(restore.replace("KEY", "--key file:DIR/other.key"), "is the wrong key");
     assertThat(done(cluster.run("table list"))).doesNotContain("few_before");
   }

@@ -275,7 +275,7 @@ class LoadCommandsTest {
   @Test
   void subject_sealsAndErasesLoadedRows() throws Exception {
     Path key = dir.resolve("ann.key");
-    var unused = WrappingKeys.createFile(key);
+    var _ = WrappingKeys.createFile(key);
     done(run("table create orders --key customer,id:int64 --pinned eu-west"));
     client.truncate("orders");
     eventually(() -> done(run("subject create ann --rows orders/ann --key file:" + key)));
@@ -301,7 +301,7 @@ class LoadCommandsTest {
     create("slow", new Row(EU, 1));
     try (Load slow = client.load("slow")) {
       try (IsochroneClient vanishing = connect(US, Duration.ofMinutes(1))) {
-        Load unused = vanishing.load("abandoned");
+        var _ = vanishing.load("abandoned");
       }
 
       eventually(() -> table.put(new Row(EU, 2)));

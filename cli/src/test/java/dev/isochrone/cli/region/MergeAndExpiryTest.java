@@ -279,7 +279,7 @@ class MergeAndExpiryTest {
         cutOff(away, "pause");
         for (int i = 0; i < 17_000; i++) {
           window.acquire();
-          var unused =
+          var _ =
               clients
                   .get(i % ALL.size())
                   .table("hits")

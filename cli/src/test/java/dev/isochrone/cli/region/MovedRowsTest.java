@@ -80,7 +80,7 @@ class MovedRowsTest {
             .containsOnlyOnce("diverged")
             .doesNotContain("starved", "unknown")
             .contains("missing"));
-    Command unused = Command.at(cluster.endpoint(EU), "verify", "--regions", "--repair");
+    var _ = Command.at(cluster.endpoint(EU), "verify", "--regions", "--repair");
 
     assertThat(users.get("3", Consistency.STRONG).document()).contains(row("missed"));
     eventually(() -> run("verify --regions"));

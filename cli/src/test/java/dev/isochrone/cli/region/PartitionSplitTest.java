@@ -23,7 +23,6 @@ import dev.isochrone.model.scan.ScanRange;
 import dev.isochrone.model.table.TableName;
 import dev.isochrone.placement.Layout;
 import dev.isochrone.placement.PartitionEntry;
-import dev.isochrone.wire.cluster.PartitionMerge;
 import dev.isochrone.wire.cluster.PartitionSplit;
 import dev.isochrone.wire.conflict.ConflictPage;
 import dev.isochrone.zone.partition.replica.PartitionReplica;
@@ -209,7 +208,7 @@ class PartitionSplitTest {
     Origin origin = europe.directory().region(new Region(US)).orElseThrow().origin();
 
     assertThat(cluster.partitionFiles(US, child)).exists();
-    PartitionMerge unused = america.partitions().merge(new Region(US), child, false);
+    var _ = america.partitions().merge(new Region(US), child, false);
     eventually(() -> assertThat(hasGiven(US, child)).isTrue());
     cluster.stopNode(US);
     cluster.startNodes(US);

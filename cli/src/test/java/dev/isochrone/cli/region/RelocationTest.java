@@ -168,7 +168,7 @@ class RelocationTest {
     done(run("put drafts a {\"n\":2}"));
     eventually(() -> assertThat(storedRows(US, "drafts")).isOne());
     done(run("replication resume --from eu-north --to eu-west"));
-    var unused =
+    var _ =
         client
             .relocations()
             .await(client.relocations().status().id(), Duration.ofMinutes(2), status -> {});

@@ -58,7 +58,7 @@ class ResidentSchemaTest {
   @BeforeAll
   void start(@TempDir Path temporary) throws Exception {
     dir = temporary;
-    var unused = WrappingKeys.createFile(dir.resolve("backup.key"));
+    var _ = WrappingKeys.createFile(dir.resolve("backup.key"));
     cluster = new SmallRegions(dir, WEST, NORTH, US);
     for (String region : ALL) {
       taps.put(region, cluster.tap(region));

@@ -209,7 +209,7 @@ class RowHistoryCommandsTest {
   @Test
   void asOf_subjectIsErased_showsNoVersion() throws IOException {
     Path key = dir.resolve("ann.key");
-    var unused = WrappingKeys.createFile(key);
+    var _ = WrappingKeys.createFile(key);
     done(run(EU, "table create orders --key customer,id:int64 --pinned eu-west"));
     eventually(() -> done(run(EU, "subject create ann --rows orders/ann --key file:" + key)));
     done(run(EU, "put orders ann/1 {\"n\":1}"));

@@ -19,7 +19,7 @@ class SubjectCreateTest {
 
   @Test
   void create_copyLacksAnOlderRow_failsUntilItFindsTheRow(@TempDir Path dir) throws Exception {
-    var unused = WrappingKeys.createFile(dir.resolve("ann.key"));
+    var _ = WrappingKeys.createFile(dir.resolve("ann.key"));
     try (var cluster = new BackedUpCluster(dir, "eu-west", "us-east", SmallRegions.WITNESS)) {
       cluster.runAll(
           """

@@ -104,7 +104,7 @@ class SubjectErasureTest {
             "table create carts --key customer:string --locality multi-master --policy vector"));
     done(run(EU, "table create notes --key customer:string --locality multi-master --policy lww"));
     for (String customer : List.of("gone", "kept")) {
-      var unused = WrappingKeys.createFile(dir.resolve(customer));
+      var _ = WrappingKeys.createFile(dir.resolve(customer));
     }
     eventually(() -> done(run(EU, "put orders open/0 {}")));
     eventually(() -> done(run(US, "get orders open/0 -c eventual")));

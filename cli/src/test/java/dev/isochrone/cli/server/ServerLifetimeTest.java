@@ -26,7 +26,7 @@ class ServerLifetimeTest {
     ServerLifetime lifetime = new ServerLifetime();
     lifetime.fail(failure);
     StringWriter err = new StringWriter();
-    int unused = lifetime.awaitEnd("node", new PrintWriter(err));
+    var _ = lifetime.awaitEnd("node", new PrintWriter(err));
     return err.toString();
   }
 }

@@ -83,7 +83,7 @@ final class Majorities {
         .filter(votes -> votes.region().equals(directory))
         .max(
             Comparator.comparing((DirectoryVotes votes) -> !votes.isMajorityLost())
-                .thenComparing(votes -> count(votes, Voter::answers)));
+                .thenComparingLong(votes -> count(votes, Voter::answers)));
   }
 
   private static Problem lost(DirectoryVotes votes, Function<Optional<Region>, String> restore) {

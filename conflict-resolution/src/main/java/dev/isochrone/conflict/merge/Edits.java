@@ -1,6 +1,5 @@
 package dev.isochrone.conflict.merge;
 
-import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.bytes.FormatException;
 import dev.isochrone.model.document.Document;
 import dev.isochrone.model.document.DocumentCodec;
@@ -47,7 +46,7 @@ public record Edits(TableSpec table) {
     List<Edit.Change> changes = new ArrayList<>();
     try {
       for (Document part : List.of(patch.assigned(), patch.removed(), patch.added())) {
-        Bytes unused = DocumentCodec.encode(part); // What fits no document could never be read.
+        var _ = DocumentCodec.encode(part); // What fits no document could never be read.
       }
       check(patch.assigned());
       for (Map.Entry<String, Value> each : patch.assigned().fields().entrySet()) {

@@ -46,7 +46,7 @@ final class AddresseeGuard implements ServerInterceptor {
         }
       }
 
-      /** Ratis would also answer a call that is already closed. */
+      // Ratis would also answer a call that is already closed.
       @Override
       public void onHalfClose() {
         if (!isRejected) {
@@ -60,15 +60,12 @@ final class AddresseeGuard implements ServerInterceptor {
    * Returns the sender, addressee and group of a message, or null if it is not a request of Raft.
    */
   static @Nullable RaftRpcRequestProto request(Object message) {
-    if (message instanceof AppendEntriesRequestProto append) {
-      return append.getServerRequest();
-    } else if (message instanceof InstallSnapshotRequestProto install) {
-      return install.getServerRequest();
-    } else if (message instanceof RequestVoteRequestProto vote) {
-      return vote.getServerRequest();
-    } else if (message instanceof StartLeaderElectionRequestProto election) {
-      return election.getServerRequest();
-    }
-    return null;
+    return switch (message) {
+      case AppendEntriesRequestProto append -> append.getServerRequest();
+      case InstallSnapshotRequestProto install -> install.getServerRequest();
+      case RequestVoteRequestProto vote -> vote.getServerRequest();
+      case StartLeaderElectionRequestProto election -> election.getServerRequest();
+      default -> null;
+    };
   }
 }

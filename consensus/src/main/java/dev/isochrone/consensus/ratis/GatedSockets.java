@@ -51,7 +51,7 @@ final class GatedSockets extends ChannelInboundHandlerAdapter {
     if (gate.admit(first.arrived, closed, () -> abort(connection))) {
       connection.pipeline().addFirst(first);
       context.fireChannelRead(connection);
-      var unused = connection.closeFuture().addListener(ended -> closed.complete(null));
+      var _ = connection.closeFuture().addListener(ended -> closed.complete(null));
     } else {
       connection.unsafe().closeForcibly(); // It has no event loop yet.
     }

@@ -131,9 +131,7 @@ final class GroupGate implements ServerInterceptor {
         call.close(Status.UNAVAILABLE.withDescription(reason), new Metadata());
       }
 
-      /**
-       * Ratis processes a vote request here. It would also answer a call that is already closed.
-       */
+      // Ratis processes a vote request here. It would also answer a call that is already closed.
       @Override
       public void onHalfClose() {
         if (!isRejected) {

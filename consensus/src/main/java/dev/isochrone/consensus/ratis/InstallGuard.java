@@ -65,7 +65,7 @@ final class InstallGuard extends RequestGuard {
     NotificationProto repeated =
         NotificationProto.newBuilder().setFirstAvailableTermIndex(requested.toProto()).build();
     try {
-      var unused =
+      var _ =
           currentServer.installSnapshot(
               InstallSnapshotRequestProto.newBuilder()
                   .setServerRequest(leader)

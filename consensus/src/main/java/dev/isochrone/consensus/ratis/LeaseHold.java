@@ -59,7 +59,7 @@ final class LeaseHold {
         if (lastRequest.compareTo(start.addTimeMs(leaseMillis)) > 0) {
           return false;
         }
-        var unused = passed.await(remaining, TimeUnit.MILLISECONDS);
+        var _ = passed.await(remaining, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

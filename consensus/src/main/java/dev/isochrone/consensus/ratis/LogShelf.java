@@ -65,7 +65,7 @@ final class LogShelf {
     // Newest first, so that Ratis' part never has a gap.
     for (int i = log.size() - 1; i >= 0; i--) {
       if (isShelved(log.get(i))) {
-        var unused = rename(log.get(i), log.get(i).ratisName());
+        var _ = rename(log.get(i), log.get(i).ratisName());
         segments.removeLast();
       }
     }

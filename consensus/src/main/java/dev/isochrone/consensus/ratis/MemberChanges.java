@@ -50,6 +50,7 @@ final class MemberChanges {
   }
 
   /** The members that this member's log names last, committed or not. */
+  @SuppressWarnings("ReferenceEquality") // Ratis replaces the object at each change.
   Membership newest() {
     RaftConfiguration configuration = division.get().getRaftConf();
     Newest cached = newest;
@@ -109,7 +110,7 @@ final class MemberChanges {
     try {
       executor.execute(() -> {
         try {
-          var unused =
+          var _ =
               server
                   .setConfigurationAsync(request)
                   .whenComplete((reply, error) ->

@@ -103,7 +103,7 @@ final class PeerProbe {
                     .setReplyId(peer.toByteString())
                     .setRaftGroupId(NO_GROUP))
             .build();
-    var unused =
+    var _ =
         server
             .getServerRpc()
             .async()
@@ -125,7 +125,7 @@ final class PeerProbe {
           .getServerRpc()
           .handleException(peer, new IOException("no answer"), /* reconnect= */ true);
     } finally {
-      var unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
   }
 

@@ -55,7 +55,7 @@ final class PendingProposals<P extends Proposal> {
     }
     PendingProposal<P> pendingProposal = new PendingProposal<>(calls.incrementAndGet(), proposal);
     pending.put(pendingProposal.callId(), pendingProposal);
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         pendingProposal
             .outcome()
             .whenComplete((outcome, none) -> {

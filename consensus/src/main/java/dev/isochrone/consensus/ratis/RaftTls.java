@@ -30,7 +30,8 @@ final class RaftTls {
   private final RatisConfig.Tls config;
 
   /** Ratis does not show the connections that it opens, but each has an engine. */
-  @GuardedBy("this") private final Set<SSLEngine> outgoing = Collections.newSetFromMap(new WeakHashMap<>());
+  @GuardedBy("this")
+  private final Set<SSLEngine> outgoing = Collections.newSetFromMap(new WeakHashMap<>());
 
   RaftTls(RatisConfig.Tls config) {
     this.config = config;
@@ -107,7 +108,7 @@ final class RaftTls {
       }
       if (isRevoked.getAsBoolean()) {
         ReferenceCountUtil.release(plaintext);
-        var unused = context.close();
+        var _ = context.close();
       } else {
         context.fireChannelRead(plaintext);
       }

@@ -182,7 +182,7 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
   }
 
   private void append(RaftClientRequest request, PendingProposal<P> pendingProposal) {
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         submit(request).whenComplete((reply, error) -> onReply(pendingProposal, reply, error));
   }
 
@@ -314,7 +314,7 @@ final class RatisGroup<P extends Proposal> implements Group<P> {
             /* newLeader= */ null,
             config.electionTimeoutMax().toMillis());
     try {
-      var unused = server.transferLeadershipAsync(request);
+      var _ = server.transferLeadershipAsync(request);
     } catch (IOException e) {
       LOG.debug("{}: could not step down", id, e); // It is closing, or tries again later.
     }

@@ -138,7 +138,7 @@ public final class RatisNode implements AutoCloseable {
     this.watch =
         Executors.newSingleThreadScheduledExecutor(daemons("raft-watch-" + config.listen().id()));
     long interval = config.groups().electionTimeoutMax().toMillis() / 2;
-    var unused =
+    var _ =
         watch.scheduleWithFixedDelay(
             this::onInterval, interval, Math.max(1, interval), TimeUnit.MILLISECONDS);
   }
@@ -490,7 +490,7 @@ public final class RatisNode implements AutoCloseable {
 
   private static Timeouts timeoutsOn(ScheduledExecutorService scheduler) {
     return (wait, action) -> {
-      var unused = scheduler.schedule(action, wait.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = scheduler.schedule(action, wait.toNanos(), TimeUnit.NANOSECONDS);
     };
   }
 

@@ -262,7 +262,7 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
       long step = purgeSteps.next(upTo);
       isPurging = step < upTo;
       if (step >= Math.max(0, self.getRaftLog().getStartIndex())) {
-        var unused = self.getRaftLog().purge(step);
+        var _ = self.getRaftLog().purge(step);
       }
     } catch (IOException e) {
       LOG.debug("{}: log not purged because the member is leaving", getId(), e);

@@ -40,7 +40,7 @@ final class VoteCalls {
         super.onMessage(message);
       }
 
-      /** Ratis processes a vote request here. */
+      // Ratis processes a vote request here.
       @Override
       public void onHalfClose() {
         try {

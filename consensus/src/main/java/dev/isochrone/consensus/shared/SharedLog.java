@@ -256,7 +256,7 @@ public final class SharedLog {
   /** Has a limit, because the caller can have a lock that a failed start needs. */
   private void awaitStart() {
     try {
-      var unused = started.get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = started.get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(id + " was closed before it had started", e);
@@ -373,7 +373,7 @@ public final class SharedLog {
   }
 
   private void send(SharedEntry entry) {
-    var unused =
+    var _ =
         group()
             .orElseThrow()
             .propose(entry)

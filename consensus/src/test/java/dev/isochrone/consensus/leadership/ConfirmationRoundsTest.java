@@ -325,7 +325,7 @@ class ConfirmationRoundsTest {
     }
 
     private void check(Integer waiter, Confirmation confirmation) {
-      assertThat(open.remove(waiter)).as("completed exactly once").isTrue();
+      assertThat(open.remove(/* element */ waiter)).as("completed exactly once").isTrue();
       completedCount++;
       if (confirmation == CONFIRMED) {
         assertThat(committedAtQuestion.get(waiter)).isFalse();

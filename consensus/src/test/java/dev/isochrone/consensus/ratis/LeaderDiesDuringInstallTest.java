@@ -114,7 +114,7 @@ class LeaderDiesDuringInstallTest {
       requested.await();
       harness.stop(harness.followers(leader).get(1));
       Group<TestProposal> group = harness.group(leader);
-      var unused = group.propose(new TestProposal("b"));
+      var _ = group.propose(new TestProposal("b"));
 
       for (int round = 0; round < 3; round++) {
         harness.until("it leads and waits", () -> isWaiting(group.status()));

@@ -59,7 +59,7 @@ class OfflineLogTest {
           node.join(group, List.of(self), stateMachine, singleMemberContext());
       await().atMost(Duration.ofSeconds(60)).until(member::isLeader);
       for (int i = 0; i < ENTRY_COUNT; i++) {
-        var unused = member.propose(new TestProposal("note " + i + ".".repeat(i))).join();
+        var _ = member.propose(new TestProposal("note " + i + ".".repeat(i))).join();
       }
     } finally {
       scheduler.shutdownNow();

@@ -140,7 +140,7 @@ class SilentConnectionTest {
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(20))
         .until(() -> {
-          var unused = group(leader).propose(new TestProposal("load"));
+          var _ = group(leader).propose(new TestProposal("load"));
           return !group(leader).isLeader();
         });
   }

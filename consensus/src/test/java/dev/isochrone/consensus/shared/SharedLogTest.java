@@ -72,7 +72,7 @@ class SharedLogTest {
   }
 
   private static void propose(Group<TestProposal> group, String text) {
-    var unused = group.propose(new TestProposal(text));
+    var _ = group.propose(new TestProposal(text));
   }
 
   private void apply(int entry) {
@@ -209,7 +209,7 @@ class SharedLogTest {
   @Test
   void leave_refused_goesOn() throws IOException {
     start(3);
-    var unused = log.leave(new TreeSet<>(Set.of(1, 2)));
+    var _ = log.leave(new TreeSet<>(Set.of(1, 2)));
     outcomes.get(0).complete(new ProposeOutcome.Unknown("lost"));
 
     propose(groups.get(2), "a");

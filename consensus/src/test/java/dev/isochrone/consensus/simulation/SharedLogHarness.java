@@ -69,7 +69,7 @@ final class SharedLogHarness
   private void writeToOthers() {
     MemberId member = members.get(simulation.random().nextInt(members.size()));
     int number = simulation.random().nextInt(1, STATE_MACHINES);
-    var unused = run(member).groups().get(number).propose(new TestProposal("other" + proposals++));
+    var _ = run(member).groups().get(number).propose(new TestProposal("other" + proposals++));
     if (simulation.random().nextInt(50) == 0) {
       run(member).stateMachines().get(number).persist();
     }

@@ -190,7 +190,7 @@ public final class SimulatedGroup<P extends Proposal> {
     }
     ReplicatedStateMachine<P> state = factory().createState(member);
     FailureListener onFailure = factory().failureListener(member);
-    Group<P> unused =
+    var _ =
         start(
             member,
             state,

@@ -123,7 +123,7 @@ final class SimulatedMember<P extends Proposal>
   }
 
   void onMembersChanged() {
-    var unused = onOwnThread(raft::onMembersChanged);
+    var _ = onOwnThread(raft::onMembersChanged);
   }
 
   private CompletableFuture<Void> onOwnThread(Runnable action) {
@@ -422,13 +422,13 @@ final class SimulatedMember<P extends Proposal>
     target.forEach(member -> shared.addresses().put(member.id(), member));
     List<MemberId> next = target.stream().map(Member::id).sorted().toList();
     CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
-    var unused = onOwnThread(() -> failure.complete(shared.change().apply(this, next)));
+    var _ = onOwnThread(() -> failure.complete(shared.change().apply(this, next)));
     return failure;
   }
 
   @Override
   public void resign() {
-    var unused = onOwnThread(raft::stepDown);
+    var _ = onOwnThread(raft::stepDown);
   }
 
   @Override

@@ -72,6 +72,7 @@ public final class SimulatedNetwork {
   }
 
   /** Runs the arrival once, twice or never, depending on the faults. */
+  @SuppressWarnings("ReferenceEquality") // The constant is a marker.
   void send(MemberId from, MemberId to, Object message, Runnable arrival) {
     boolean lost = chance(faultProfile.dropPercent()) || isCut(from, to);
     if (trace != NO_TRACE) {

@@ -289,22 +289,18 @@ final class SimulatedRaft {
     if (message.term() > log.term()) {
       becomeFollower(message.term());
     }
-    if (message instanceof RaftMessage.VoteRequest request) {
-      onVoteRequest(from, request);
-    } else if (message instanceof RaftMessage.VoteReply reply) {
-      onVoteReply(from, reply);
-    } else if (message instanceof RaftMessage.Append append) {
-      onAppend(from, append);
-    } else if (message instanceof RaftMessage.AppendReply reply) {
-      onAppendReply(from, reply);
-    } else if (message instanceof RaftMessage.StateRequired behind) {
-      onStateRequired(from, behind);
-    } else if (message instanceof RaftMessage.TimeoutNow now) {
-      if (now.term() == log.term() && !isLeader()) {
-        startElection();
+    switch (message) {
+      case RaftMessage.VoteRequest request -> onVoteRequest(from, request);
+      case RaftMessage.VoteReply reply -> onVoteReply(from, reply);
+      case RaftMessage.Append append -> onAppend(from, append);
+      case RaftMessage.AppendReply reply -> onAppendReply(from, reply);
+      case RaftMessage.StateRequired behind -> onStateRequired(from, behind);
+      case RaftMessage.TimeoutNow now -> {
+        if (now.term() == log.term() && !isLeader()) {
+          startElection();
+        }
       }
-    } else {
-      throw new AssertionError(message);
+      default -> throw new AssertionError(message);
     }
   }
 

@@ -259,30 +259,28 @@ final class LinkDriver {
   }
 
   private void perform(SenderAction action) {
-    if (action instanceof SenderAction.Open open) {
-      session = open.session();
-      Hello hello = new Hello(source, peer, session);
-      stream = dependencies.transport().open(hello, this::post).orElse(null);
-      if (stream == null) {
-        next.add(new SenderEvent.Broken(session, "no known server in region " + peer.region()));
+    switch (action) {
+      case SenderAction.Open open -> {
+        session = open.session();
+        Hello hello = new Hello(source, peer, session);
+        stream = dependencies.transport().open(hello, this::post).orElse(null);
+        if (stream == null) {
+          next.add(new SenderEvent.Broken(session, "no known server in region " + peer.region()));
+        }
       }
-    } else if (action instanceof SenderAction.Read read) {
-      next.add(read(read));
-    } else if (action instanceof SenderAction.Send send) {
-      send(send);
-    } else if (action instanceof SenderAction.PeerAcked acked) {
-      dependencies.ackListener().onApplied(peer.origin(), acked.sequence());
-    } else if (action instanceof SenderAction.ReportLoss loss) {
-      dependencies.ackListener().onChangesLost(peer.origin(), loss.sequence());
-    } else if (action instanceof SenderAction.ReportBehind) {
-      dependencies.ackListener().onPeerBehind(peer.origin());
-    } else if (action instanceof SenderAction.ReportRemoved) {
-      dependencies.ackListener().onRegionRemoved(source);
-    } else if (action instanceof SenderAction.Close close) {
-      LOG.info("{}: stream {} to {} closed: {}", name(), close.session(), peer, close.why());
-      closeStream();
-    } else {
-      throw new AssertionError(action);
+      case SenderAction.Read read -> next.add(read(read));
+      case SenderAction.Send send -> send(send);
+      case SenderAction.PeerAcked acked ->
+          dependencies.ackListener().onApplied(peer.origin(), acked.sequence());
+      case SenderAction.ReportLoss loss ->
+          dependencies.ackListener().onChangesLost(peer.origin(), loss.sequence());
+      case SenderAction.ReportBehind _ -> dependencies.ackListener().onPeerBehind(peer.origin());
+      case SenderAction.ReportRemoved _ -> dependencies.ackListener().onRegionRemoved(source);
+      case SenderAction.Close close -> {
+        LOG.info("{}: stream {} to {} closed: {}", name(), close.session(), peer, close.why());
+        closeStream();
+      }
+      default -> throw new AssertionError(action);
     }
   }
 

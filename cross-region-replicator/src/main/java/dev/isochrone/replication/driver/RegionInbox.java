@@ -77,7 +77,7 @@ public final class RegionInbox {
   /** A delivery must never fail. If it does, its links end instead of hanging. */
   private <T> void deliver(
       Supplier<CompletableFuture<T>> delivery, T ifFailed, Consumer<T> onAnswer) {
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(delivery)
             .thenCompose(Supplier::get)
             .exceptionally(failure -> {

@@ -94,7 +94,7 @@ public final class GrpcLinkTransport implements LinkTransport {
       peer.byServer().put(server, stream);
       ManagedChannel channel = channels.apply(server);
       channel.resetConnectBackoff(); // Links have their own backoff.
-      var unused =
+      var _ =
           ReplicationGrpc.newStub(channel)
               .withOnReadyThreshold(LinkConfig.DEFAULT.batchBytesMax())
               .link(stream);

@@ -208,7 +208,7 @@ final class IncomingStream implements StreamObserver<FromSender> {
   }
 
   private <T> void whenDone(CompletableFuture<T> result, Consumer<T> next) {
-    var unused =
+    var _ =
         result.whenComplete((value, failure) ->
             syncContext.execute(() -> {
               if (failure != null) {

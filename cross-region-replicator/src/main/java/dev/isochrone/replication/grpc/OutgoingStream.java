@@ -202,8 +202,7 @@ final class OutgoingStream implements ClientResponseObserver<FromSender, FromRec
       if (event instanceof SenderEvent.Refused refused) {
         namedLeader = refused.refusal().endpoint().map(Endpoint::node);
       }
-      boolean unused =
-          listener.onEvent(event); // If it is dropped, the link times out and reconnects.
+      var _ = listener.onEvent(event); // If it is dropped, the link times out and reconnects.
     }
   }
 }

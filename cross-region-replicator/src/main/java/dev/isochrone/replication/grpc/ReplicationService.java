@@ -143,7 +143,7 @@ public final class ReplicationService extends ReplicationGrpc.ReplicationImplBas
       StreamObserver<A> answer) {
     // Without a cancel handler, answering a caller that has disconnected would throw.
     ((ServerCallStreamObserver<A>) answer).setOnCancelHandler(() -> {});
-    var unused =
+    var _ =
         request
             .fold(
                 handler, refusal -> CompletableFuture.completedFuture(Outcome.<A>refused(refusal)))

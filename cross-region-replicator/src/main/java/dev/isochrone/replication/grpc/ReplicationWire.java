@@ -102,31 +102,33 @@ final class ReplicationWire {
   /** Converts an action that sends a message; not {@code Propose} or {@code DropPending}. */
   static FromReceiver toProto(ReceiverAction answer) {
     FromReceiver.Builder message = FromReceiver.newBuilder();
-    if (answer instanceof ReceiverAction.Welcome welcome) {
-      message.setWelcome(
-          Welcome.newBuilder()
-              .setSession(welcome.session())
-              .setAppliedSequence(welcome.applied().cursor())
-              .setFrontier(welcome.applied().frontier().packed())
-              .setGreatestSequence(welcome.applied().greatestCursor())
-              .setGreatestFrontier(welcome.applied().greatestFrontier().packed())
-              .setHasRestarted(welcome.applied().hasRestarted())
-              .setCredits(welcome.credits())
-              .setFeatureLevel(welcome.featureLevel()));
-    } else if (answer instanceof ReceiverAction.Ack ack) {
-      message.setAcked(
-          Acked.newBuilder()
-              .setSession(ack.session())
-              .setAppliedSequence(ack.sequence())
-              .setFrontier(ack.frontier().packed())
-              .setResolved(ack.resolved().packed()));
-    } else if (answer instanceof ReceiverAction.Resume resume) {
-      message.setResume(
-          Resume.newBuilder().setSession(resume.session()).setAppliedSequence(resume.sequence()));
-    } else if (answer instanceof ReceiverAction.Refuse refuse) {
-      message.setRefused(RefusalWire.toProto(refuse.refusal(), ""));
-    } else {
-      throw new AssertionError(answer);
+    switch (answer) {
+      case ReceiverAction.Welcome welcome ->
+          message.setWelcome(
+              Welcome.newBuilder()
+                  .setSession(welcome.session())
+                  .setAppliedSequence(welcome.applied().cursor())
+                  .setFrontier(welcome.applied().frontier().packed())
+                  .setGreatestSequence(welcome.applied().greatestCursor())
+                  .setGreatestFrontier(welcome.applied().greatestFrontier().packed())
+                  .setHasRestarted(welcome.applied().hasRestarted())
+                  .setCredits(welcome.credits())
+                  .setFeatureLevel(welcome.featureLevel()));
+      case ReceiverAction.Ack ack ->
+          message.setAcked(
+              Acked.newBuilder()
+                  .setSession(ack.session())
+                  .setAppliedSequence(ack.sequence())
+                  .setFrontier(ack.frontier().packed())
+                  .setResolved(ack.resolved().packed()));
+      case ReceiverAction.Resume resume ->
+          message.setResume(
+              Resume.newBuilder()
+                  .setSession(resume.session())
+                  .setAppliedSequence(resume.sequence()));
+      case ReceiverAction.Refuse refuse ->
+          message.setRefused(RefusalWire.toProto(refuse.refusal(), ""));
+      default -> throw new AssertionError(answer);
     }
     return message.build();
   }

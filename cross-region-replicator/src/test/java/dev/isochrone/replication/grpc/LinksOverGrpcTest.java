@@ -341,7 +341,7 @@ class LinksOverGrpcTest implements LinkLoop {
 
   @Override
   public void executeAfter(Duration delay, Runnable task) {
-    var unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private GrpcLinkTransport transport(HybridClock clock) {

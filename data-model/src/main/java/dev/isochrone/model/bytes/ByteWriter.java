@@ -218,6 +218,7 @@ public final class ByteWriter {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // The constant is a marker.
   private void checkNotReleased() {
     if (buffer == RELEASED) {
       throw new IllegalStateException("the writer's content was already returned");

@@ -106,7 +106,7 @@ final class ReplicaQuotas {
   /** Orders nodes or zones for rounding up their fractional share. */
   private record RoundingOrder<T extends Comparable<T>>(T owner, double remainder) {
     static <T extends Comparable<T>> Comparator<RoundingOrder<T>> order() {
-      return Comparator.comparing((RoundingOrder<T> candidate) -> -candidate.remainder())
+      return Comparator.comparingDouble((RoundingOrder<T> candidate) -> -candidate.remainder())
           .thenComparing(RoundingOrder::owner);
     }
   }

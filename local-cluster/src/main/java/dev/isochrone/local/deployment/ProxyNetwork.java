@@ -46,9 +46,11 @@ public final class ProxyNetwork {
   private final int network;
   private volatile Servers servers;
 
-  @GuardedBy("this") private final Map<String, Integer> blockCounts = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<String, Integer> blockCounts = new HashMap<>();
 
-  @GuardedBy("this") private long faultCount;
+  @GuardedBy("this")
+  private long faultCount;
 
   ProxyNetwork(LocalDeploymentFile file, int network, Path dir) {
     this.network = network;
@@ -272,7 +274,7 @@ public final class ProxyNetwork {
     try {
       for (Future<?> call : threads.invokeAll(calls.stream().map(ProxyNetwork::task).toList())) {
         try {
-          Object unused = call.get();
+          var _ = call.get();
         } catch (ExecutionException e) {
           IOException cause = e.getCause() instanceof IOException io ? io : new IOException(e);
           if (failure == null) {

@@ -153,11 +153,11 @@ record ServerProcess(String name, Path dir) {
   static void end(Collection<ProcessHandle> processes, boolean isClean, long millis)
       throws IOException, InterruptedException {
     for (ProcessHandle process : processes) {
-      boolean unused = isClean ? process.destroy() : process.destroyForcibly();
+      var _ = isClean ? process.destroy() : process.destroyForcibly();
     }
     for (ProcessHandle process : processes) {
       if (!awaitEnd(process, millis)) {
-        boolean unused = process.destroyForcibly();
+        var _ = process.destroyForcibly();
         if (!awaitEnd(process, millis)) {
           throw new IOException("process " + process.pid() + " does not end");
         }
@@ -168,7 +168,7 @@ record ServerProcess(String name, Path dir) {
 
   /** Waits between two looks at a process. */
   static void pause(long millis) throws InterruptedException {
-    boolean unused = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
+    var _ = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
   }
 
   /**

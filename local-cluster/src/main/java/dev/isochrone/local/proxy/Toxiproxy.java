@@ -107,19 +107,17 @@ public final class Toxiproxy {
 
   private static void add(ToxicList list, String name, ToxicDirection stream, Toxic toxic)
       throws IOException {
-    if (toxic instanceof Toxic.Latency latency) {
-      list.latency(name, stream, latency.millis()).setJitter(latency.jitter());
-    } else if (toxic instanceof Toxic.Bandwidth bandwidth) {
-      list.bandwidth(name, stream, bandwidth.kilobytesPerSecond());
-    } else if (toxic instanceof Toxic.Slicer slicer) {
-      list.slicer(name, stream, slicer.bytes(), slicer.delayMicros())
-          .setSizeVariation(slicer.variation());
-    } else if (toxic instanceof Toxic.Reset reset) {
-      list.resetPeer(name, stream, reset.millis());
-    } else if (toxic instanceof Toxic.BlackHole) {
-      list.timeout(name, stream, 0);
-    } else {
-      throw new AssertionError(toxic);
+    switch (toxic) {
+      case Toxic.Latency latency ->
+          list.latency(name, stream, latency.millis()).setJitter(latency.jitter());
+      case Toxic.Bandwidth bandwidth ->
+          list.bandwidth(name, stream, bandwidth.kilobytesPerSecond());
+      case Toxic.Slicer slicer ->
+          list.slicer(name, stream, slicer.bytes(), slicer.delayMicros())
+              .setSizeVariation(slicer.variation());
+      case Toxic.Reset reset -> list.resetPeer(name, stream, reset.millis());
+      case Toxic.BlackHole _ -> list.timeout(name, stream, 0);
+      default -> throw new AssertionError(toxic);
     }
   }
 
@@ -138,7 +136,7 @@ public final class Toxiproxy {
   }
 
   private void run(String operation, Callable<?> action) throws IOException {
-    Object unused = call(operation, action);
+    var _ = call(operation, action);
   }
 
   private <T> T call(String operation, Callable<T> action) throws IOException {

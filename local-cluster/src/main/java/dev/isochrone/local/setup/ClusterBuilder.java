@@ -220,7 +220,7 @@ public final class ClusterBuilder {
         client.schema().createDomain(domain);
       }
       for (TableSpec table : tables) {
-        TableSpec unused = client.schema().createTable(table);
+        var _ = client.schema().createTable(table);
       }
       SortedSet<NodeId> behind = client.schema().awaitPropagation(this::hasSchema);
       if (!behind.isEmpty()) {

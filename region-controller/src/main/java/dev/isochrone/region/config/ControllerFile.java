@@ -70,7 +70,7 @@ public record ControllerFile(
       @Nullable Boolean split,
       @Nullable ByteSize partitionSize) {
     public Balance {
-      BalanceConfig unused =
+      var _ =
           config(
               after,
               minRequests,
@@ -101,8 +101,7 @@ public record ControllerFile(
       @Nullable Duration inAfter,
       @Nullable ByteSize nodeSize) {
     public Scale {
-      ScaleConfig unused =
-          config(minNodes, maxNodes, outAfter, inAfter, nodeSize); // Checks them, as above.
+      var _ = config(minNodes, maxNodes, outAfter, inAfter, nodeSize); // Checks them, as above.
     }
 
     private static ScaleConfig config(

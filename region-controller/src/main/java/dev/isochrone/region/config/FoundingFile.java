@@ -69,7 +69,7 @@ public record FoundingFile(
         throw new IllegalArgumentException(
             "a region has one vote: set 'votes' for one controller only");
       }
-      RegionTopology unused = topology(partitions, replicas, nodes);
+      var _ = topology(partitions, replicas, nodes);
     }
 
     private static RegionTopology topology(

@@ -139,7 +139,7 @@ final class DepartureDriver extends OperationDriver<EndDepartures> {
 
   private void schedule(long millis, Runnable step) {
     try {
-      var unused = thread.schedule(() -> perform(step), millis, TimeUnit.MILLISECONDS);
+      var _ = thread.schedule(() -> perform(step), millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       // The controller stops; the next leader begins again.
     }
@@ -176,7 +176,7 @@ final class DepartureDriver extends OperationDriver<EndDepartures> {
     }
 
     private void flush(OriginPartition partition, long attempt) {
-      var unused =
+      var _ =
           calls
               .flush(directory, partition)
               .exceptionally(this::describeFailure)

@@ -150,16 +150,13 @@ public record GlobalDirectoryState(
   }
 
   private static Optional<Region> subject(GlobalDirectoryCommand command) {
-    if (command instanceof GlobalDirectoryCommand.AddRegion add) {
-      return Optional.of(add.spec().region());
-    } else if (command instanceof GlobalDirectoryCommand.Publish publish) {
-      return Optional.of(publish.region());
-    } else if (command instanceof GlobalDirectoryCommand.MoveControllers move) {
-      return Optional.of(move.region());
-    } else if (command instanceof GlobalDirectoryCommand.BeginIncarnation begin) {
-      return Optional.of(begin.region());
-    }
-    return Optional.empty();
+    return switch (command) {
+      case GlobalDirectoryCommand.AddRegion add -> Optional.of(add.spec().region());
+      case GlobalDirectoryCommand.Publish publish -> Optional.of(publish.region());
+      case GlobalDirectoryCommand.MoveControllers move -> Optional.of(move.region());
+      case GlobalDirectoryCommand.BeginIncarnation begin -> Optional.of(begin.region());
+      default -> Optional.empty();
+    };
   }
 
   /**

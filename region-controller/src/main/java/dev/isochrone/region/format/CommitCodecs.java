@@ -27,35 +27,40 @@ final class CommitCodecs {
   private CommitCodecs() {}
 
   static void command(ByteWriter out, CommitCommand command) {
-    if (command instanceof CommitCommand.Stage stage) {
-      boolean hasHolders = stage.hidden().stream().anyMatch(each -> !each.lockHolder().isEmpty());
-      out.u8(hasHolders ? STAGE_WITH_HOLDERS : STAGE)
-          .string(stage.id())
-          .u32(stage.after())
-          .u32(stage.step());
-      CodecSupport.<Integer>list(out, stage.closed(), (to, id) -> to.u32(id));
-      CodecSupport.<Integer>list(out, stage.reopened(), (to, id) -> to.u32(id));
-      CodecSupport.<CommitCommand.Hidden>list(
-          out,
-          stage.hidden(),
-          (to, hidden) -> {
-            TableCodecs.table(to, hidden.table());
-            to.u8(hidden.role().number());
-            if (hasHolders) {
-              to.bytes(hidden.lockHolder());
-            }
-          });
-    } else if (command instanceof CommitCommand.Inherit inherit) {
-      out.u8(INHERIT).string(inherit.id()).u32(inherit.hiddenId()).varint(inherit.tokens().size());
-      inherit.tokens().forEach((old, next) -> out.bytes(old).bytes(next));
-    } else if (command instanceof CommitCommand.Decide decide) {
-      LoadCodecs.definitions(out.u8(DECIDE).u32(decide.fence()), decide.change());
-    } else if (command instanceof CommitCommand.Seal seal) {
-      out.u8(SEAL).string(seal.id()).u32(seal.after()).hlc(seal.at());
-    } else if (command instanceof CommitCommand.Publish publish) {
-      LoadCodecs.definitions(out.u8(PUBLISH).u32(publish.fence()), publish.change());
-    } else {
-      out.u8(ROLL_BACK).string(command.id());
+    switch (command) {
+      case CommitCommand.Stage stage -> {
+        boolean hasHolders = stage.hidden().stream().anyMatch(each -> !each.lockHolder().isEmpty());
+        out.u8(hasHolders ? STAGE_WITH_HOLDERS : STAGE)
+            .string(stage.id())
+            .u32(stage.after())
+            .u32(stage.step());
+        CodecSupport.<Integer>list(out, stage.closed(), (to, id) -> to.u32(id));
+        CodecSupport.<Integer>list(out, stage.reopened(), (to, id) -> to.u32(id));
+        CodecSupport.<CommitCommand.Hidden>list(
+            out,
+            stage.hidden(),
+            (to, hidden) -> {
+              TableCodecs.table(to, hidden.table());
+              to.u8(hidden.role().number());
+              if (hasHolders) {
+                to.bytes(hidden.lockHolder());
+              }
+            });
+      }
+      case CommitCommand.Inherit inherit -> {
+        out.u8(INHERIT)
+            .string(inherit.id())
+            .u32(inherit.hiddenId())
+            .varint(inherit.tokens().size());
+        inherit.tokens().forEach((old, next) -> out.bytes(old).bytes(next));
+      }
+      case CommitCommand.Decide decide ->
+          LoadCodecs.definitions(out.u8(DECIDE).u32(decide.fence()), decide.change());
+      case CommitCommand.Seal seal ->
+          out.u8(SEAL).string(seal.id()).u32(seal.after()).hlc(seal.at());
+      case CommitCommand.Publish publish ->
+          LoadCodecs.definitions(out.u8(PUBLISH).u32(publish.fence()), publish.change());
+      default -> out.u8(ROLL_BACK).string(command.id());
     }
   }
 

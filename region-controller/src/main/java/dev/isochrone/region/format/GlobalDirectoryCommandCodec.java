@@ -63,88 +63,89 @@ public final class GlobalDirectoryCommandCodec implements Codec<GlobalDirectoryC
   @Override
   public Bytes encode(GlobalDirectoryCommand command) {
     ByteWriter out = new ByteWriter().u8(FORMAT);
-    if (command instanceof GlobalDirectoryCommand.Init init) {
-      cluster(out.u8(INIT), init.cluster());
-      CodecSupport.list(out, init.regions(), TopologyCodecs::spec);
-    } else if (command instanceof GlobalDirectoryCommand.AddRegion add) {
-      TopologyCodecs.spec(out.u8(ADD_REGION), add.spec());
-    } else if (command instanceof GlobalDirectoryCommand.MoveControllers move) {
-      out.u8(MOVE_CONTROLLERS).string(move.region().name());
-      TopologyCodecs.controllers(out, move.controllers());
-    } else if (command instanceof GlobalDirectoryCommand.BeginIncarnation begin) {
-      out.u8(BEGIN_INCARNATION).string(begin.region().name()).origin(begin.lost());
-    } else if (command instanceof GlobalDirectoryCommand.Publish publish) {
-      out.u8(PUBLISH).string(publish.region().name()).origin(publish.origin());
-      TopologyCodecs.published(out, publish.published());
-    } else if (command instanceof TableCommand.CreateDomain create) {
-      TableCodecs.domain(out.u8(CREATE_DOMAIN), create.domain());
-    } else if (command instanceof TableCommand.DropDomain drop) {
-      out.u8(DROP_DOMAIN).string(drop.domain().name());
-    } else if (command instanceof GlobalDirectoryCommand.BindController bind) {
-      controller(out.u8(BIND_CONTROLLER), bind.controller(), bind.instance());
-    } else if (command instanceof GlobalDirectoryCommand.RaiseFormatLevel raise) {
-      out.u8(RAISE_FORMAT_LEVEL).u32(raise.to());
-    } else if (command instanceof GlobalDirectoryCommand.Restore restore) {
-      out.u8(RESTORE).bytes(new GlobalStateCodec().encode(restore.copy()));
-    } else if (command instanceof DepartureCommand.BeginDeparture begin) {
-      DepartureCodecs.begin(out.u8(BEGIN_DEPARTURE), begin);
-    } else if (command instanceof DepartureCommand.EndDepartures end) {
-      CodecSupport.list(out.u8(END_DEPARTURES), end.departures(), DepartureCodecs::departure);
-    } else if (command instanceof HomeCommand home) {
-      HomeCodecs.command(out, home);
-    } else if (command instanceof LeaseCommand.SetLeases set) {
-      LeaseCodecs.settings(out.u8(LeaseCodecs.SET_LEASES), set.settings());
-    } else if (command instanceof LeaseCommand.EnforceLeases enforce) {
-      out.u8(LeaseCodecs.ENFORCE_LEASES).u32(enforce.version());
-    } else if (command instanceof RulingCommand ruling) {
-      RulingCodecs.command(out, ruling);
-    } else if (command instanceof ChangeAccess change) {
-      out.u8(CHANGE_ACCESS).bytes(AccessCodec.encode(change.change()));
-    } else if (command instanceof SubjectCommand.CreateSubject create) {
-      out.u8(CREATE_SUBJECT).bytes(SubjectCodec.encode(create.subject()));
-    } else if (command instanceof SubjectCommand.EraseSubject erase) {
-      out.u8(ERASE_SUBJECT).string(erase.name());
-    } else if (command instanceof GlobalDirectoryCommand.Timed timed) {
-      out.u8(TIMED).hlc(timed.at()).bytes(encode(timed.command()));
-    } else {
-      ofTables(out, command);
+    switch (command) {
+      case GlobalDirectoryCommand.Init init -> {
+        cluster(out.u8(INIT), init.cluster());
+        CodecSupport.list(out, init.regions(), TopologyCodecs::spec);
+      }
+      case GlobalDirectoryCommand.AddRegion add ->
+          TopologyCodecs.spec(out.u8(ADD_REGION), add.spec());
+      case GlobalDirectoryCommand.MoveControllers move -> {
+        out.u8(MOVE_CONTROLLERS).string(move.region().name());
+        TopologyCodecs.controllers(out, move.controllers());
+      }
+      case GlobalDirectoryCommand.BeginIncarnation begin ->
+          out.u8(BEGIN_INCARNATION).string(begin.region().name()).origin(begin.lost());
+      case GlobalDirectoryCommand.Publish publish -> {
+        out.u8(PUBLISH).string(publish.region().name()).origin(publish.origin());
+        TopologyCodecs.published(out, publish.published());
+      }
+      case TableCommand.CreateDomain create ->
+          TableCodecs.domain(out.u8(CREATE_DOMAIN), create.domain());
+      case TableCommand.DropDomain drop -> out.u8(DROP_DOMAIN).string(drop.domain().name());
+      case GlobalDirectoryCommand.BindController bind ->
+          controller(out.u8(BIND_CONTROLLER), bind.controller(), bind.instance());
+      case GlobalDirectoryCommand.RaiseFormatLevel raise ->
+          out.u8(RAISE_FORMAT_LEVEL).u32(raise.to());
+      case GlobalDirectoryCommand.Restore restore ->
+          out.u8(RESTORE).bytes(new GlobalStateCodec().encode(restore.copy()));
+      case DepartureCommand.BeginDeparture begin ->
+          DepartureCodecs.begin(out.u8(BEGIN_DEPARTURE), begin);
+      case DepartureCommand.EndDepartures end ->
+          CodecSupport.list(out.u8(END_DEPARTURES), end.departures(), DepartureCodecs::departure);
+      case HomeCommand home -> HomeCodecs.command(out, home);
+      case LeaseCommand.SetLeases set ->
+          LeaseCodecs.settings(out.u8(LeaseCodecs.SET_LEASES), set.settings());
+      case LeaseCommand.EnforceLeases enforce ->
+          out.u8(LeaseCodecs.ENFORCE_LEASES).u32(enforce.version());
+      case RulingCommand ruling -> RulingCodecs.command(out, ruling);
+      case ChangeAccess change -> out.u8(CHANGE_ACCESS).bytes(AccessCodec.encode(change.change()));
+      case SubjectCommand.CreateSubject create ->
+          out.u8(CREATE_SUBJECT).bytes(SubjectCodec.encode(create.subject()));
+      case SubjectCommand.EraseSubject erase -> out.u8(ERASE_SUBJECT).string(erase.name());
+      case GlobalDirectoryCommand.Timed timed ->
+          out.u8(TIMED).hlc(timed.at()).bytes(encode(timed.command()));
+      default -> ofTables(out, command);
     }
     return out.toBytes();
   }
 
   private static void ofTables(ByteWriter out, GlobalDirectoryCommand command) {
-    if (command instanceof TableCommand.CreateTable create) {
-      TableCodecs.table(out.u8(CREATE_TABLE).string(create.requestId()), create.definition());
-    } else if (command instanceof TableCommand.AddColumn add) {
-      TableCodecs.name(out.u8(ADD_COLUMN), add.table());
-      TableCodecs.column(out.u32(add.id()), add.column());
-    } else if (command instanceof TableCommand.SetPlacement set) {
-      TableCodecs.name(out.u8(SET_PLACEMENT), set.table());
-      TableCodecs.placement(out.u32(set.id()), set.placement());
-    } else if (command instanceof TableCommand.SetAttributes set) {
-      TableCodecs.name(out.u8(SET_ATTRIBUTES), set.table());
-      TableCodecs.attributes(out.u32(set.id()), set.attributes());
-    } else if (command instanceof LoadCommand load) {
-      LoadCodecs.command(out, load);
-    } else if (command instanceof DefinitionCommand definitions) {
-      LoadCodecs.definitions(out.u8(LoadCodecs.DEFINE), definitions);
-    } else if (command instanceof CommitCommand step) {
-      CommitCodecs.command(out.u8(CommitCodecs.COMMIT_STEP), step);
-    } else if (command instanceof ReserveTableIds reserve) {
-      out.u8(CommitCodecs.RESERVE_TABLE_IDS).string(reserve.requestId());
-    } else if (command instanceof RelocationCommand relocation) {
-      RelocationCodecs.command(out, relocation);
-    } else if (command instanceof TableCommand.KeepDropped drop) {
-      TableCodecs.name(out.u8(KEEP_DROPPED), drop.table());
-      out.u32(drop.id()).hlc(drop.at());
-    } else if (command instanceof TableCommand.UndropTable undrop) {
-      TableCodecs.name(out.u8(UNDROP_TABLE), undrop.table());
-      out.u32(undrop.id());
-    } else if (command instanceof TableCommand.DropTable drop) {
-      TableCodecs.name(out.u8(DROP_TABLE), drop.table());
-      out.u32(drop.id());
-    } else {
-      throw new AssertionError(command);
+    switch (command) {
+      case TableCommand.CreateTable create ->
+          TableCodecs.table(out.u8(CREATE_TABLE).string(create.requestId()), create.definition());
+      case TableCommand.AddColumn add -> {
+        TableCodecs.name(out.u8(ADD_COLUMN), add.table());
+        TableCodecs.column(out.u32(add.id()), add.column());
+      }
+      case TableCommand.SetPlacement set -> {
+        TableCodecs.name(out.u8(SET_PLACEMENT), set.table());
+        TableCodecs.placement(out.u32(set.id()), set.placement());
+      }
+      case TableCommand.SetAttributes set -> {
+        TableCodecs.name(out.u8(SET_ATTRIBUTES), set.table());
+        TableCodecs.attributes(out.u32(set.id()), set.attributes());
+      }
+      case LoadCommand load -> LoadCodecs.command(out, load);
+      case DefinitionCommand definitions ->
+          LoadCodecs.definitions(out.u8(LoadCodecs.DEFINE), definitions);
+      case CommitCommand step -> CommitCodecs.command(out.u8(CommitCodecs.COMMIT_STEP), step);
+      case ReserveTableIds reserve ->
+          out.u8(CommitCodecs.RESERVE_TABLE_IDS).string(reserve.requestId());
+      case RelocationCommand relocation -> RelocationCodecs.command(out, relocation);
+      case TableCommand.KeepDropped drop -> {
+        TableCodecs.name(out.u8(KEEP_DROPPED), drop.table());
+        out.u32(drop.id()).hlc(drop.at());
+      }
+      case TableCommand.UndropTable undrop -> {
+        TableCodecs.name(out.u8(UNDROP_TABLE), undrop.table());
+        out.u32(undrop.id());
+      }
+      case TableCommand.DropTable drop -> {
+        TableCodecs.name(out.u8(DROP_TABLE), drop.table());
+        out.u32(drop.id());
+      }
+      default -> throw new AssertionError(command);
     }
   }
 

@@ -23,31 +23,36 @@ final class HomeRuleCodecs {
 
   static void rule(ByteWriter out, HomeRule rule) {
     ByteWriter body = new ByteWriter();
-    if (rule instanceof HomeRule.ByValue byValue) {
-      out.u8(BY_VALUE);
-      body.string(byValue.column()).varint(byValue.regions().size());
-      byValue.regions().forEach((value, region) -> body.string(value).string(region.name()));
-    } else if (rule instanceof HomeRule.Pinned pinned) {
-      out.u8(PINNED);
-      body.string(pinned.region().name());
-    } else if (rule instanceof HomeRule.ByRegionColumn byRegion) {
-      out.u8(BY_REGION_COLUMN);
-      body.string(byRegion.column());
-    } else if (rule instanceof HomeRule.ByLocation byLocation) {
-      out.u8(BY_LOCATION);
-      byLocation(body, byLocation);
-    } else if (rule instanceof HomeRule.ByRange byRange) {
-      out.u8(BY_RANGE);
-      body.string(byRange.column());
-      CodecSupport.<HomeRule.ByRange.Span>list(body, byRange.spans(), HomeRuleCodecs::span);
-    } else if (rule instanceof HomeRule.ByHash byHash) {
-      out.u8(BY_HASH);
-      body.varint(byHash.weights().size());
-      byHash.weights().forEach((region, weight) -> body.string(region.name()).u32(weight));
-    } else if (rule instanceof HomeRule.Everywhere) {
-      out.u8(EVERYWHERE);
-    } else {
-      throw new AssertionError(rule);
+    switch (rule) {
+      case HomeRule.ByValue byValue -> {
+        out.u8(BY_VALUE);
+        body.string(byValue.column()).varint(byValue.regions().size());
+        byValue.regions().forEach((value, region) -> body.string(value).string(region.name()));
+      }
+      case HomeRule.Pinned pinned -> {
+        out.u8(PINNED);
+        body.string(pinned.region().name());
+      }
+      case HomeRule.ByRegionColumn byRegion -> {
+        out.u8(BY_REGION_COLUMN);
+        body.string(byRegion.column());
+      }
+      case HomeRule.ByLocation byLocation -> {
+        out.u8(BY_LOCATION);
+        byLocation(body, byLocation);
+      }
+      case HomeRule.ByRange byRange -> {
+        out.u8(BY_RANGE);
+        body.string(byRange.column());
+        CodecSupport.<HomeRule.ByRange.Span>list(body, byRange.spans(), HomeRuleCodecs::span);
+      }
+      case HomeRule.ByHash byHash -> {
+        out.u8(BY_HASH);
+        body.varint(byHash.weights().size());
+        byHash.weights().forEach((region, weight) -> body.string(region.name()).u32(weight));
+      }
+      case HomeRule.Everywhere _ -> out.u8(EVERYWHERE);
+      default -> throw new AssertionError(rule);
     }
     out.bytes(body);
   }

@@ -51,39 +51,31 @@ public final class RegionDirectoryCommandCodec implements Codec<RegionDirectoryC
   @Override
   public Bytes encode(RegionDirectoryCommand command) {
     ByteWriter out = new ByteWriter().u8(FORMAT);
-    if (command instanceof RegionDirectoryCommand.Bind bind) {
-      binding(out.u8(BIND), bind.binding());
-    } else if (command instanceof LayoutCommand.Register register) {
-      node(out.u8(REGISTER), register.node());
-    } else if (command instanceof RegionDirectoryCommand.Place place) {
-      TopologyCodecs.partitions(out.u8(PLACE), place.partitions());
-    } else if (command instanceof LayoutCommand.RecordLogs record) {
-      logs(out.u8(RECORD_LOGS), record.logs());
-    } else if (command instanceof LayoutCommand.StartMove start) {
-      nodes(out.u8(START_MOVE).u32(start.log()), start.to());
-    } else if (command instanceof LayoutCommand.EndMove end) {
-      out.u8(END_MOVE).u32(end.log()).u64(end.version());
-    } else if (command instanceof LayoutCommand.RemoveNode remove) {
-      out.u8(REMOVE_NODE).string(remove.node().name());
-    } else if (command instanceof LayoutCommand.DivideLog divide) {
-      out.u8(DIVIDE_LOG).u32(divide.log());
-      CodecSupport.<Integer>list(out, divide.partitions(), ByteWriter::u32);
-    } else if (command instanceof LayoutCommand.SplitPartition split) {
-      out.u8(SPLIT_PARTITION).u32(split.partition()).u64(split.number());
-    } else if (command instanceof LayoutCommand.MergePartition merge) {
-      out.u8(MERGE_PARTITION).u32(merge.partition());
-    } else if (command instanceof LayoutCommand.SetLeaving set) {
-      out.u8(SET_LEAVING).string(set.node().name()).u8(set.isLeaving() ? 1 : 0);
-    } else if (command instanceof RegionDirectoryCommand.Restore restore) {
-      out.u8(RESTORE).bytes(new RegionStateCodec().encode(restore.copy()));
-    } else if (command instanceof LayoutCommand.CopyFirst wrapped) {
-      out.u8(COPY_FIRST).raw(encode(wrapped.command()));
-    } else if (command instanceof LayoutCommand.Fork fork) {
-      out.u8(FORK).u32(fork.split().partition()).u64(fork.split().number());
-    } else if (command instanceof SetKeys set) {
-      out.u8(SET_KEYS).bytes(set.keys().encode());
-    } else {
-      throw new AssertionError(command);
+    switch (command) {
+      case RegionDirectoryCommand.Bind bind -> binding(out.u8(BIND), bind.binding());
+      case LayoutCommand.Register register -> node(out.u8(REGISTER), register.node());
+      case RegionDirectoryCommand.Place place ->
+          TopologyCodecs.partitions(out.u8(PLACE), place.partitions());
+      case LayoutCommand.RecordLogs record -> logs(out.u8(RECORD_LOGS), record.logs());
+      case LayoutCommand.StartMove start -> nodes(out.u8(START_MOVE).u32(start.log()), start.to());
+      case LayoutCommand.EndMove end -> out.u8(END_MOVE).u32(end.log()).u64(end.version());
+      case LayoutCommand.RemoveNode remove -> out.u8(REMOVE_NODE).string(remove.node().name());
+      case LayoutCommand.DivideLog divide -> {
+        out.u8(DIVIDE_LOG).u32(divide.log());
+        CodecSupport.<Integer>list(out, divide.partitions(), ByteWriter::u32);
+      }
+      case LayoutCommand.SplitPartition split ->
+          out.u8(SPLIT_PARTITION).u32(split.partition()).u64(split.number());
+      case LayoutCommand.MergePartition merge -> out.u8(MERGE_PARTITION).u32(merge.partition());
+      case LayoutCommand.SetLeaving set ->
+          out.u8(SET_LEAVING).string(set.node().name()).u8(set.isLeaving() ? 1 : 0);
+      case RegionDirectoryCommand.Restore restore ->
+          out.u8(RESTORE).bytes(new RegionStateCodec().encode(restore.copy()));
+      case LayoutCommand.CopyFirst wrapped -> out.u8(COPY_FIRST).raw(encode(wrapped.command()));
+      case LayoutCommand.Fork fork ->
+          out.u8(FORK).u32(fork.split().partition()).u64(fork.split().number());
+      case SetKeys set -> out.u8(SET_KEYS).bytes(set.keys().encode());
+      default -> throw new AssertionError(command);
     }
     return out.toBytes();
   }

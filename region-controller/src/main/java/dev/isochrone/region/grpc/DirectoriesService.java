@@ -218,7 +218,7 @@ public final class DirectoriesService {
       return refused(first.refusal());
     }
     return awaitNewer(request)
-        .thenApply(unused -> controlPlane.fetch(cluster, known).map(view -> answer(view, request)));
+        .thenApply(_ -> controlPlane.fetch(cluster, known).map(view -> answer(view, request)));
   }
 
   private FetchAnswer answer(DirectoryView view, FetchRequest request) {
@@ -321,7 +321,7 @@ public final class DirectoriesService {
     Duration wait = Duration.ofMillis(Integer.toUnsignedLong(request.getWaitMillis()));
     return waits
         .awaitGlobalAfter(request.getKnownVersion(), wait)
-        .thenApply(unused -> {
+        .thenApply(_ -> {
           GlobalDirectoryState state = controlPlane.global();
           MirrorAnswer.Builder answer = MirrorAnswer.newBuilder().setVersion(state.version());
           if (state.version() != request.getKnownVersion()) {

@@ -59,22 +59,16 @@ final class HomeChanges {
   }
 
   CommandResult<GlobalDirectoryState> apply(HomeCommand command) {
-    if (command instanceof MoveHome move) {
-      return once(move.request(), () -> move(move));
-    } else if (command instanceof FailOver failOver) {
-      return once(failOver.request(), () -> failOver(failOver));
-    } else if (command instanceof FailBack failBack) {
-      return once(failBack.request(), () -> failBack(failBack));
-    } else if (command instanceof AdvanceCut advance) {
-      return advance(advance);
-    } else if (command instanceof ChooseStandbys choose) {
-      return choose(choose);
-    } else if (command instanceof HomeCommand.RecordLoss loss) {
-      return recordLoss(loss);
-    } else if (command instanceof HomeCommand.CountRegion count) {
-      return count(count);
-    }
-    return end((EndFailover) command);
+    return switch (command) {
+      case MoveHome move -> once(move.request(), () -> move(move));
+      case FailOver failOver -> once(failOver.request(), () -> failOver(failOver));
+      case FailBack failBack -> once(failBack.request(), () -> failBack(failBack));
+      case AdvanceCut advance -> advance(advance);
+      case ChooseStandbys choose -> choose(choose);
+      case HomeCommand.RecordLoss loss -> recordLoss(loss);
+      case HomeCommand.CountRegion count -> count(count);
+      default -> end((EndFailover) command);
+    };
   }
 
   private CommandResult<GlobalDirectoryState> once(

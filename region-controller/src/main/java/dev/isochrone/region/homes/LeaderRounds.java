@@ -71,9 +71,11 @@ final class LeaderRounds {
   private final Ticker ticker;
   private final Function<Round, CompletableFuture<?>> upkeep;
 
-  @GuardedBy("this") private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
 
-  @GuardedBy("this") private boolean isRunning;
+  @GuardedBy("this")
+  private boolean isRunning;
 
   /** When another controller was last known to lead; empty once this one has led. */
   private volatile OptionalLong followedNanos = OptionalLong.empty();
@@ -106,7 +108,7 @@ final class LeaderRounds {
     if (policy.isInForce()
         && controlPlane.isGlobalLeader()
         && ticker.nanos() - lastStepNanos > policy.settings().length().toNanos()) {
-      var unused = read(round -> Outcome.done(true));
+      var _ = read(round -> Outcome.done(true));
     }
     if (controlPlane
         .votedDirectory()
@@ -152,7 +154,7 @@ final class LeaderRounds {
       return;
     }
     Optional<Term> term = term();
-    var unused =
+    var _ =
         controlPlane
             .revertGuard()
             .confirm()

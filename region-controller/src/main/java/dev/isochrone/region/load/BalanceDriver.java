@@ -128,7 +128,7 @@ public final class BalanceDriver {
 
   private void take(ClusterId cluster, RegionEntry region, BalancePolicy.Step step) {
     if (step instanceof BalancePolicy.Transfer transfer) {
-      var unused =
+      var _ =
           transfer(region, transfer.log(), transfer.from(), transfer.to())
               .thenCompose(isDone ->
                   isDone && transfer.inExchange().isPresent()
@@ -148,7 +148,7 @@ public final class BalanceDriver {
   }
 
   private static <T> void log(int partition, String verb, CompletableFuture<Outcome<T>> answer) {
-    var unused =
+    var _ =
         answer.thenAccept(outcome ->
             LOG.info(
                 "partition {} {}",

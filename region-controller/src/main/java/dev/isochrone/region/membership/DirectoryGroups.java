@@ -228,7 +228,7 @@ public record DirectoryGroups(
   /** Waits a moment, unless the controller is stopping. */
   void pause() throws IOException {
     try {
-      Object unused = stop.get(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = stop.get(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
       throw new IOException("stopped while waiting for a directory");
     } catch (TimeoutException e) {
       return;

@@ -60,7 +60,7 @@ public final class DirectoryMembers {
               .toList();
       // Also if the members are right: the mover notices a leader that sends nothing to one.
       if (!target.isEmpty()) {
-        boolean unused = movers.computeIfAbsent(group, any -> newMover()).advance(group, target);
+        boolean _ = movers.computeIfAbsent(group, any -> newMover()).advance(group, target);
       }
     }
   }

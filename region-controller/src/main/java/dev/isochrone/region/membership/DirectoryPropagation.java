@@ -76,7 +76,7 @@ public final class DirectoryPropagation {
         && directory.group().isLeader()
         && directory.group().group().members().size() > 1) {
       // Without effect, because the cluster exists.
-      var unused =
+      var _ =
           directory.propose(
               new GlobalDirectoryCommand.Init(state.cluster().orElseThrow(), List.of()));
     }
@@ -91,7 +91,7 @@ public final class DirectoryPropagation {
   private void ask(MemberEndpoint voter) {
     GlobalDirectoryState known = directory.state();
     TimeLimit tooSoon = TimeLimit.in(WAIT.dividedBy(2), ticker);
-    var unused =
+    var _ =
         roster
             .client(List.of(voter))
             .mirror(known, WAIT)

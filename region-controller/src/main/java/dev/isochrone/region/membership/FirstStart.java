@@ -179,7 +179,7 @@ public record FirstStart(
     } else if (global.controllers().containsKey(config.controller())) {
       Checks.require(ControllerRegistry.findOtherDisk(bind, global));
     } else {
-      boolean unused = awaitControllers(bind, config.self().votes() ? config.voters() : List.of());
+      var _ = awaitControllers(bind, config.self().votes() ? config.voters() : List.of());
     }
     if (needsDirectory && !roster.others().isEmpty()) {
       ControllerPeerClient all = roster.client(roster.others());
@@ -189,7 +189,7 @@ public record FirstStart(
 
   private void pause(Duration duration) throws RefusedException, InterruptedException {
     try {
-      Object unused = stop.get(duration.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = stop.get(duration.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       return;
     } catch (ExecutionException e) {
@@ -227,7 +227,7 @@ public record FirstStart(
     DiskAcceptance.Server self =
         new DiskAcceptance.Server(config.controller(), waiting(config.controller()));
     try (DiskAcceptance acceptance = DiskAcceptance.start(self, groups, register)) {
-      var unused = stop.thenRun(acceptance::close);
+      var _ = stop.thenRun(acceptance::close);
       acceptance.await();
     }
   }

@@ -27,27 +27,23 @@ record NodeChanges(RegionDirectoryState state) {
   }
 
   private CommandResult<RegionDirectoryState> apply(LayoutCommand command, boolean isCopiedFirst) {
-    if (command instanceof LayoutCommand.Register register) {
-      return register(state.binding().orElseThrow(), register.node());
-    } else if (command instanceof LayoutCommand.RecordLogs record) {
-      return CommandResult.done(record(record.logs()));
-    } else if (command instanceof LayoutCommand.RemoveNode remove) {
-      return remove(remove.node());
-    } else if (command instanceof LayoutCommand.SetLeaving set) {
-      return CommandResult.done(setLeaving(set.node(), set.isLeaving()));
-    } else if (command instanceof LayoutCommand.StartMove start) {
-      return LogMoves.start(state, start, /* isForMerge= */ false);
-    } else if (command instanceof LayoutCommand.EndMove end) {
-      return CommandResult.done(LogMoves.end(state, end, isCopiedFirst));
-    } else if (command instanceof LayoutCommand.DivideLog divide) {
-      return LogMoves.divide(state, divide);
-    } else if (command instanceof LayoutCommand.SplitPartition split) {
-      return PartitionSplits.split(state, split, isCopiedFirst, /* isFork= */ false);
-    } else if (command instanceof LayoutCommand.Fork fork) {
-      return PartitionSplits.split(
-          state, fork.split(), /* isCopiedFirst= */ true, /* isFork= */ true);
-    }
-    return PartitionMerges.merge(state, (LayoutCommand.MergePartition) command, isCopiedFirst);
+    return switch (command) {
+      case LayoutCommand.Register register ->
+          register(state.binding().orElseThrow(), register.node());
+      case LayoutCommand.RecordLogs record -> CommandResult.done(record(record.logs()));
+      case LayoutCommand.RemoveNode remove -> remove(remove.node());
+      case LayoutCommand.SetLeaving set ->
+          CommandResult.done(setLeaving(set.node(), set.isLeaving()));
+      case LayoutCommand.StartMove start -> LogMoves.start(state, start, /* isForMerge= */ false);
+      case LayoutCommand.EndMove end -> CommandResult.done(LogMoves.end(state, end, isCopiedFirst));
+      case LayoutCommand.DivideLog divide -> LogMoves.divide(state, divide);
+      case LayoutCommand.SplitPartition split ->
+          PartitionSplits.split(state, split, isCopiedFirst, /* isFork= */ false);
+      case LayoutCommand.Fork fork ->
+          PartitionSplits.split(state, fork.split(), /* isCopiedFirst= */ true, /* isFork= */ true);
+      default ->
+          PartitionMerges.merge(state, (LayoutCommand.MergePartition) command, isCopiedFirst);
+    };
   }
 
   private CommandResult<RegionDirectoryState> register(RegionBinding bound, RegisteredNode node) {

@@ -71,9 +71,9 @@ record SlotHandover(SplitCalls calls) {
             .toList();
     CompletableFuture<Optional<Refusal>> result = new CompletableFuture<>();
     for (CompletableFuture<Optional<Refusal>> answer : answers) {
-      var unused = answer.thenApply(refusal -> refusal.isEmpty() && result.complete(refusal));
+      var _ = answer.thenApply(refusal -> refusal.isEmpty() && result.complete(refusal));
     }
-    var unused =
+    var _ =
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
             .thenRun(() -> result.complete(summarize(giver, answers)));
     return result;

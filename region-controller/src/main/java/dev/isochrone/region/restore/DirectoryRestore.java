@@ -172,7 +172,7 @@ public final class DirectoryRestore<C, S> {
       S checked = subject.giveUp(gathered.known().state(), NO_LOSSES);
       Survey now = surveys.get();
       if (isRestorable(now)) {
-        RestoreReport unused = restore(gathered, now, checked, NO_LOSSES, InternalCaller.NONE);
+        var _ = restore(gathered, now, checked, NO_LOSSES, InternalCaller.NONE);
       }
     } catch (RefusedException e) {
       log("is lost, and may need 'isochrone directory restore': " + e.refusal().message());
@@ -184,7 +184,7 @@ public final class DirectoryRestore<C, S> {
       throws RefusedException, IOException {
     Gathered<S> gathered = gather(checkLost(surveys.get()));
     Survey now = surveys.get(); // Also of the controllers that only the copies have named.
-    Known<S> unused = checkLost(now);
+    var _ = checkLost(now);
     List<NodeId> missing = gathered.copies().missingExcept(order.without());
     if (gathered.copies().copies().isEmpty()) {
       throw later("no node answers with a copy of " + subject.name() + "; start the nodes");

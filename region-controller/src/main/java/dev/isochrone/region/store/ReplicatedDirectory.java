@@ -160,17 +160,16 @@ public final class ReplicatedDirectory<C, S> implements AutoCloseable {
   }
 
   private Outcome<S> toOutcome(DirectoryProposal<S> proposal, ProposeOutcome outcome) {
-    if (outcome instanceof ProposeOutcome.Applied) {
-      return proposal.result().outcome();
-    } else if (outcome instanceof ProposeOutcome.Refused refused) {
-      return Outcome.refused(toRefusal(refused));
-    } else if (outcome instanceof ProposeOutcome.Unknown) {
-      return Outcome.refused(
-          Refusal.of(
-              RefusalCode.OUTCOME_UNKNOWN,
-              "the command may have been applied; it is safe to send it again"));
-    }
-    throw new AssertionError(outcome);
+    return switch (outcome) {
+      case ProposeOutcome.Applied _ -> proposal.result().outcome();
+      case ProposeOutcome.Refused refused -> Outcome.refused(toRefusal(refused));
+      case ProposeOutcome.Unknown _ ->
+          Outcome.refused(
+              Refusal.of(
+                  RefusalCode.OUTCOME_UNKNOWN,
+                  "the command may have been applied; it is safe to send it again"));
+      default -> throw new AssertionError(outcome);
+    };
   }
 
   private Refusal toRefusal(ProposeOutcome.Refused refused) {

@@ -244,7 +244,7 @@ public record CommitChanges(GlobalDirectoryState state, String id) {
       throw ENDED.asException();
     }
     Publication.Plan plan = Publication.plan(state, change);
-    GlobalDirectoryState unused = plan.publication().applyTo(plan.state(), change.at());
+    var _ = plan.publication().applyTo(plan.state(), change.at());
     Set<Integer> ids = new HashSet<>(change.dropped());
     change.changed().forEach(table -> ids.add(table.id()));
     List<TableSpec> affected = state.sqlTables().inUse(ids);

@@ -81,7 +81,7 @@ public record Publication(DefinitionCommand change) implements OpenCommit.Decisi
   @Override
   public boolean canBePublishedIn(GlobalDirectoryState state) {
     try {
-      GlobalDirectoryState unused = applyTo(state, change.at());
+      var _ = applyTo(state, change.at());
       return true;
     } catch (RefusedException e) {
       return false;

@@ -33,24 +33,20 @@ import java.util.function.Predicate;
  */
 record TableChanges(GlobalDirectoryState state) {
   CommandResult<GlobalDirectoryState> apply(TableCommand command) {
-    if (command instanceof TableCommand.CreateTable create) {
-      return create(create.requestId(), create.definition());
-    } else if (command instanceof TableCommand.AddColumn add) {
-      return alter(add.table(), add.id(), table -> addColumn(table, add.column()));
-    } else if (command instanceof TableCommand.SetPlacement set) {
-      return alter(set.table(), set.id(), table -> setPlacement(table, set.placement()));
-    } else if (command instanceof TableCommand.SetAttributes set) {
-      return setAttributes(set);
-    } else if (command instanceof TableCommand.DropTable drop) {
-      return drop(drop.table(), drop.id());
-    } else if (command instanceof TableCommand.KeepDropped drop) {
-      return new DroppedTables(state).keep(drop);
-    } else if (command instanceof TableCommand.UndropTable undrop) {
-      return new DroppedTables(state).undrop(undrop.table(), undrop.id());
-    } else if (command instanceof TableCommand.CreateDomain create) {
-      return createDomain(create.domain());
-    }
-    return dropDomain(((TableCommand.DropDomain) command).domain());
+    return switch (command) {
+      case TableCommand.CreateTable create -> create(create.requestId(), create.definition());
+      case TableCommand.AddColumn add ->
+          alter(add.table(), add.id(), table -> addColumn(table, add.column()));
+      case TableCommand.SetPlacement set ->
+          alter(set.table(), set.id(), table -> setPlacement(table, set.placement()));
+      case TableCommand.SetAttributes set -> setAttributes(set);
+      case TableCommand.DropTable drop -> drop(drop.table(), drop.id());
+      case TableCommand.KeepDropped drop -> new DroppedTables(state).keep(drop);
+      case TableCommand.UndropTable undrop ->
+          new DroppedTables(state).undrop(undrop.table(), undrop.id());
+      case TableCommand.CreateDomain create -> createDomain(create.domain());
+      default -> dropDomain(((TableCommand.DropDomain) command).domain());
+    };
   }
 
   CommandResult<GlobalDirectoryState> create(String request, TableSpec definition) {

@@ -158,7 +158,7 @@ class CopyPlanPropertyTest {
           isLost
               ? new Departure(region, origin, Departure.Stage.LOST, HlcTimestamp.MIN)
               : Departure.leaving(region, origin);
-      Optional<Region> heir = Optional.of(any(staying())).filter(unused -> random.nextBoolean());
+      Optional<Region> heir = Optional.of(any(staying())).filter(_ -> random.nextBoolean());
       GlobalDirectoryCommand begin =
           new DepartureCommand.BeginDeparture(departure, heir, List.copyOf(stores.keySet()));
       Optional<Refusal> refusal = state.apply(begin).refusal();

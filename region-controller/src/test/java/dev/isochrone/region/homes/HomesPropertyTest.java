@@ -116,8 +116,8 @@ class HomesPropertyTest {
   private void remove(Map<Row, Home> before) {
     for (int i = random.nextInt(3) == 0 ? 2 : 1; i > 0; i--) {
       Region region = any(List.copyOf(fixture.state.directory().regions().keySet()));
-      Optional<Region> heir = Optional.of(any(REGIONS)).filter(unused -> random.nextBoolean());
-      var unused = fixture.attempt(fixture.lose(region, heir));
+      Optional<Region> heir = Optional.of(any(REGIONS)).filter(_ -> random.nextBoolean());
+      var _ = fixture.attempt(fixture.lose(region, heir));
     }
     HomeSuccession preview = HomeSuccession.ofPending(fixture.state);
     EndDepartures end = fixture.endDepartures();

@@ -130,7 +130,7 @@ class RegionFailoversTest {
     failOverHeir(order);
     now = Duration.ofSeconds(11);
 
-    var unused = failovers.renew(CLUSTER, EU, new NodeId("eu-a"), 1, /* knownVersion= */ 0).join();
+    var _ = failovers.renew(CLUSTER, EU, new NodeId("eu-a"), 1, /* knownVersion= */ 0).join();
 
     assertThat(state.homes().isFailedOver(ASIA)).isFalse();
     assertThat(renew()).isInstanceOf(Outcome.Done.class);
@@ -229,7 +229,7 @@ class RegionFailoversTest {
   }
 
   private boolean removesAsia() {
-    var unused =
+    var _ =
         failovers
             .endDepartures(new DepartureCommand.EndDepartures(state.departures().pending()))
             .join();

@@ -155,7 +155,7 @@ final class DirectoryFaultRunner
 
   private void register(MemberId leader) {
     RegisteredNode node = Places.node(Places.EU, nodes++);
-    var unused =
+    var _ =
         propose(leader, new LayoutCommand.Register(node))
             .thenAccept(outcome -> remember(node, outcome));
   }

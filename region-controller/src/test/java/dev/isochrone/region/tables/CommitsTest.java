@@ -501,7 +501,7 @@ class CommitsTest {
         new Publish(
             open().fence(),
             new DefinitionCommand(ID, 0, List.of(), List.of(), List.of(), PUBLISHED));
-    var unused = directory.controlPlane(stalls).submit(publish).join().orThrow();
+    var _ = directory.controlPlane(stalls).submit(publish).join().orThrow();
     assertThat(directory.state.tables().values()).allMatch(table -> table.role().isEmpty());
     assertNodesGetTheTables();
   }

@@ -205,7 +205,7 @@ class LoadsTest {
 
   @Test
   void load_thatLasts_isReportedUntilItEnds() throws Exception {
-    var unused = driver.change(CLUSTER.id(), step(BEGIN)).join().orThrow();
+    var _ = driver.change(CLUSTER.id(), step(BEGIN)).join().orThrow();
     pass(SECOND);
     assertThat(stalls.list()).isEmpty();
 
@@ -221,7 +221,7 @@ class LoadsTest {
 
   @Test
   void pause_ofTheLeader_isNoSilence() throws Exception {
-    var unused = driver.change(CLUSTER.id(), step(BEGIN)).join().orThrow();
+    var _ = driver.change(CLUSTER.id(), step(BEGIN)).join().orThrow();
     pass(Duration.ofSeconds(20));
     nanos += Duration.ofSeconds(50).toNanos();
     pass(SECOND);

@@ -92,7 +92,7 @@ public final class AuditVerifier {
   }
 
   private ChainEvidence evidence(Chain chain) {
-    return chains.computeIfAbsent(chain, unused -> new ChainEvidence());
+    return chains.computeIfAbsent(chain, _ -> new ChainEvidence());
   }
 
   @FormatMethod
@@ -264,7 +264,7 @@ public final class AuditVerifier {
       Chain chain = new Chain(record.node(), record.chain());
       ChainEvidence evidence = evidence(chain);
       long sequence = record.sequence();
-      long first = firsts.computeIfAbsent(chain, unused -> sequence);
+      long first = firsts.computeIfAbsent(chain, _ -> sequence);
       long last = lasts.getOrDefault(chain, sequence - 1);
       if (sequence > last + 1) {
         reportGap(chain, last + 1, sequence, "before line " + line);

@@ -28,7 +28,7 @@ final class ChainEvidence {
   boolean agrees(long sequence, String hash) {
     long high = HexFormat.fromHexDigitsToLong(hash, 0, 16);
     long low = HexFormat.fromHexDigitsToLong(hash, 16, 32);
-    long[] page = hashes.computeIfAbsent(sequence / PAGE, unused -> new long[2 * PAGE]);
+    long[] page = hashes.computeIfAbsent(sequence / PAGE, _ -> new long[2 * PAGE]);
     int at = 2 * (int) (sequence % PAGE);
     if (page[at] == 0 && page[at + 1] == 0) {
       page[at] = high;

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -157,7 +156,7 @@ public final class CertificateFiles {
               dir.resolve(REVOKED + ".lock"),
               StandardOpenOption.CREATE,
               StandardOpenOption.WRITE)) {
-        FileLock unused = lock.lock(); // Ends with the channel.
+        var _ = lock.lock(); // Ends with the channel.
         addRevocations(file, authorities, certificates, now);
       }
     }
@@ -224,7 +223,7 @@ public final class CertificateFiles {
       written.add(file);
       ByteBuffer bytes = ByteBuffer.wrap(content.pem().getBytes(StandardCharsets.US_ASCII));
       while (bytes.hasRemaining()) {
-        int unused = out.write(bytes);
+        var _ = out.write(bytes);
       }
     } catch (FileAlreadyExistsException e) {
       throw alreadyExists(file);

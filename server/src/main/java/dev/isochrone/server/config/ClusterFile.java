@@ -172,7 +172,7 @@ public record ClusterFile(
           at(
               "tables." + name,
               () -> {
-                int unused = required(part.id(), "id");
+                var _ = required(part.id(), "id");
                 return part.spec(TableName.parse(name), entries, residencyDomains);
               });
       specs.put(table.name(), table);

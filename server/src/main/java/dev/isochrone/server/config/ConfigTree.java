@@ -150,7 +150,7 @@ final class ConfigTree {
         JavaType childType = typeOf(key, type);
         String childPath = path + "/" + key;
         positions.put(childPath, position());
-        JsonToken unused = parser.nextToken();
+        var _ = parser.nextToken();
         group.set(key, value(childType, childPath, "'" + key + "'"));
       }
       return group;

@@ -17,7 +17,7 @@ public record CoordinatesPart(BigDecimal latitude, BigDecimal longitude) {
   public CoordinatesPart {
     required(latitude, "latitude");
     required(longitude, "longitude");
-    int unused = new Coordinates(micros(latitude), micros(longitude)).latitude();
+    var _ = new Coordinates(micros(latitude), micros(longitude)).latitude();
   }
 
   /** The coordinates as a file has them. */

@@ -181,37 +181,42 @@ public record HomePart(
 
   /** Converts a rule for a file; null for multi-master tables, which have no home. */
   static @Nullable HomePart of(HomeRule rule) {
-    if (rule instanceof HomeRule.Pinned pinned) {
-      return new HomePart(pinned.region().name(), null, null, null, null, null);
-    } else if (rule instanceof HomeRule.ByRegionColumn byRegionColumn) {
-      return new HomePart(null, byRegionColumn.column(), null, null, null, null);
-    } else if (rule instanceof HomeRule.ByValue byValue) {
-      SortedMap<String, String> regions = new TreeMap<>();
-      byValue.regions().forEach((value, region) -> regions.put(value, region.name()));
-      return new HomePart(
-          null, null, new ByValue(byValue.column(), regions, null), null, null, null);
-    } else if (rule instanceof HomeRule.ByHash byHash) {
-      SortedMap<String, Integer> weights = new TreeMap<>();
-      byHash.weights().forEach((region, weight) -> weights.put(region.name(), weight));
-      return new HomePart(null, null, null, weights, null, null);
-    } else if (rule instanceof HomeRule.ByLocation byLocation) {
-      SortedMap<String, CoordinatesPart> regions = new TreeMap<>();
-      byLocation
-          .regions()
-          .forEach(
-              (region, coordinates) -> regions.put(region.name(), CoordinatesPart.of(coordinates)));
-      ByLocation part = new ByLocation(byLocation.latitude(), byLocation.longitude(), regions);
-      return new HomePart(null, null, null, null, part, null);
-    } else if (rule instanceof HomeRule.ByRange byRange) {
-      List<ByRange.Span> spans =
-          byRange.spans().stream()
-              .map(span -> new ByRange.Span(text(span.from()), text(span.to()), "" + span.region()))
-              .toList();
-      return new HomePart(null, null, null, null, null, new ByRange(byRange.column(), spans));
-    } else if (rule instanceof HomeRule.Everywhere) {
-      return null;
-    }
-    throw new AssertionError(rule);
+    return switch (rule) {
+      case HomeRule.Pinned pinned ->
+          new HomePart(pinned.region().name(), null, null, null, null, null);
+      case HomeRule.ByRegionColumn byRegionColumn ->
+          new HomePart(null, byRegionColumn.column(), null, null, null, null);
+      case HomeRule.ByValue byValue -> {
+        SortedMap<String, String> regions = new TreeMap<>();
+        byValue.regions().forEach((value, region) -> regions.put(value, region.name()));
+        yield new HomePart(
+            null, null, new ByValue(byValue.column(), regions, null), null, null, null);
+      }
+      case HomeRule.ByHash byHash -> {
+        SortedMap<String, Integer> weights = new TreeMap<>();
+        byHash.weights().forEach((region, weight) -> weights.put(region.name(), weight));
+        yield new HomePart(null, null, null, weights, null, null);
+      }
+      case HomeRule.ByLocation byLocation -> {
+        SortedMap<String, CoordinatesPart> regions = new TreeMap<>();
+        byLocation
+            .regions()
+            .forEach((region, coordinates) ->
+                regions.put(region.name(), CoordinatesPart.of(coordinates)));
+        ByLocation part = new ByLocation(byLocation.latitude(), byLocation.longitude(), regions);
+        yield new HomePart(null, null, null, null, part, null);
+      }
+      case HomeRule.ByRange byRange -> {
+        List<ByRange.Span> spans =
+            byRange.spans().stream()
+                .map(span ->
+                    new ByRange.Span(text(span.from()), text(span.to()), "" + span.region()))
+                .toList();
+        yield new HomePart(null, null, null, null, null, new ByRange(byRange.column(), spans));
+      }
+      case HomeRule.Everywhere _ -> null;
+      default -> throw new AssertionError(rule);
+    };
   }
 
   /**

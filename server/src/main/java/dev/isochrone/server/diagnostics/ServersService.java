@@ -121,7 +121,7 @@ public final class ServersService extends ServersGrpc.ServersImplBase implements
     }
     ((ServerCallStreamObserver<A>) observer).setOnCancelHandler(() -> {});
     Collection<CompletableFuture<Outcome<A>>> responses = controllers.callAll(method, request);
-    var unused =
+    var _ =
         CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
             .thenRun(() -> respond(best(responses, unknown), observer));
   }

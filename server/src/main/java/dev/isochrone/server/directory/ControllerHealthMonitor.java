@@ -65,13 +65,13 @@ public final class ControllerHealthMonitor {
         .<HealthCheckRequest, HealthCheckResponse>callAll(
             HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance())
         .forEach((controller, response) -> {
-          var unused = response.thenAccept(answer -> record(controller, answer));
+          var _ = response.thenAccept(answer -> record(controller, answer));
         });
     controllers
         .<ReportLogsRequest, ReportLogsAnswer>callAll(
             DirectoriesGrpc.getReportLogsMethod(), ReportLogsRequest.getDefaultInstance())
         .forEach((controller, response) -> {
-          var unused =
+          var _ =
               response.thenAccept(outcome -> {
                 if (outcome instanceof Outcome.Done<ReportLogsAnswer> done) {
                   recordFacts(controller, done.value());

@@ -139,7 +139,7 @@ public final class DirectoryCache implements AutoCloseable {
   private void fetch() {
     long pauseNanos = newest.isEmpty() ? firstPause.nextNanos() : interval.toNanos();
     Delayed next = thread.schedule(() -> {}, pauseNanos, TimeUnit.NANOSECONDS);
-    var unused = source.fetch(newest).thenAccept(answer -> onAnswer(answer, next));
+    var _ = source.fetch(newest).thenAccept(answer -> onAnswer(answer, next));
   }
 
   /** Runs on any thread; continues on the cache's thread. */
@@ -162,7 +162,7 @@ public final class DirectoryCache implements AutoCloseable {
     boolean isEarlyWithoutNews = !isNewer && restNanos > 0;
     boolean pauses = refusal.isPresent() || (isEarlyWithoutNews && wasEarlyWithoutNews);
     wasEarlyWithoutNews = isEarlyWithoutNews;
-    var unused = thread.schedule(this::fetch, pauses ? restNanos : 0, TimeUnit.NANOSECONDS);
+    var _ = thread.schedule(this::fetch, pauses ? restNanos : 0, TimeUnit.NANOSECONDS);
   }
 
   /** Grows with every newer directory. */

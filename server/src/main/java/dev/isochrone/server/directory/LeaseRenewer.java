@@ -139,7 +139,7 @@ public final class LeaseRenewer {
   private void ask(Address controller) {
     if (unanswered.add(controller)) {
       long asked = channels.ticker().nanos();
-      var unused =
+      var _ =
           new ControllerClient(channels, List.of(controller))
               .callAny(
                   FencingGrpc.getRenewLeaseMethod(),
@@ -155,7 +155,7 @@ public final class LeaseRenewer {
   private void askForFailover(RegionEntry other) {
     List<NodeEntry> nodes = List.copyOf(other.nodes().values());
     Address node = Address.of(nodes.get(startTicks % nodes.size()).internal());
-    var unused =
+    var _ =
         new ControllerClient(channels, List.of(node))
             .callAny(
                 DirectoriesGrpc.getFindFailoverMethod(),
@@ -215,7 +215,7 @@ public final class LeaseRenewer {
 
   private void schedule(long millis, Runnable task) {
     try {
-      var unused = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
+      var _ = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       // The node stops.
     }

@@ -58,7 +58,7 @@ public final class NeighbourDirectorySource implements DirectorySource {
                     .thenApply(copy -> copy.filter(other -> other.hasNewerVersionThan(current)))
                     .thenAccept(newer -> newer.ifPresent(any -> found.complete(newer))))
             .toArray(CompletableFuture<?>[]::new);
-    var unused = CompletableFuture.allOf(answers).thenRun(() -> found.complete(Optional.empty()));
+    var _ = CompletableFuture.allOf(answers).thenRun(() -> found.complete(Optional.empty()));
     return found;
   }
 

@@ -106,7 +106,7 @@ public final class SentDirectories {
     if (earlier == null) {
       return answer;
     }
-    Difference difference = differences.get(step, unused -> Differences.between(earlier, whole));
+    Difference difference = differences.get(step, _ -> Differences.between(earlier, whole));
     return difference.getSerializedSize() < later.size()
         ? FetchAnswer.newBuilder().setDifference(difference).build()
         : answer;

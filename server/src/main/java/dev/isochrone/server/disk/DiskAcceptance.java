@@ -98,7 +98,7 @@ public final class DiskAcceptance implements AutoCloseable {
    */
   public void await() throws InterruptedException, RefusedException {
     try {
-      boolean unused = result.get();
+      var _ = result.get();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RefusedException refused) {
         throw refused;
@@ -120,7 +120,7 @@ public final class DiskAcceptance implements AutoCloseable {
   }
 
   private void ask(NodeId member) {
-    var unused =
+    var _ =
         register
             .apply(member)
             .thenAccept(
@@ -136,8 +136,7 @@ public final class DiskAcceptance implements AutoCloseable {
         return;
       }
       unconfirmed.put(member, refusal.code() + ": " + refusal.message());
-      var unused =
-          scheduler.schedule(() -> ask(member), RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = scheduler.schedule(() -> ask(member), RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
     } else {
       unconfirmed.remove(member);
       confirmed.add(member);
@@ -166,7 +165,7 @@ public final class DiskAcceptance implements AutoCloseable {
   /** Stops asking. */
   @Override
   public void close() {
-    boolean unused =
+    var _ =
         result.completeExceptionally(
             Refusal.later(
                     RefusalCode.NOT_READY,

@@ -177,7 +177,7 @@ public final class HttpEndpoint implements AutoCloseable {
   @Override
   public void close() {
     threads.shutdownNow();
-    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
+    var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
   private void onConnected(SocketChannel connection) {
@@ -190,7 +190,7 @@ public final class HttpEndpoint implements AutoCloseable {
       return;
     }
     Future<?> deadline = loop.schedule(abort, CONNECTION_SECONDS_MAX, TimeUnit.SECONDS);
-    var unused =
+    var _ =
         connection
             .closeFuture()
             .addListener(ended -> {
@@ -249,7 +249,7 @@ public final class HttpEndpoint implements AutoCloseable {
     /** The caller has left, its handshake or path is invalid, or too many requests wait. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 
@@ -278,7 +278,7 @@ public final class HttpEndpoint implements AutoCloseable {
             Optional.ofNullable(session),
             closed);
     CompletableFuture<HttpSite.Response> answer = site.orElseThrow().answer(visit);
-    var unused =
+    var _ =
         answer.whenComplete((response, failure) -> send(connection, () -> toNetty(answer.join())));
   }
 
@@ -359,10 +359,10 @@ public final class HttpEndpoint implements AutoCloseable {
           .headers()
           .setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())
           .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-      var unused = connection.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+      var _ = connection.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     } catch (RuntimeException e) { // It must not end the thread, and with it the process.
       LOG.warn("a page could not be rendered", e);
-      var unused = connection.close();
+      var _ = connection.close();
     }
   }
 }

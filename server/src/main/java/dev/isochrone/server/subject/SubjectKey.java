@@ -56,7 +56,7 @@ public final class SubjectKey {
   static Bytes generate(long subject, WrappingKey wrapping) throws WrappingKeyException {
     byte[] secret = SecretBytes.randomBytes(KEY_BYTES).toByteArray(InsecureSecretKeyAccess.get());
     Bytes wrapped = Bytes.wrap(wrapping.wrap(secret, context(subject)));
-    SubjectKey unused = unwrap(subject, wrapped, wrapping);
+    var _ = unwrap(subject, wrapped, wrapping);
     return wrapped;
   }
 

@@ -57,7 +57,8 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
   private final Map<Long, String> problems = new ConcurrentHashMap<>();
 
   /** The next attempt for each wanted subject. */
-  @GuardedBy("this") private final Map<Long, Future<?>> attempts = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<Long, Future<?>> attempts = new HashMap<>();
 
   /**
    * Creates the keyring; its threads start when there are keys to load.
@@ -125,7 +126,8 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private void schedule(Subject subject, Duration delay, Duration retryDelay) {
+  @GuardedBy("this")
+  private void schedule(Subject subject, Duration delay, Duration retryDelay) {
     Runnable attempt = () -> load(subject, retryDelay);
     cancel(
         attempts.put(
@@ -205,8 +207,7 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
    */
   public boolean wrappingKeyExists(Subject subject) throws WrappingKeyException {
     try {
-      byte[] unused =
-          open(subject.wrappingKey()).wrap(new byte[1], SubjectKey.context(subject.id()));
+      var _ = open(subject.wrappingKey()).wrap(new byte[1], SubjectKey.context(subject.id()));
       return true;
     } catch (WrappingKeyException e) {
       if (e.kind() == WrappingKeyException.Kind.MISSING) {

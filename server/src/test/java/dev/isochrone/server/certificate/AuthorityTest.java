@@ -133,7 +133,7 @@ class AuthorityTest {
     PKIXParameters trusted = new PKIXParameters(Set.of(new TrustAnchor(by.certificate(), null)));
     trusted.setRevocationEnabled(false);
     trusted.setDate(Date.from(at));
-    var unused =
+    var _ =
         CertPathValidator.getInstance("PKIX")
             .validate(
                 CertificateFactory.getInstance("X.509").generateCertPath(List.of(certificate)),

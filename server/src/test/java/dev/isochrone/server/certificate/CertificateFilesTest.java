@@ -74,7 +74,7 @@ class CertificateFilesTest {
 
   @Test
   void revoke_severalAtOnce_losesNone() throws Exception {
-    var unused = files.createAuthorities("demo", VALID);
+    var _ = files.createAuthorities("demo", VALID);
     Authority clients = files.authority(CertificateFiles.CLIENTS);
     List<X509Certificate> certificates = new ArrayList<>();
     List<Callable<Path>> revocations = new ArrayList<>();
@@ -95,7 +95,7 @@ class CertificateFilesTest {
 
   @Test
   void add_writesMissingAuthorities() throws IOException {
-    var unused = files.createAuthorities("demo", VALID);
+    var _ = files.createAuthorities("demo", VALID);
     Authority clients = files.authority(CertificateFiles.CLIENTS);
     CertificateFiles out = CertificateFiles.of(dir.resolve("out"));
     var authorities = Map.of("ca", files.certificate("ca"));
@@ -114,7 +114,7 @@ class CertificateFilesTest {
 
   @Test
   void open_invalidFiles_areNamed() throws IOException {
-    var unused = files.createAuthorities("demo", VALID);
+    var _ = files.createAuthorities("demo", VALID);
     TlsConfig good = TlsConfig.ofClient(file("ca.crt"), file("ca.crt"), file("ca.key"));
     Credentials opened = Credentials.open(good);
     assertThat(opened.keyManager()).isNotNull();
@@ -146,7 +146,7 @@ class CertificateFilesTest {
     "genrsa -traditional, does not belong to the certificate"
   })
   void open_unusableKeyOfOpenSsl_saysWhy(String command, String reason) throws Exception {
-    var unused = files.createAuthorities("demo", VALID);
+    var _ = files.createAuthorities("demo", VALID);
     new OpenSsl(dir).run(command + " -out other.key");
 
     refused(TlsConfig.ofClient(file("ca.crt"), file("ca.crt"), file("other.key")), reason);

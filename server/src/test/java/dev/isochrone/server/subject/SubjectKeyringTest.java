@@ -109,7 +109,7 @@ class SubjectKeyringTest {
     Function<WrappingKeyUri, WrappingKey> hanging =
         uri -> {
           asked.complete(Thread.currentThread());
-          boolean unused = answer.join();
+          var _ = answer.join();
           return open(uri);
         };
     SubjectKeyring keyring = new SubjectKeyring(() -> subjects, subject -> true, hanging);

@@ -88,8 +88,7 @@ public final class ControllerCalls implements AutoCloseable {
             .setClusterId(directory().cluster().id().hex())
             .setNode(node.name())
             .build();
-    var unused =
-        controllers.callLeader(DirectoriesGrpc.getRemoveNodeMethod(), request).join().orThrow();
+    var _ = controllers.callLeader(DirectoriesGrpc.getRemoveNodeMethod(), request).join().orThrow();
   }
 
   @Override

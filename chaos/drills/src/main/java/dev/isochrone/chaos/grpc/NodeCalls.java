@@ -108,7 +108,7 @@ public final class NodeCalls implements AutoCloseable {
       BiFunction<StatusRuntimeException, SendState, Refusal> refusal)
       throws RefusedException {
     CompletableFuture<Outcome<V>> result = new CompletableFuture<>();
-    UnaryCall<?, ?> unused =
+    var _ =
         UnaryCall.send(
             channels.to(node),
             method,

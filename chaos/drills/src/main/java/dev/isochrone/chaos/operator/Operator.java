@@ -86,7 +86,7 @@ final class Operator implements AutoCloseable {
     for (Future<?> story : stories) {
       if (story.isDone()) {
         try {
-          Object unused = story.get();
+          var _ = story.get();
         } catch (ExecutionException e) {
           throw new IOException("a step failed: " + e.getCause(), e.getCause());
         }
@@ -174,7 +174,7 @@ final class Operator implements AutoCloseable {
   void follow(String line) {
     if (!unfinishedCommands().contains(line)) {
       journal.accept("as status says: isochrone " + line);
-      Future<Boolean> unused = submit(line, Duration.ZERO);
+      var _ = submit(line, Duration.ZERO);
     }
   }
 
@@ -269,7 +269,7 @@ final class Operator implements AutoCloseable {
     commands.values().forEach(command -> command.cancel(/* mayInterruptIfRunning= */ true));
     for (Future<?> story : stories) {
       try {
-        Object unused = story.get();
+        var _ = story.get();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } catch (ExecutionException e) {

@@ -98,7 +98,7 @@ public record ProcessDeployment(LocalDeployment cluster, Optional<NodeCommandLin
   public void addNodeLike(Server node) throws IOException {
     String zone =
         Objects.requireNonNull(cluster.file().part(node.region()).nodes().get(node.name())).zone();
-    String unused = cluster.addNode(node.region(), new Zone(zone));
+    var _ = cluster.addNode(node.region(), new Zone(zone));
   }
 
   @Override

@@ -84,7 +84,7 @@ final class Recovery {
   void watchStories() throws IOException, InterruptedException, Broken {
     while (!operator.hasEndedStories() && !params.stopSignal().isRequested()) {
       params.stopSignal().sleep(INTERVAL);
-      Optional<String> unused = look(/* repairs= */ false);
+      var _ = look(/* repairs= */ false);
     }
   }
 

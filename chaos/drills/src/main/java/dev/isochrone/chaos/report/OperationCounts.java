@@ -98,7 +98,7 @@ public record OperationCounts(
       // Also creates the series of a region without any answer, which is the most interesting one.
       long[] ofRegion =
           answeredByRegion.computeIfAbsent(
-              operation.client().region(), unused -> new long[intervals.count()]);
+              operation.client().region(), _ -> new long[intervals.count()]);
       if (operation.isAnswered()) {
         answered[interval]++;
         ofRegion[interval]++;

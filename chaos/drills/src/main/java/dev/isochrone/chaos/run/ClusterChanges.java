@@ -165,7 +165,7 @@ final class ClusterChanges {
               params.deadline(START_MAX),
               () -> {
                 if (change == Change.DRAIN) {
-                  boolean unused = controllers.replace(affected.id(), Optional.empty());
+                  var _ = controllers.replace(affected.id(), Optional.empty());
                   return Optional.empty();
                 }
                 return controllers.region().moves().isEmpty()
@@ -182,7 +182,7 @@ final class ClusterChanges {
           await(
               params.deadline(START_MAX),
               () -> {
-                boolean unused = controllers.replace(affected.id(), affected.added());
+                var _ = controllers.replace(affected.id(), affected.added());
                 return Optional.empty();
               });
       if (problem.isPresent()) {
@@ -209,7 +209,7 @@ final class ClusterChanges {
                     case JOIN, OUTLAST, REMOVE_REGION, LOSE_REGION ->
                         throw new AssertionError(change);
                     case LOSE_DISK -> {
-                      RegionEntry unused = controllers.region();
+                      var _ = controllers.region();
                       yield Optional.empty();
                     }
                   });

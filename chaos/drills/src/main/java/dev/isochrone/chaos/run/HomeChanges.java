@@ -84,27 +84,27 @@ final class HomeChanges implements AutoCloseable {
 
   /** Begins a change, and returns its end. */
   Nemesis.FaultRemoval begin(Fault.ChangeHomes change) throws IOException, InterruptedException {
-    if (change instanceof Fault.MoveRows move) {
-      Region from = regions.get(move.from());
-      move(from, regions.get(move.to()), move.waits());
-      return () -> move(from, from, move.waits());
-    } else if (change instanceof Fault.FailOver failOver) {
-      return failOver(
-          regions.get(failOver.region()),
-          failOver.heir().stream().mapToObj(regions::get).findAny());
-    } else if (change instanceof Fault.FailBack failBack) {
-      failBack(regions.get(failBack.region()));
-      return () -> {};
-    } else if (change instanceof Fault.UseLeases leases) {
-      return useLeases(new LeasePolicy.Settings(leases.length(), Duration.ZERO));
-    } else if (change instanceof Fault.UseAutomaticFailover) {
-      return useAutomaticFailover();
-    } else if (change instanceof Fault.Split split) {
-      return split(regions.get(split.region()), splits);
-    } else if (change instanceof Fault.Merge merge) {
-      return merge(regions.get(merge.region()));
-    }
-    throw new AssertionError(change);
+    return switch (change) {
+      case Fault.MoveRows move -> {
+        Region from = regions.get(move.from());
+        move(from, regions.get(move.to()), move.waits());
+        yield () -> move(from, from, move.waits());
+      }
+      case Fault.FailOver failOver ->
+          failOver(
+              regions.get(failOver.region()),
+              failOver.heir().stream().mapToObj(regions::get).findAny());
+      case Fault.FailBack failBack -> {
+        failBack(regions.get(failBack.region()));
+        yield () -> {};
+      }
+      case Fault.UseLeases leases ->
+          useLeases(new LeasePolicy.Settings(leases.length(), Duration.ZERO));
+      case Fault.UseAutomaticFailover _ -> useAutomaticFailover();
+      case Fault.Split split -> split(regions.get(split.region()), splits);
+      case Fault.Merge merge -> merge(regions.get(merge.region()));
+      default -> throw new AssertionError(change);
+    };
   }
 
   private void move(Region ruleHome, Region to, boolean waits) throws IOException {
@@ -214,7 +214,7 @@ final class HomeChanges implements AutoCloseable {
 
   /** The preview of a failback waits until the failover has ended. */
   private void awaitEnd(Region region) throws IOException {
-    Optional<List<TableName>> unused =
+    Optional<List<TableName>> _ =
         check("failover ends", region, operator -> operator.failovers().previewFailBack(region));
   }
 
@@ -249,7 +249,7 @@ final class HomeChanges implements AutoCloseable {
   }
 
   private void setLeases(LeasePolicy.Settings settings) throws IOException {
-    LeaseState unused =
+    LeaseState _ =
         order("the change of leases", operator -> operator.failovers().setLeases(settings));
   }
 
@@ -295,7 +295,7 @@ final class HomeChanges implements AutoCloseable {
     Order<Boolean> wait =
         operator -> patiently(() -> Optional.of(hasEnded.give(operator)).filter(ended -> ended));
     return () -> {
-      Optional<Boolean> unused = check(change + " " + splits + " ends", region, wait);
+      var _ = check(change + " " + splits + " ends", region, wait);
     };
   }
 

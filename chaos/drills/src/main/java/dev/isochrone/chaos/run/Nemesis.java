@@ -120,49 +120,56 @@ final class Nemesis implements AutoCloseable {
   }
 
   private FaultRemoval inject(Fault fault) throws IOException, InterruptedException {
-    if (fault instanceof Fault.Kill kill) {
-      SortedSet<String> servers = kill.targets().resolve(roles);
-      deployment.kill(servers);
-      return () -> deployment.start(servers);
-    } else if (fault instanceof Fault.KillAtSteps killAtSteps) {
-      return stepKills.begin(killAtSteps.protocol(), roles.currentLeaders());
-    } else if (fault instanceof Fault.LosePower losePower) {
-      SortedSet<String> servers = losePower.targets().resolve(roles);
-      deployment.kill(servers);
-      return () -> {
-        for (String server : servers) {
-          deployment.disk(server).loseShutdownMarkers();
-        }
-        deployment.start(servers);
-      };
-    } else if (fault instanceof Fault.ReplaceDisk replaceDisk) {
-      return diskFaults.replaceDisks(replaceDisk.targets().resolve(roles), replaceDisk.disk());
-    } else if (fault instanceof Fault.ChangeCluster change) {
-      FaultRemoval removal = changes.begin(change.change(), change.targets().resolve(roles));
-      roles.nextRound(); // The leader may have changed meanwhile.
-      return removal;
-    } else if (fault instanceof Fault.ChangeHomes change) {
-      return homes.begin(change);
-    } else if (fault instanceof Fault.RestartInTurn restartInTurn) {
-      restartInTurn(restartInTurn.targets().resolve(roles));
-      return () -> {};
-    } else if (fault instanceof Fault.SetClock setClock) {
-      SortedSet<String> servers = setClock.targets().resolve(roles);
-      setClocks(servers, setClock.ahead());
-      return () -> setClocks(servers, Duration.ZERO);
-    } else if (fault instanceof Fault.Pause pause) {
-      SortedSet<String> servers = pause.targets().resolve(roles);
-      deployment.suspend(servers);
-      return () -> deployment.resume(servers);
-    } else if (fault instanceof Fault.RejectConnections reject) {
-      return network().rejectConnections(traffic(reject, reject.oneWay()))::close;
-    } else if (fault instanceof Fault.DegradeNetwork degrade) {
-      return network().addFault(traffic(degrade, degrade.oneWay()), degrade.toxic())::close;
-    } else if (fault instanceof Fault.IncreaseLoad increaseLoad) {
-      workloads.setIntensity(increaseLoad.factor());
-      return () -> workloads.setIntensity(1);
-    }
-    throw new AssertionError(fault);
+    return switch (fault) {
+      case Fault.Kill kill -> {
+        SortedSet<String> servers = kill.targets().resolve(roles);
+        deployment.kill(servers);
+        yield () -> deployment.start(servers);
+      }
+      case Fault.KillAtSteps killAtSteps ->
+          stepKills.begin(killAtSteps.protocol(), roles.currentLeaders());
+      case Fault.LosePower losePower -> {
+        SortedSet<String> servers = losePower.targets().resolve(roles);
+        deployment.kill(servers);
+        yield () -> {
+          for (String server : servers) {
+            deployment.disk(server).loseShutdownMarkers();
+          }
+          deployment.start(servers);
+        };
+      }
+      case Fault.ReplaceDisk replaceDisk ->
+          diskFaults.replaceDisks(replaceDisk.targets().resolve(roles), replaceDisk.disk());
+      case Fault.ChangeCluster change -> {
+        FaultRemoval removal = changes.begin(change.change(), change.targets().resolve(roles));
+        roles.nextRound(); // The leader may have changed meanwhile.
+        yield removal;
+      }
+      case Fault.ChangeHomes change -> homes.begin(change);
+      case Fault.RestartInTurn restartInTurn -> {
+        restartInTurn(restartInTurn.targets().resolve(roles));
+        yield () -> {};
+      }
+      case Fault.SetClock setClock -> {
+        SortedSet<String> servers = setClock.targets().resolve(roles);
+        setClocks(servers, setClock.ahead());
+        yield () -> setClocks(servers, Duration.ZERO);
+      }
+      case Fault.Pause pause -> {
+        SortedSet<String> servers = pause.targets().resolve(roles);
+        deployment.suspend(servers);
+        yield () -> deployment.resume(servers);
+      }
+      case Fault.RejectConnections reject ->
+          network().rejectConnections(traffic(reject, reject.oneWay()))::close;
+      case Fault.DegradeNetwork degrade ->
+          network().addFault(traffic(degrade, degrade.oneWay()), degrade.toxic())::close;
+      case Fault.IncreaseLoad increaseLoad -> {
+        workloads.setIntensity(increaseLoad.factor());
+        yield () -> workloads.setIntensity(1);
+      }
+      default -> throw new AssertionError(fault);
+    };
   }
 
   /** Restarts no more servers after one that does not serve again, or after a stop signal. */
@@ -179,7 +186,7 @@ final class Nemesis implements AutoCloseable {
         return; // Checked in the healing phase.
       }
       // If it takes longer, the drill goes on, and its checks see what follows.
-      var unused =
+      var _ =
           params
               .stopSignal()
               .await(

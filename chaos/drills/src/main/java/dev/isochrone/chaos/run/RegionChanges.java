@@ -146,7 +146,7 @@ record RegionChanges(
     Optional<String> problem = Optional.empty();
     try (IsochroneClient client = IsochroneClient.connect(params.deployment().clientConfig())) {
       // Nodes that were killed are awaited in the healing phase.
-      SortedSet<NodeId> unused = client.removals().await(region, ADAPT_MAX, waitsFor -> {});
+      SortedSet<NodeId> _ = client.removals().await(region, ADAPT_MAX, waitsFor -> {});
       params.deployment().dropRemovedRegions();
       observer.refresh();
     } catch (RefusedException e) {

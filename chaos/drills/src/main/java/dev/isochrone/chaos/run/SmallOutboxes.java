@@ -24,7 +24,7 @@ public final class SmallOutboxes {
         .anyMatch(timed ->
             timed.fault() instanceof Fault.ChangeCluster change
                 && change.change() == Fault.ChangeCluster.Change.OUTLAST)) {
-      List<String> unused = configure(deployment, region -> true);
+      List<String> _ = configure(deployment, region -> true);
     }
   }
 

@@ -183,7 +183,7 @@ final class StepKills {
 
   private static void join(Future<?> task) throws IOException, InterruptedException {
     try {
-      Object unused = task.get();
+      var _ = task.get();
     } catch (ExecutionException e) {
       throw new IOException("a kill at a step failed: " + e.getCause(), e);
     }

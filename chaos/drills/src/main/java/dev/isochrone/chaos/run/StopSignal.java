@@ -48,6 +48,6 @@ public final class StopSignal {
 
   /** Sleeps for this time, or until the end is requested. */
   public void sleep(Duration duration) throws InterruptedException {
-    boolean unused = requested.await(duration.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = requested.await(duration.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

@@ -139,7 +139,7 @@ public sealed interface Fault {
   /** Regions need leases to serve their rows. Begins when all nodes obey that. */
   record UseLeases(Duration length) implements ChangeHomes {
     public UseLeases {
-      LeasePolicy.Settings unused = new LeasePolicy.Settings(length, Duration.ZERO);
+      var _ = new LeasePolicy.Settings(length, Duration.ZERO);
     }
   }
 

@@ -115,81 +115,73 @@ final class FaultText {
   }
 
   static String of(Fault fault) {
-    if (fault instanceof Fault.Kill kill) {
-      return "kill " + kill.targets();
-    } else if (fault instanceof Fault.KillAtSteps killAtSteps) {
-      return "kill at every step of " + killAtSteps.protocol().text();
-    } else if (fault instanceof Fault.LosePower losePower) {
-      return "unplug " + losePower.targets();
-    } else if (fault instanceof Fault.ReplaceDisk replaceDisk) {
-      return switch (replaceDisk.disk()) {
-        case EMPTY -> "empty disk of " + replaceDisk.targets();
-        case WITHOUT_LOGS -> "lose logs of " + replaceDisk.targets();
-        case OLD -> "revert disk of " + replaceDisk.targets();
-      };
-    } else if (fault instanceof Fault.ChangeCluster change) {
-      return change.change().verb() + " " + change.targets();
-    } else if (fault instanceof Fault.MoveRows move) {
-      return "move rows of "
-          + letter(move.from())
-          + " to "
-          + letter(move.to())
-          + (move.waits() ? "" : " without waiting");
-    } else if (fault instanceof Fault.FailOver failOver) {
-      return "fail over "
-          + letter(failOver.region())
-          + (failOver.heir().isEmpty() ? "" : " to " + letter(failOver.heir().getAsInt()));
-    } else if (fault instanceof Fault.FailBack failBack) {
-      return "fail back " + letter(failBack.region());
-    } else if (fault instanceof Fault.UseLeases leases) {
-      return "use leases of " + DurationText.of(leases.length());
-    } else if (fault instanceof Fault.UseAutomaticFailover) {
-      return "use automatic failover";
-    } else if (fault instanceof Fault.Merge merge) {
-      return "merge " + letter(merge.region());
-    } else if (fault instanceof Fault.Split split) {
-      return "split " + letter(split.region());
-    } else if (fault instanceof Fault.RestartInTurn restartInTurn) {
-      return "restart " + restartInTurn.targets() + " in turn";
-    } else if (fault instanceof Fault.SetClock setClock) {
-      long seconds = setClock.ahead().abs().toSeconds();
-      return ("move clock of " + setClock.targets())
-          + (seconds % 3_600 == 0 ? " " + seconds / 3_600 + "h" : " " + seconds + "s")
-          + (setClock.ahead().isNegative() ? " behind" : " ahead");
-    } else if (fault instanceof Fault.Pause pause) {
-      return "pause " + pause.targets();
-    } else if (fault instanceof Fault.IncreaseLoad increaseLoad) {
-      return "press " + increaseLoad.factor() + " times";
-    } else if (fault instanceof Fault.RejectConnections rejectConnections) {
-      return "refuse "
-          + rejectConnections.targets()
-          + " from "
-          + rejectConnections.peers()
-          + (rejectConnections.oneWay() ? ONE_WAY : "");
-    } else if (fault instanceof Fault.DegradeNetwork degradeNetwork) {
-      String endpoints = degradeNetwork.targets() + " from " + degradeNetwork.peers();
-      return networkFault(degradeNetwork.toxic(), endpoints)
-          + (degradeNetwork.oneWay() ? ONE_WAY : "");
-    }
-    throw new AssertionError(fault);
+    return switch (fault) {
+      case Fault.Kill kill -> "kill " + kill.targets();
+      case Fault.KillAtSteps killAtSteps ->
+          "kill at every step of " + killAtSteps.protocol().text();
+      case Fault.LosePower losePower -> "unplug " + losePower.targets();
+      case Fault.ReplaceDisk replaceDisk ->
+          switch (replaceDisk.disk()) {
+            case EMPTY -> "empty disk of " + replaceDisk.targets();
+            case WITHOUT_LOGS -> "lose logs of " + replaceDisk.targets();
+            case OLD -> "revert disk of " + replaceDisk.targets();
+          };
+      case Fault.ChangeCluster change -> change.change().verb() + " " + change.targets();
+      case Fault.MoveRows move ->
+          "move rows of "
+              + letter(move.from())
+              + " to "
+              + letter(move.to())
+              + (move.waits() ? "" : " without waiting");
+      case Fault.FailOver failOver ->
+          "fail over "
+              + letter(failOver.region())
+              + (failOver.heir().isEmpty() ? "" : " to " + letter(failOver.heir().getAsInt()));
+      case Fault.FailBack failBack -> "fail back " + letter(failBack.region());
+      case Fault.UseLeases leases -> "use leases of " + DurationText.of(leases.length());
+      case Fault.UseAutomaticFailover _ -> "use automatic failover";
+      case Fault.Merge merge -> "merge " + letter(merge.region());
+      case Fault.Split split -> "split " + letter(split.region());
+      case Fault.RestartInTurn restartInTurn -> "restart " + restartInTurn.targets() + " in turn";
+      case Fault.SetClock setClock -> {
+        long seconds = setClock.ahead().abs().toSeconds();
+        yield ("move clock of " + setClock.targets())
+            + (seconds % 3_600 == 0 ? " " + seconds / 3_600 + "h" : " " + seconds + "s")
+            + (setClock.ahead().isNegative() ? " behind" : " ahead");
+      }
+      case Fault.Pause pause -> "pause " + pause.targets();
+      case Fault.IncreaseLoad increaseLoad -> "press " + increaseLoad.factor() + " times";
+      case Fault.RejectConnections rejectConnections ->
+          "refuse "
+              + rejectConnections.targets()
+              + " from "
+              + rejectConnections.peers()
+              + (rejectConnections.oneWay() ? ONE_WAY : "");
+      case Fault.DegradeNetwork degradeNetwork -> {
+        String endpoints = degradeNetwork.targets() + " from " + degradeNetwork.peers();
+        yield networkFault(degradeNetwork.toxic(), endpoints)
+            + (degradeNetwork.oneWay() ? ONE_WAY : "");
+      }
+      default -> throw new AssertionError(fault);
+    };
   }
 
   private static String networkFault(Toxic toxic, String endpoints) {
-    if (toxic instanceof Toxic.BlackHole) {
-      return "cut " + endpoints;
-    } else if (toxic instanceof Toxic.Latency latency) {
-      String jitter = latency.jitter() == 0 ? "" : "~" + duration(latency.jitter());
-      return "slow " + endpoints + " by " + duration(latency.millis()) + jitter;
-    } else if (toxic instanceof Toxic.Bandwidth bandwidth) {
-      return "narrow " + endpoints + " to " + bandwidth.kilobytesPerSecond() + "KB/s";
-    } else if (toxic instanceof Toxic.Slicer slicer) {
-      return "slice "
-          + endpoints
-          + (" into " + slicer.bytes() + "B every " + slicer.delayMicros() + "us");
-    } else if (toxic instanceof Toxic.Reset reset) {
-      return "reset " + endpoints + " after " + duration(reset.millis());
-    }
-    throw new IllegalArgumentException("no text syntax for " + toxic);
+    return switch (toxic) {
+      case Toxic.BlackHole _ -> "cut " + endpoints;
+      case Toxic.Latency latency -> {
+        String jitter = latency.jitter() == 0 ? "" : "~" + duration(latency.jitter());
+        yield "slow " + endpoints + " by " + duration(latency.millis()) + jitter;
+      }
+      case Toxic.Bandwidth bandwidth ->
+          "narrow " + endpoints + " to " + bandwidth.kilobytesPerSecond() + "KB/s";
+      case Toxic.Slicer slicer ->
+          "slice "
+              + endpoints
+              + (" into " + slicer.bytes() + "B every " + slicer.delayMicros() + "us");
+      case Toxic.Reset reset -> "reset " + endpoints + " after " + duration(reset.millis());
+      default -> throw new IllegalArgumentException("no text syntax for " + toxic);
+    };
   }
 
   private static Fault.ChangeCluster.Change change(String verb) {

@@ -9,7 +9,7 @@ import java.util.List;
 public record Schedule(List<Step> steps) {
   /** At the same instant, faults end before others begin. */
   private static final Comparator<Step> ORDER =
-      Comparator.comparing(Step::at).thenComparing(Step::begins).thenComparing(Step::number);
+      Comparator.comparing(Step::at).thenComparing(Step::begins).thenComparingInt(Step::number);
 
   public Schedule {
     steps = steps.stream().sorted(ORDER).toList();

@@ -162,7 +162,7 @@ final class BackupWorkload implements WorkloadDefinition {
     }
     for (Coverage report : client().backups().readState(Coverage.ALL, Coverage::of)) {
       if (report.name().equals(NAME)) {
-        var unused =
+        var _ =
             client().table(BackupTables.STATE.toString()).delete(new KeyForm.Typed(report.key()));
       }
     }

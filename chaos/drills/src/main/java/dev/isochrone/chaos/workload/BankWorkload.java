@@ -51,7 +51,8 @@ sealed class BankWorkload implements WorkloadDefinition permits SqlBankWorkload 
   private final WorkloadContext context;
   private final List<String> accounts;
 
-  @GuardedBy("this") private final List<BankChecker.Audit> audits = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<BankChecker.Audit> audits = new ArrayList<>();
 
   /** A transfer of the wanted amount, or of less if the account has less. */
   record Transfer(String from, String to, int wanted, String receiptKey) {
@@ -199,7 +200,7 @@ sealed class BankWorkload implements WorkloadDefinition permits SqlBankWorkload 
             transaction.put(
                 table, new KeyForm.Text(transfer.receiptKey()), document(transfer.receipt(amount)));
           };
-      Transaction.Committed unused = context.client(worker.region()).transact(body);
+      var _ = context.client(worker.region()).transact(body);
     }
 
     @Override

@@ -83,8 +83,7 @@ public final class DrillWorkload implements AutoCloseable {
     Schema schema = schema();
     int id = schema.createTable(definition.table()).id();
     // Nodes that are down receive the table when they start again.
-    SortedSet<NodeId> unused =
-        schema.awaitPropagation(directory -> directory.table(id).isPresent());
+    SortedSet<NodeId> _ = schema.awaitPropagation(directory -> directory.table(id).isPresent());
   }
 
   /** See {@link WorkloadDefinition#kinds}. */
@@ -228,7 +227,7 @@ public final class DrillWorkload implements AutoCloseable {
   private void dropSchema(String namespace) throws RefusedException, InterruptedException {
     define(List.of("DROP SCHEMA IF EXISTS " + namespace + " CASCADE"));
     // Any node may list the dropped tables, so all must know of the drop.
-    SortedSet<NodeId> unused =
+    SortedSet<NodeId> _ =
         schema().awaitPropagation(directory -> directory.table(context.table()).isEmpty());
     for (TableSpec kept : schema().droppedTables()) {
       try {

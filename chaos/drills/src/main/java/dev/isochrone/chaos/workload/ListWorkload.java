@@ -180,7 +180,7 @@ sealed class ListWorkload implements WorkloadDefinition permits SqlListWorkload 
 
     @Override
     public void commit() throws RefusedException {
-      Transaction.Committed unused = transaction.commit();
+      var _ = transaction.commit();
     }
 
     @Override

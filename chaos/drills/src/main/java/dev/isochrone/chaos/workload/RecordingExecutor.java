@@ -20,9 +20,11 @@ final class RecordingExecutor {
   private final Recorder recorder;
   private final UnaryOperator<String> historyKey;
 
-  @GuardedBy("this") private final Findings findings = new Findings();
+  @GuardedBy("this")
+  private final Findings findings = new Findings();
 
-  @GuardedBy("this") private long operations;
+  @GuardedBy("this")
+  private long operations;
 
   /** A blocking request. */
   interface Request<T> {
@@ -61,7 +63,7 @@ final class RecordingExecutor {
           commit.send();
           return new Answer.Written(Optional.empty());
         };
-    var unused = execute(client, key, action, request, answer -> answer);
+    var _ = execute(client, key, action, request, answer -> answer);
   }
 
   /**

@@ -66,8 +66,7 @@ record ShopClient(SqlSession sql, int tenant, int tenants, ShopChecks checks) {
 
   private void signUp(String token) throws RefusedException {
     long created = insert("tenants", "(name) VALUES (?)", token);
-    long unused =
-        insert("users", "(tenant_id, email) VALUES (?, ?)", created, token + "@example.org");
+    var _ = insert("users", "(tenant_id, email) VALUES (?, ?)", created, token + "@example.org");
     addReceipt(Kind.SIGN_UP, token, created, 0);
   }
 
@@ -111,7 +110,7 @@ record ShopClient(SqlSession sql, int tenant, int tenants, ShopChecks checks) {
 
   private void addReceipt(Kind kind, String token, long owner, int amount) throws RefusedException {
     String row = "(kind, token, tenant_id, amount) VALUES (?, ?, ?, ?)";
-    long unused = insert("receipts", row, kind.text(), token, owner, amount);
+    var _ = insert("receipts", row, kind.text(), token, owner, amount);
   }
 
   private long insert(String table, String row, Object... values) throws RefusedException {

@@ -83,7 +83,7 @@ final class WorkerPool implements AutoCloseable {
   void stop() throws InterruptedException {
     stopped.countDown();
     threads.shutdown();
-    boolean unused = threads.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    var _ = threads.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
     for (Future<?> worker : running) {
       try {
         worker.get();
@@ -99,7 +99,7 @@ final class WorkerPool implements AutoCloseable {
     stopped.countDown();
     threads.shutdownNow();
     try {
-      boolean unused = threads.awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = threads.awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

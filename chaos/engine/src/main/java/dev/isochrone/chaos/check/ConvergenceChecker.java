@@ -52,7 +52,7 @@ public final class ConvergenceChecker {
         }
         last = row.key();
         checkVersionOrder(dump, row);
-        byKey.computeIfAbsent(row.key(), unused -> new TreeMap<>()).put(dump.replica(), row);
+        byKey.computeIfAbsent(row.key(), _ -> new TreeMap<>()).put(dump.replica(), row);
       }
     }
     return byKey;

@@ -32,8 +32,8 @@ final class KeyHistory {
     for (Operation write : writes) {
       write
           .value()
-          .ifPresent(value ->
-              writesByValue.computeIfAbsent(value, unused -> new ArrayList<>()).add(write));
+          .ifPresent(
+              value -> writesByValue.computeIfAbsent(value, _ -> new ArrayList<>()).add(write));
     }
   }
 

@@ -68,7 +68,7 @@ public final class LostWriteChecker {
   }
 
   private KeyVersions versionsOf(String key) {
-    return keys.computeIfAbsent(key, unused -> new KeyVersions(List.of()));
+    return keys.computeIfAbsent(key, _ -> new KeyVersions(List.of()));
   }
 
   private void check(String key, KeyVersions versions) {
@@ -169,7 +169,7 @@ public final class LostWriteChecker {
     for (ConflictState.LossRecord record : records) {
       KeyVersions versions = versionsOf(record.key());
       String loser = record.key() + ": " + record.loser();
-      if (!losers.computeIfAbsent(record.key(), unused -> new HashSet<>()).add(record.loser())) {
+      if (!losers.computeIfAbsent(record.key(), _ -> new HashSet<>()).add(record.loser())) {
         findings.add(Violation.RECORDED_TWICE, region, loser + " is recorded twice");
       }
       if (record.winner().compareTo(record.loser()) <= 0) {

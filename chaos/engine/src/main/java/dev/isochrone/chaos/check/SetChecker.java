@@ -51,7 +51,7 @@ public final class SetChecker {
     Map<String, List<Operation>> additions = new LinkedHashMap<>();
     for (Operation operation : operations) {
       if (operation.action() instanceof Action.Add add) {
-        additions.computeIfAbsent(add.element(), unused -> new ArrayList<>()).add(operation);
+        additions.computeIfAbsent(add.element(), _ -> new ArrayList<>()).add(operation);
       } else if (operation.answer().orElse(null) instanceof Answer.Contents contents) {
         checkDuplicates(key, contents.elements(), operation);
       }

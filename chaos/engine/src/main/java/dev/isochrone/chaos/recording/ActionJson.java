@@ -19,28 +19,32 @@ final class ActionJson {
   private ActionJson() {}
 
   static void write(ObjectNode json, Action action) {
-    if (action instanceof Action.Read read) {
-      json.put("f", "read");
-      json.put("level", read.level().name().toLowerCase(Locale.ROOT));
-      read.boundNanos().ifPresent(bound -> json.put("bound_ns", bound));
-    } else if (action instanceof Action.Write write) {
-      json.put("f", "write");
-      json.put("v", write.value());
-      replacedVersions(json, write.replacedVersions());
-    } else if (action instanceof Action.WriteIf write) {
-      json.put("f", "write_if");
-      json.put("v", write.value());
-      write.expected().ifPresent(version -> json.put("expected", version.toString()));
-    } else if (action instanceof Action.Delete delete) {
-      json.put("f", "delete");
-      replacedVersions(json, delete.replacedVersions());
-    } else if (action instanceof Action.Add add) {
-      json.put("f", "add");
-      json.put("v", add.element());
-    } else if (action instanceof Action.Members) {
-      json.put("f", "members");
-    } else {
-      throw new AssertionError(action);
+    switch (action) {
+      case Action.Read read -> {
+        json.put("f", "read");
+        json.put("level", read.level().name().toLowerCase(Locale.ROOT));
+        read.boundNanos().ifPresent(bound -> json.put("bound_ns", bound));
+      }
+      case Action.Write write -> {
+        json.put("f", "write");
+        json.put("v", write.value());
+        replacedVersions(json, write.replacedVersions());
+      }
+      case Action.WriteIf write -> {
+        json.put("f", "write_if");
+        json.put("v", write.value());
+        write.expected().ifPresent(version -> json.put("expected", version.toString()));
+      }
+      case Action.Delete delete -> {
+        json.put("f", "delete");
+        replacedVersions(json, delete.replacedVersions());
+      }
+      case Action.Add add -> {
+        json.put("f", "add");
+        json.put("v", add.element());
+      }
+      case Action.Members _ -> json.put("f", "members");
+      default -> throw new AssertionError(action);
     }
   }
 

@@ -18,20 +18,23 @@ final class AnswerJson {
   private AnswerJson() {}
 
   static void write(ObjectNode json, Answer answer) {
-    if (answer instanceof Answer.Written written) {
-      written.version().ifPresent(version -> json.put("version", version.toString()));
-    } else if (answer instanceof Answer.ConditionFailed conditionFailed) {
-      json.put("matched", false);
-      conditionFailed.foundVersion().ifPresent(version -> json.put("found", version.toString()));
-    } else if (answer instanceof Answer.ReadResult readResult) {
-      ArrayNode cells = json.putArray("cells");
-      readResult.values().forEach(versionedValue -> write(cells.addObject(), versionedValue));
-      readResult.stalenessNanos().ifPresent(stale -> json.put("stale_ns", stale));
-    } else if (answer instanceof Answer.Contents contents) {
-      ArrayNode elements = json.putArray("elements");
-      contents.elements().forEach(elements::add);
-    } else {
-      throw new AssertionError(answer);
+    switch (answer) {
+      case Answer.Written written ->
+          written.version().ifPresent(version -> json.put("version", version.toString()));
+      case Answer.ConditionFailed conditionFailed -> {
+        json.put("matched", false);
+        conditionFailed.foundVersion().ifPresent(version -> json.put("found", version.toString()));
+      }
+      case Answer.ReadResult readResult -> {
+        ArrayNode cells = json.putArray("cells");
+        readResult.values().forEach(versionedValue -> write(cells.addObject(), versionedValue));
+        readResult.stalenessNanos().ifPresent(stale -> json.put("stale_ns", stale));
+      }
+      case Answer.Contents contents -> {
+        ArrayNode elements = json.putArray("elements");
+        contents.elements().forEach(elements::add);
+      }
+      default -> throw new AssertionError(answer);
     }
   }
 

@@ -63,17 +63,20 @@ final class EventJson {
   /** Writes the outcome of an operation that has ended. */
   static void outcome(ObjectNode json, Operation operation) {
     OperationOutcome outcome = operation.outcome();
-    if (outcome instanceof OperationOutcome.Ok ok) {
-      outcome(json, OK, operation.id(), ok.nanos());
-      AnswerJson.write(json, ok.answer());
-    } else if (outcome instanceof OperationOutcome.Failed failed) {
-      outcome(json, FAIL, operation.id(), failed.nanos());
-      json.put("code", failed.code());
-    } else if (outcome instanceof OperationOutcome.Unknown unknown) {
-      outcome(json, UNKNOWN, operation.id(), unknown.nanos());
-      json.put("code", unknown.code());
-    } else {
-      throw new AssertionError(outcome);
+    switch (outcome) {
+      case OperationOutcome.Ok ok -> {
+        outcome(json, OK, operation.id(), ok.nanos());
+        AnswerJson.write(json, ok.answer());
+      }
+      case OperationOutcome.Failed failed -> {
+        outcome(json, FAIL, operation.id(), failed.nanos());
+        json.put("code", failed.code());
+      }
+      case OperationOutcome.Unknown unknown -> {
+        outcome(json, UNKNOWN, operation.id(), unknown.nanos());
+        json.put("code", unknown.code());
+      }
+      default -> throw new AssertionError(outcome);
     }
   }
 

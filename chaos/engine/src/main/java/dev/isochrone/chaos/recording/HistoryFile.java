@@ -45,7 +45,7 @@ public final class HistoryFile {
     List<Line> lines = new ArrayList<>();
     history.operations().forEach(operation -> lines(operation).forEach(lines::add));
     history.faults().forEach(fault -> lines.add(line(fault)));
-    lines.sort(Comparator.comparingLong(Line::nanos).thenComparing(Line::rank));
+    lines.sort(Comparator.comparingLong(Line::nanos).thenComparingInt(Line::rank));
     writer.write(first + "\n");
     for (Line line : lines) {
       writer.write(line.json() + "\n");

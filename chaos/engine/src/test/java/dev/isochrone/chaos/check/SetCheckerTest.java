@@ -123,7 +123,7 @@ class SetCheckerTest {
       String key = "k" + random.nextInt(3);
       int outcome = i == 0 ? 0 : random.nextInt(3);
       if (outcome == 0 || (outcome == 1 && random.nextBoolean())) {
-        present.computeIfAbsent(key, unused -> new ArrayList<>()).add("e" + i);
+        present.computeIfAbsent(key, _ -> new ArrayList<>()).add("e" + i);
       }
       operations.add(operation(i, key, outcome));
     }

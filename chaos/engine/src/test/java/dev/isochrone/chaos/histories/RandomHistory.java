@@ -127,7 +127,7 @@ public final class RandomHistory {
   }
 
   private void perform(Plan plan) {
-    Row row = rows.computeIfAbsent(plan.key, unused -> new Row());
+    Row row = rows.computeIfAbsent(plan.key, _ -> new Row());
     Action action = action(plan.kind, row);
     boolean isAnswered = plan.fate == Fate.ANSWERED;
     OperationOutcome outcome = new OperationOutcome.Unknown(plan.to, "TIMEOUT");

@@ -50,7 +50,7 @@ public final class Diary implements Workload {
         """
             .formatted(Session.homeOf("id"), AUTHORS - 1));
     try {
-      var unused = WrappingKeys.createFile(Path.of("/backup.key"));
+      var _ = WrappingKeys.createFile(Path.of("/backup.key"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -50,7 +50,7 @@ public final class Mirror implements Workload {
   @Override
   public void create(Session session) throws SQLException {
     session.run("CREATE TABLE items (id int PRIMARY KEY, n int) WITH (locality = 'by-row')");
-    Thread unused = Program.current().start("mirror", () -> follow(session.region()));
+    Thread _ = Program.current().start("mirror", () -> follow(session.region()));
     Patience.await("the first page of a feed", () -> upToMillis > 0);
   }
 

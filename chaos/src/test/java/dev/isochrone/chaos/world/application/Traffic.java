@@ -45,14 +45,14 @@ public final class Traffic {
       }
       if (!idle.isEmpty()) {
         Session session = idle.pop();
-        Thread unused = program.start("request", () -> serve(session));
+        Thread _ = program.start("request", () -> serve(session));
       }
       Draws.pause(PAUSE_MAX);
     }
   }
 
   private void serve(Session session) {
-    var unused = session.attempt(() -> request.play(session));
+    var _ = session.attempt(() -> request.play(session));
     idle.push(session);
   }
 

@@ -80,7 +80,7 @@ public final class Servers {
     Machine controller = network.add(region + "-controller", region.name());
     controllers.put(region, controller);
     for (int zone = 0; zone < nodeCount; zone++) {
-      Machine unused = addNode(region, new Zone(Character.toString('a' + zone)));
+      var _ = addNode(region, new Zone(Character.toString('a' + zone)));
     }
     founding.put(region.name(), regionPart(controller, nodeCount, isLater));
   }
@@ -209,7 +209,7 @@ public final class Servers {
   /** Starts the server of a machine, unless it runs. */
   public void start(Machine machine) {
     if (!machine.isRunning()) {
-      Program unused = machine.run(this::run);
+      Program _ = machine.run(this::run);
     }
   }
 
@@ -250,7 +250,7 @@ public final class Servers {
             ScaleConfig.DEFAULT,
             RegionControllerConfig.ListenAddresses.of(id, founding().controllerEntries()),
             Optional.empty());
-    RegionController unused = RegionController.start(config, Ticker.system(), onFailure(program));
+    var _ = RegionController.start(config, Ticker.system(), onFailure(program));
   }
 
   private void runNode() throws IOException, InterruptedException, RefusedException {
@@ -267,7 +267,7 @@ public final class Servers {
             Ticker.system(),
             onFailure(program));
     data.bind(membership.awaitDirectory().cluster().id());
-    ZoneNode unused =
+    ZoneNode _ =
         ZoneNode.start(
             config,
             new NodeContext(

@@ -81,7 +81,7 @@ public final class ShortFaults {
   /** The cluster may refuse the command, for example while another split is under way. */
   private void operate(Region region, String command) {
     story.step(command);
-    Commands.Result unused = commands.run(region, command);
+    var _ = commands.run(region, command);
   }
 
   private void during(String fault, Runnable begin, Runnable end) {

@@ -34,7 +34,7 @@ public final class SimulatedDeployment implements Deployment {
   /** Creates the wrapping key, and starts the cluster. */
   public SimulatedDeployment(Servers servers, Story story) throws IOException {
     this.servers = servers;
-    var unused = WrappingKeys.createFile(Path.of(KEY));
+    var _ = WrappingKeys.createFile(Path.of(KEY));
     this.key = Files.readAllBytes(Path.of(KEY));
     servers.letStop((server, cause) -> story.step(server + " stops: " + cause));
     start(servers.all().stream().map(Machine::toString).toList());

@@ -16,7 +16,7 @@ public final class Together {
   public static <T> void forEach(List<T> elements, Consumer<T> action) {
     CountDownLatch running = new CountDownLatch(elements.size());
     for (T element : elements) {
-      Thread unused =
+      Thread _ =
           Program.current()
               .start(
                   "task",

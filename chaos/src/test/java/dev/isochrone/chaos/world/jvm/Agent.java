@@ -31,7 +31,7 @@ public final class Agent implements ClassFileTransformer {
   public static void premain(String unusedOptions, Instrumentation jvm)
       throws UnmodifiableClassException, ClassNotFoundException, IOException {
     // The agent must have loaded its own classes before it is asked about them.
-    Class<?> unused = Class.forName(Environment.JDK.replace('/', '.'));
+    var _ = Class.forName(Environment.JDK.replace('/', '.'));
     try (InputStream sample =
         ClassLoader.getSystemResourceAsStream("java/lang/StringBuffer.class")) {
       byte[] unusedSample = rewrite("dev/isochrone/Sample", sample.readAllBytes());

@@ -85,14 +85,14 @@ public final class Jdk {
       CompletableFuture<T> future, long nanos, Runnable onTimeout) {
     if (!future.isDone()) {
       Scheduler.Timer timer = SimulatedProcess.current().afterTimeout(nanos, onTimeout);
-      var unused = future.whenComplete((result, failure) -> timer.cancel());
+      var _ = future.whenComplete((result, failure) -> timer.cancel());
     }
     return future;
   }
 
   public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
     return task -> {
-      var unused =
+      var _ =
           SimulatedProcess.current()
               .afterTimeout(unit.toNanos(delay), () -> executor.execute(task));
     };

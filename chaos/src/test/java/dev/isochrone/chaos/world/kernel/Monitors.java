@@ -24,6 +24,7 @@ final class Monitors {
       this.thread = thread;
     }
 
+    @SuppressWarnings("ReferenceEquality") // A monitor belongs to one instance.
     boolean isOf(Object other) {
       return monitor == other;
     }

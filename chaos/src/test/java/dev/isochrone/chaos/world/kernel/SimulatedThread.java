@@ -150,7 +150,7 @@ public final class SimulatedThread extends Thread {
   /** Keeps a ready thread from its turn for a while. */
   void stall(long nanos) {
     isStalled = true;
-    var unused = scheduler.after(nanos, this::endStall);
+    var _ = scheduler.after(nanos, this::endStall);
   }
 
   void endStall() {

@@ -71,12 +71,12 @@ final class Connection {
           } else if (scheduler.nanos() >= deadline) {
             onResult.accept(Optional.empty());
           } else {
-            var unused =
+            var _ =
                 scheduler.after(
                     PROBE_NANOS, () -> tryOpen(client, server, port, deadline, onResult));
           }
         };
-    var unused = scheduler.after(2 * network.delayNanos(client.machine(), server), afterRoundTrip);
+    var _ = scheduler.after(2 * network.delayNanos(client.machine(), server), afterRoundTrip);
   }
 
   private static boolean areJoined(Machine own, Machine other) {
@@ -113,8 +113,7 @@ final class Connection {
     if (isReset || now - answer > silenceMax) {
       breakOff();
     } else if (isOpen) {
-      var unused =
-          network.scheduler().after(PROBE_NANOS, () -> probe(answer, silenceMax, needsProgram));
+      var _ = network.scheduler().after(PROBE_NANOS, () -> probe(answer, silenceMax, needsProgram));
     }
   }
 
@@ -137,7 +136,7 @@ final class Connection {
       long delay = network.delayNanos(program.machine(), peerMachine());
       outgoing.add(new Packet(network.scheduler().nanos() + delay, arrival));
       if (outgoing.size() == 1) {
-        var unused = network.scheduler().after(delay, this::deliver);
+        var _ = network.scheduler().after(delay, this::deliver);
       }
     }
   }
@@ -146,7 +145,7 @@ final class Connection {
     long now = network.scheduler().nanos();
     if (network.isCut(program.machine(), peerMachine()) && peer.isOpen) {
       if (isOpen) {
-        var unused = network.scheduler().after(RETRANSMISSION_NANOS, this::deliver);
+        var _ = network.scheduler().after(RETRANSMISSION_NANOS, this::deliver);
       } else {
         outgoing.clear();
       }
@@ -159,7 +158,7 @@ final class Connection {
       outgoing.remove(); // Only now, so that a send during the arrival sets no second timer.
     }
     if (!outgoing.isEmpty()) {
-      var unused = network.scheduler().after(outgoing.element().due() - now, this::deliver);
+      var _ = network.scheduler().after(outgoing.element().due() - now, this::deliver);
     }
   }
 

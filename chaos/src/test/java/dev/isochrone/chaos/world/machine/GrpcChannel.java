@@ -114,7 +114,7 @@ final class GrpcChannel extends ManagedChannel {
       opened.ifPresent(Connection::close);
     } else if (opened.isEmpty()) {
       enter(ConnectivityState.TRANSIENT_FAILURE, "could not connect");
-      var unused = scheduler().after(BACKOFF_NANOS, this::resetConnectBackoff);
+      var _ = scheduler().after(BACKOFF_NANOS, this::resetConnectBackoff);
     } else {
       connection = opened.get();
       state = ConnectivityState.READY;

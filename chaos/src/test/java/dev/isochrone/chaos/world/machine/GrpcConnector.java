@@ -35,6 +35,6 @@ public final class GrpcConnector {
 
   public void close() {
     loop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    var unused = loop.schedule(loop::shutdown, 20, TimeUnit.MILLISECONDS);
+    var _ = loop.schedule(loop::shutdown, 20, TimeUnit.MILLISECONDS);
   }
 }

@@ -45,7 +45,7 @@ public final class Machine {
     checkState(!isRunning(), "%s runs a program", this);
     hasPower = true;
     program = new Program(this);
-    Thread unused = program.start("main", main);
+    var _ = program.start("main", main);
     return program;
   }
 

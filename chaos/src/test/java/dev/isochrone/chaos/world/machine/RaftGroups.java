@@ -64,7 +64,7 @@ final class RaftGroups {
 
     @Override
     public void after(long millis, Runnable action) {
-      var unused = network.scheduler().after(millis * 1_000_000, action);
+      var _ = network.scheduler().after(millis * 1_000_000, action);
     }
 
     @Override
@@ -92,7 +92,7 @@ final class RaftGroups {
       Seat receiver = seats.get(to);
       if (receiver != null && !network.isCut(sender, receiver.program().machine())) {
         long delay = network.delayNanos(sender, receiver.program().machine());
-        var unused = network.scheduler().after(delay, () -> receiver.loop().execute(arrival));
+        var _ = network.scheduler().after(delay, () -> receiver.loop().execute(arrival));
       }
     }
 

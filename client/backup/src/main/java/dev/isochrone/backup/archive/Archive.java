@@ -214,7 +214,7 @@ public final class Archive {
       try {
         Optional<byte[]> file = store.read(name);
         if (file.isPresent()) {
-          var unused = decode(name, file.get(), ByteReader::rest);
+          var _ = decode(name, file.get(), ByteReader::rest);
         } else if (!name.startsWith(MANIFESTS)) {
           throw missing(name);
         }

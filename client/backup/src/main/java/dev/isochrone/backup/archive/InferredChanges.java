@@ -111,7 +111,7 @@ final class InferredChanges {
             .or(() ->
                 previous.tables().values().stream()
                     .filter(old -> old.firstId() == table.firstId())
-                    .min(Comparator.comparing(old -> old.versions().schema())))
+                    .min(Comparator.comparingInt(old -> old.versions().schema())))
             .map(old -> old.versions().schema())
             .orElse(1);
     return table.attributes().hasDefinition() && table.versions().schema() != known;

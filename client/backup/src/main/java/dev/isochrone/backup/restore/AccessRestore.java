@@ -35,7 +35,7 @@ record AccessRestore(IsochroneClient client, RegionMap regions, Consumer<String>
     }
     for (Grant grant : saved.grants()) {
       if (!others.contains(grant.holder())) {
-        boolean unused =
+        boolean _ =
             attempt("the grant '" + grant + "'", () -> client.access().grant(regions.of(grant)));
       }
     }

@@ -58,7 +58,7 @@ final class Marks {
   }
 
   void save(RestoreMark mark) throws RefusedException, InterruptedException {
-    var unused =
+    var _ =
         client
             .backups()
             .open(BackupTables.defineState())
@@ -76,7 +76,7 @@ final class Marks {
     Optional<RestoreMark> found =
         all.values().stream()
             .filter(mark -> mark.isOf(present) && mark.source().equals(wanted.source()))
-            .max(Comparator.comparing(RestoreMark::tableId));
+            .max(Comparator.comparingLong(RestoreMark::tableId));
     if (found.isEmpty() || (found.get().tableId() == 0 && hasRows(present))) {
       throw new BackupException(
           "the table %s exists; drop or rename it, or restore it beside itself with --table and --as"

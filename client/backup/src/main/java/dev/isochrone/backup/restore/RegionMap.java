@@ -46,36 +46,38 @@ public record RegionMap(Map<Region, Region> successors) {
    * @param allowed the regions that may be homes of the table
    */
   HomeRule of(HomeRule rule, Set<Region> allowed) {
-    if (rule instanceof HomeRule.Pinned pinned) {
-      return new HomeRule.Pinned(of(pinned.region()));
-    } else if (rule instanceof HomeRule.ByValue byValue) {
-      return new HomeRule.ByValue(
-          byValue.column(), Maps.transformValues(byValue.regions(), this::of));
-    } else if (rule instanceof HomeRule.ByRange byRange) {
-      return new HomeRule.ByRange(
-          byRange.column(),
-          byRange.spans().stream()
-              .map(span -> new HomeRule.ByRange.Span(span.from(), span.to(), of(span.region())))
-              .toList());
-    } else if (rule instanceof HomeRule.ByHash byHash) {
-      return new HomeRule.ByHash(
-          rekey(
-              byHash.weights(), (one, other) -> Math.min(HomeRule.ByHash.WEIGHT_MAX, one + other)));
-    } else if (rule instanceof HomeRule.ByLocation byLocation) {
-      return new HomeRule.ByLocation(
-          byLocation.latitude(),
-          byLocation.longitude(),
-          rekey(byLocation.regions(), (one, other) -> one));
-    } else if (rule instanceof HomeRule.ByRegionColumn byColumn) {
-      SortedMap<String, Region> homes = new TreeMap<>();
-      Sets.union(allowed, successors.keySet()).stream()
-          .filter(named -> allowed.contains(of(named)))
-          .forEach(named -> homes.put(named.name(), of(named)));
-      boolean isUnchanged =
-          homes.entrySet().stream().allMatch(home -> home.getKey().equals(home.getValue().name()));
-      return isUnchanged ? rule : new HomeRule.ByValue(byColumn.column(), homes);
-    }
-    return rule;
+    return switch (rule) {
+      case HomeRule.Pinned pinned -> new HomeRule.Pinned(of(pinned.region()));
+      case HomeRule.ByValue byValue ->
+          new HomeRule.ByValue(byValue.column(), Maps.transformValues(byValue.regions(), this::of));
+      case HomeRule.ByRange byRange ->
+          new HomeRule.ByRange(
+              byRange.column(),
+              byRange.spans().stream()
+                  .map(span -> new HomeRule.ByRange.Span(span.from(), span.to(), of(span.region())))
+                  .toList());
+      case HomeRule.ByHash byHash ->
+          new HomeRule.ByHash(
+              rekey(
+                  byHash.weights(),
+                  (one, other) -> Math.min(HomeRule.ByHash.WEIGHT_MAX, one + other)));
+      case HomeRule.ByLocation byLocation ->
+          new HomeRule.ByLocation(
+              byLocation.latitude(),
+              byLocation.longitude(),
+              rekey(byLocation.regions(), (one, other) -> one));
+      case HomeRule.ByRegionColumn byColumn -> {
+        SortedMap<String, Region> homes = new TreeMap<>();
+        Sets.union(allowed, successors.keySet()).stream()
+            .filter(named -> allowed.contains(of(named)))
+            .forEach(named -> homes.put(named.name(), of(named)));
+        boolean isUnchanged =
+            homes.entrySet().stream()
+                .allMatch(home -> home.getKey().equals(home.getValue().name()));
+        yield isUnchanged ? rule : new HomeRule.ByValue(byColumn.column(), homes);
+      }
+      default -> rule;
+    };
   }
 
   private <V> SortedMap<Region, V> rekey(Map<Region, V> byRegion, BinaryOperator<V> merge) {

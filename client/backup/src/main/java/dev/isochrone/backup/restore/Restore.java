@@ -125,7 +125,7 @@ public final class Restore {
     Catalog newest =
         backups.stream()
             .map(Backup::newest)
-            .max(Comparator.comparing(Catalog::version))
+            .max(Comparator.comparingLong(Catalog::version))
             .orElseThrow();
     this.subjects =
         new SavedSubjects(newest.subjects(), cluster.subjects(), order.erasedSubjects());

@@ -137,7 +137,7 @@ record Selection(Schema schema, Targets.Wanted wanted, List<Part> parts) {
   static Part definitionOf(Part part, List<Part> parts) {
     return parts.stream()
         .filter(other -> other.name.equals(part.name))
-        .max(Comparator.comparing(other -> other.backup.newest().version()))
+        .max(Comparator.comparingLong(other -> other.backup.newest().version()))
         .orElseThrow();
   }
 

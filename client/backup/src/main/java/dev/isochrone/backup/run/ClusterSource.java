@@ -83,7 +83,7 @@ public record ClusterSource(IsochroneClient client, Optional<DomainName> domain)
 
   @Override
   public void report(Coverage coverage) throws RefusedException, InterruptedException {
-    var unused =
+    var _ =
         client
             .backups()
             .open(BackupTables.defineState())

@@ -135,7 +135,7 @@ class BackupModelTest {
                   ticks::incrementAndGet);
           writer = BackupWriter.open(context, Archive.openOrCreate(store, key));
         }
-        var unused = writer.runRound(Duration.ofNanos(ticksMax), new CountDownLatch(1));
+        var _ = writer.runRound(Duration.ofNanos(ticksMax), new CountDownLatch(1));
         listed.addAll(read().orElseThrow().moments());
         if (isPruned) {
           int unusedFiles =

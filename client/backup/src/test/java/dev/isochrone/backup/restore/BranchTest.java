@@ -199,7 +199,7 @@ class BranchTest {
 
   private void runRounds() throws Exception {
     for (int round = 0; round < 4; round++) {
-      var unused = runRound();
+      var _ = runRound();
     }
   }
 

@@ -94,7 +94,7 @@ public record AccessServices(ControlPlane controlPlane, RegionNodes nodes) {
       ChangeSubjectRequest request) throws RefusedException {
     FieldPath.of("cluster_id").require(!request.getClusterId().isEmpty(), "is required");
     ClusterId cluster = ClusterIds.read(request.getClusterId());
-    ClusterId unused = requireFeature(FormatFeature.SUBJECTS, "know no subjects");
+    var _ = requireFeature(FormatFeature.SUBJECTS, "know no subjects");
     if (request.hasCreate()) {
       Subject subject = decode("create", request.getCreate(), SubjectCodec::decode);
       return controlPlane.change(cluster, new SubjectCommand.CreateSubject(subject));

@@ -75,7 +75,7 @@ public record FencingService(RegionFailovers failovers, Supplier<List<Endpoint>>
           .values()
           .forEach(call ->
               calls.add(call.thenAccept(answer -> answer.map(any -> result.complete(true)))));
-      var unused =
+      var _ =
           CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
               .thenRun(() -> result.complete(false));
       return result.completeOnTimeout(false, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS);

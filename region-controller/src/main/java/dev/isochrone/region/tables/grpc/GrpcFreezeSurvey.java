@@ -61,7 +61,7 @@ public record GrpcFreezeSurvey(
             .map(node -> node.callAny(method, request))
             .map(call -> call.thenAccept(answer -> answer.toOptional().ifPresent(onAnswer)))
             .toArray(CompletableFuture<?>[]::new);
-    var unused =
+    var _ =
         CompletableFuture.allOf(calls)
             .whenComplete((done, failure) -> result.complete(List.copyOf(answers)));
     return result;

@@ -112,16 +112,14 @@ public record Guarded(
   }
 
   public static Securable kindOf(ObjectDefinition.Body body) {
-    if (body instanceof TableDefinition || body instanceof ObjectDefinition.Query) {
-      return Securable.TABLE;
-    } else if (body instanceof SequenceDefinition) {
-      return Securable.SEQUENCE;
-    } else if (body instanceof FunctionDefinition) {
-      return Securable.FUNCTION;
-    } else if (body instanceof ObjectDefinition.Namespace) {
-      return Securable.SCHEMA;
-    }
-    return body instanceof ObjectDefinition.DatabaseState ? Securable.DATABASE : Securable.TYPE;
+    return switch (body) {
+      case TableDefinition _, ObjectDefinition.Query _ -> Securable.TABLE;
+      case SequenceDefinition _ -> Securable.SEQUENCE;
+      case FunctionDefinition _ -> Securable.FUNCTION;
+      case ObjectDefinition.Namespace _ -> Securable.SCHEMA;
+      default ->
+          body instanceof ObjectDefinition.DatabaseState ? Securable.DATABASE : Securable.TYPE;
+    };
   }
 
   public String owner() {

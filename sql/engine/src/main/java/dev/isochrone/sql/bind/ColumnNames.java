@@ -46,27 +46,24 @@ public final class ColumnNames {
 
   /** A name that survives a cast. */
   private static Optional<String> strong(Expr expr) {
-    if (expr instanceof Expr.Name name) {
-      return Optional.of(name.parts().get(name.parts().size() - 1));
-    } else if (expr instanceof Expr.Star star && !star.qualifier().isEmpty()) {
-      return Optional.of(star.qualifier().get(star.qualifier().size() - 1));
-    } else if (expr instanceof Expr.Field field) {
-      return Optional.of(field.name());
-    } else if (expr instanceof Expr.Call call) {
-      return Optional.of(call.name().name());
-    } else if (expr instanceof Expr.Subquery subquery) {
-      return Optional.of(
-          subquery.kind() == Expr.Subquery.Kind.SCALAR
-              ? first(subquery.query())
-              : subquery.kind().name().toLowerCase(Locale.ROOT));
-    } else if (expr instanceof Expr.ArrayOf || expr instanceof Expr.Row) {
-      return Optional.of(expr instanceof Expr.Row ? "row" : "array");
-    } else if (expr instanceof Expr.Case cases) {
-      return cases.otherwise().flatMap(ColumnNames::strong);
-    }
-    return expr instanceof Expr.Cast cast
-        ? strong(cast.operand())
-        : wrapped(expr).flatMap(ColumnNames::strong);
+    return switch (expr) {
+      case Expr.Name name -> Optional.of(name.parts().get(name.parts().size() - 1));
+      case Expr.Star star when !star.qualifier().isEmpty() ->
+          Optional.of(star.qualifier().get(star.qualifier().size() - 1));
+      case Expr.Field field -> Optional.of(field.name());
+      case Expr.Call call -> Optional.of(call.name().name());
+      case Expr.Subquery subquery ->
+          Optional.of(
+              subquery.kind() == Expr.Subquery.Kind.SCALAR
+                  ? first(subquery.query())
+                  : subquery.kind().name().toLowerCase(Locale.ROOT));
+      case Expr.ArrayOf _, Expr.Row _ -> Optional.of(expr instanceof Expr.Row ? "row" : "array");
+      case Expr.Case cases -> cases.otherwise().flatMap(ColumnNames::strong);
+      default ->
+          expr instanceof Expr.Cast cast
+              ? strong(cast.operand())
+              : wrapped(expr).flatMap(ColumnNames::strong);
+    };
   }
 
   private static Optional<String> weak(Expr expr) {

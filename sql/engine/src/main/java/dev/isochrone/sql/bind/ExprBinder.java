@@ -148,33 +148,27 @@ public record ExprBinder(
   }
 
   private Scalar bindValue(Expr expr) {
-    if (expr instanceof Expr.Name name) {
-      return column(name).value();
-    } else if (expr instanceof Expr.Literal literal) {
-      return literal(literal);
-    } else if (expr instanceof Expr.Parameter parameter) {
-      return scope
-          .variables()
-          .find(List.of("$" + parameter.number()))
-          .orElseGet(() -> coercions().parameter(parameter.number()));
-    } else if (expr instanceof Expr.Argument) {
-      throw SqlException.notSupported("a named or VARIADIC argument of this function");
-    } else if (expr instanceof Expr.Operator operator) {
-      return new Comparisons(this).operator(operator);
-    } else if (expr instanceof Expr.Call call) {
-      return FunctionRanges.checked(this, call.name().name(), new CallBinder(this).bind(call));
-    } else if (expr instanceof Expr.Cast cast) {
-      return cast(cast);
-    } else if (expr instanceof Expr.Case cases) {
-      return cases(cases);
-    } else if (expr instanceof Expr.Subquery subquery) {
-      return new SubqueryBinder(this).bind(subquery);
-    } else if (expr instanceof Expr.Collate collate) {
-      return collate(collate);
-    } else if (expr instanceof Expr.Default) {
-      throw SqlState.SYNTAX_ERROR.error("DEFAULT is not allowed in this context");
-    }
-    return bindCondition(expr).orElseGet(() -> new Composites(this).bind(expr));
+    return switch (expr) {
+      case Expr.Name name -> column(name).value();
+      case Expr.Literal literal -> literal(literal);
+      case Expr.Parameter parameter ->
+          scope
+              .variables()
+              .find(List.of("$" + parameter.number()))
+              .orElseGet(() -> coercions().parameter(parameter.number()));
+      case Expr.Argument _ ->
+          throw SqlException.notSupported("a named or VARIADIC argument of this function");
+      case Expr.Operator operator -> new Comparisons(this).operator(operator);
+      case Expr.Call call ->
+          FunctionRanges.checked(this, call.name().name(), new CallBinder(this).bind(call));
+      case Expr.Cast cast -> cast(cast);
+      case Expr.Case cases -> cases(cases);
+      case Expr.Subquery subquery -> new SubqueryBinder(this).bind(subquery);
+      case Expr.Collate collate -> collate(collate);
+      case Expr.Default _ ->
+          throw SqlState.SYNTAX_ERROR.error("DEFAULT is not allowed in this context");
+      default -> bindCondition(expr).orElseGet(() -> new Composites(this).bind(expr));
+    };
   }
 
   private Optional<Scalar> bindCondition(Expr expr) {

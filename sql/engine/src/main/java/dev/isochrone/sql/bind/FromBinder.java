@@ -75,19 +75,18 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
   }
 
   private Source bindItem(From item, List<Range> before) {
-    if (item instanceof From.Named named) {
-      return named(named);
-    } else if (item instanceof From.Derived derived) {
-      return derived(
-          new QueryBinder(binding, derived.isLateral() ? outer.with(before) : outer)
-              .bind(derived.query()),
-          derived.alias());
-    } else if (item instanceof From.Function function) {
-      return new FunctionRanges(
-              this, new ExprBinder(binding, outer.with(before), "functions in FROM"))
-          .bind(function);
-    }
-    return new JoinBinder(this).bind((From.Join) item, before);
+    return switch (item) {
+      case From.Named named -> named(named);
+      case From.Derived derived ->
+          derived(
+              new QueryBinder(binding, derived.isLateral() ? outer.with(before) : outer)
+                  .bind(derived.query()),
+              derived.alias());
+      case From.Function function ->
+          new FunctionRanges(this, new ExprBinder(binding, outer.with(before), "functions in FROM"))
+              .bind(function);
+      default -> new JoinBinder(this).bind((From.Join) item, before);
+    };
   }
 
   static List<Range> combine(List<Range> left, List<Range> right) {
@@ -173,7 +172,7 @@ public record FromBinder(Binding binding, Scope outer, LockedItems locked) {
     if (relation instanceof Index) {
       throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is an index", relation.name()).at(alias.at());
     }
-    int unused = width(relation, 0); // A view depends on the sequence.
+    var _ = width(relation, 0); // A view depends on the sequence.
     var query =
         (Query)
             Parser.parse("SELECT * FROM pg_catalog.isochrone_sequence(" + relation.oid() + ")")

@@ -66,7 +66,7 @@ public final class Queries {
         context,
         List.of(),
         binding -> {
-          Rows unused = bind(binding, view);
+          var _ = bind(binding, view);
           return binding.keysOfGroups();
         });
   }

@@ -46,6 +46,7 @@ final class SelectBinder {
     this.node = from.node();
   }
 
+  @SuppressWarnings("ReferenceEquality") // Asks whether a step was added.
   Rows bind() {
     List<NamedValue> columns = exprs.items(select.items());
     node = Filter.of(node, select.where().map(exprs.in("WHERE")::conditions).orElse(List.of()));

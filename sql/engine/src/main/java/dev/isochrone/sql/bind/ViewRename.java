@@ -36,8 +36,7 @@ public record ViewRename(
   public void amend(Library library, Context context) {
     Binding binding = new Binding(new Resolver(library, context), List.of(), Set.of());
     binding.report(this);
-    var unused =
-        binding.resolver().context().authority().unchecked(() -> Queries.nodes(binding, view));
+    var _ = binding.resolver().context().authority().unchecked(() -> Queries.nodes(binding, view));
     renamed
         .map(column -> column.old().name())
         .ifPresent(old -> text.label(item -> ColumnNames.of(item).equals(old), old));

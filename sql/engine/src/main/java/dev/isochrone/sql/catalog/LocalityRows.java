@@ -40,7 +40,7 @@ final class LocalityRows {
         visible.relations(Table.class).stream()
             .filter(table -> table.locality().isPresent())
             .sorted(
-                Comparator.comparing(table ->
+                Comparator.comparingInt(table ->
                     table.isGlobal() ? 0 : Reference.homeLineage(visible.schema(), table).size()))
             .toList();
     int step = 0;

@@ -58,26 +58,27 @@ record RelationEntry(
   }
 
   static RelationEntry of(Relation relation) {
-    if (relation instanceof Table table) {
-      return of(
-          table,
-          table.materialization().isPresent() ? 'm' : table.isPartitioned() ? 'p' : 'r',
-          table.visibleColumns());
-    } else if (relation instanceof View view) {
-      return of(view, 'v', view.columns());
-    } else if (relation instanceof Index index) {
-      List<SqlColumn> columns = new ArrayList<>();
-      Table table = index.table();
-      List<Type> types = new ArrayList<>(Lists.transform(index.keys(), Index.KeyPart::type));
-      table
-          .positions(index.shape().included())
-          .forEach(at -> types.add(table.columns().get(at).type()));
-      for (String name : ColumnNames.ofIndex(table, index.shape())) {
-        columns.add(SqlColumn.of(name, types.get(columns.size()), columns.size() + 1, ""));
+    return switch (relation) {
+      case Table table ->
+          of(
+              table,
+              table.materialization().isPresent() ? 'm' : table.isPartitioned() ? 'p' : 'r',
+              table.visibleColumns());
+      case View view -> of(view, 'v', view.columns());
+      case Index index -> {
+        List<SqlColumn> columns = new ArrayList<>();
+        Table table = index.table();
+        List<Type> types = new ArrayList<>(Lists.transform(index.keys(), Index.KeyPart::type));
+        table
+            .positions(index.shape().included())
+            .forEach(at -> types.add(table.columns().get(at).type()));
+        for (String name : ColumnNames.ofIndex(table, index.shape())) {
+          columns.add(SqlColumn.of(name, types.get(columns.size()), columns.size() + 1, ""));
+        }
+        yield of(index, table.isPartitioned() ? 'I' : 'i', columns);
       }
-      return of(index, table.isPartitioned() ? 'I' : 'i', columns);
-    }
-    return of(relation, 'S', SEQUENCE_COLUMNS);
+      default -> of(relation, 'S', SEQUENCE_COLUMNS);
+    };
   }
 
   private static RelationEntry of(Relation relation, char kind, List<SqlColumn> columns) {

@@ -38,21 +38,19 @@ public final class AccessStatements {
     AccessStatement.Body body = statement.body();
     new Editor(library, context, modeOf(body, context))
         .run(edit -> {
-          if (body instanceof OfRoles ofRoles) {
-            new RoleChanges(edit, checkAlone, configure).run(ofRoles);
-          } else if (body instanceof ChangeAcls grant) {
-            new Grants(edit, grant.change()).run(grant);
-          } else if (body instanceof ChangeDefaults defaults) {
-            new Grants(edit, defaults.change()).run(defaults);
-          } else if (body instanceof SetDatabaseOwner set) {
-            Owners.set(edit, Guarded.ofDatabase(edit.schema(), set.database()), set.owner());
-          } else if (body instanceof AccessStatement.SetFunctionOwner set) {
-            Owners.set(
-                edit, Guarded.of(UserFunctions.get(edit, set.function()).object()), set.owner());
-          } else if (body instanceof Disown disown) {
-            Owners.disown(edit, disown);
-          } else {
-            Policies.run(edit, (OfPolicy) body);
+          switch (body) {
+            case OfRoles ofRoles -> new RoleChanges(edit, checkAlone, configure).run(ofRoles);
+            case ChangeAcls grant -> new Grants(edit, grant.change()).run(grant);
+            case ChangeDefaults defaults -> new Grants(edit, defaults.change()).run(defaults);
+            case SetDatabaseOwner set ->
+                Owners.set(edit, Guarded.ofDatabase(edit.schema(), set.database()), set.owner());
+            case AccessStatement.SetFunctionOwner set ->
+                Owners.set(
+                    edit,
+                    Guarded.of(UserFunctions.get(edit, set.function()).object()),
+                    set.owner());
+            case Disown disown -> Owners.disown(edit, disown);
+            default -> Policies.run(edit, (OfPolicy) body);
           }
         });
     return statement.tag();

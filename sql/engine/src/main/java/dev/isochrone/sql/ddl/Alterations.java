@@ -170,7 +170,7 @@ final class Alterations {
     List<Alteration> actions =
         written.stream()
             .filter(action -> newTypes.indexOf(action) <= 0)
-            .sorted(Comparator.comparing(this::pass))
+            .sorted(Comparator.comparingInt(this::pass))
             .toList();
     if (editor.tryAtOnce(
         actions.stream()
@@ -242,56 +242,55 @@ final class Alterations {
   /** Each step needs at most one validation or rewrite. */
   private List<Consumer<Edit>> steps(Edit view, Alteration action) {
     Table now = view.current(table);
-    if (action instanceof Alteration.AddColumn add) {
-      return addColumn(view, now, add);
-    } else if (action instanceof Alteration.DropColumn drop) {
-      return dropColumn(view, now, drop);
-    } else if (action instanceof Alteration.AddConstraint add) {
-      return addConstraint(add.constraint(), add.isValid());
-    } else if (action instanceof Alteration.AdoptIndex adopt) {
-      return adopt.isPrimary()
-          ? makePrimary(now, adopt)
-          : List.of(step((edit, current) -> Constraints.adoptIndex(edit, current, adopt)));
-    } else if (action instanceof Alteration.DropConstraint drop) {
-      return dropConstraint(view, now, drop);
-    } else if (action instanceof Alteration.AlterConstraint alter) {
-      return List.of(step((edit, current) -> Constraints.alter(edit, current, alter)));
-    } else if (action instanceof Alteration.Tune tune) {
-      return List.of(step((edit, current) -> Tuning.alterTable(edit, current, tune)));
-    } else if (action instanceof Alteration.Cluster cluster) {
-      return List.of(step((edit, current) -> Tuning.cluster(edit, current, cluster.index())));
-    } else if (action instanceof Alteration.SetTriggers set) {
-      return List.of(step((edit, current) -> TriggerDefinitions.setMode(edit, current, set)));
-    } else if (action instanceof Alteration.SetDefault set) {
-      return List.of(step((edit, current) -> Columns.setDefault(edit, current, set)));
-    } else if (action instanceof Alteration.AddIdentity add) {
-      return List.of(step((edit, current) -> Identities.add(edit, current, add)));
-    } else if (action instanceof Alteration.SetIdentity set) {
-      return List.of(step((edit, current) -> Identities.set(edit, current, set)));
-    } else if (action instanceof Alteration.DropIdentity drop) {
-      return List.of(step((edit, current) -> Identities.drop(edit, current, drop)));
-    } else if (action instanceof Alteration.DropExpression drop) {
-      return List.of(step((edit, current) -> GeneratedColumns.dropExpression(edit, current, drop)));
-    } else if (action instanceof Alteration.SetNotNull set) {
-      return List.of(
-          set.isNotNull()
-              ? notNull(set.column())
-              : step((edit, current) -> Columns.dropNotNull(edit, current, set.column())));
-    } else if (action instanceof Alteration.SetType) {
-      return setTypes(view, now); // The first change of a type stands for all.
-    } else if (action instanceof Alteration.SetOwner set) {
-      return List.of(
-          step((edit, current) -> Owners.set(edit, Guarded.of(current.object()), set.role())));
-    } else if (action instanceof Alteration.SetRowSecurity set) {
-      return List.of(step((edit, current) -> Policies.enable(edit, current, set)));
-    } else if (action instanceof Alteration.RenameConstraint rename) {
-      return List.of(step((edit, current) -> Renames.constraint(edit, current, rename)));
-    } else if (action instanceof Alteration.SetOptions set) {
-      List<Option> others =
-          set.options().stream().filter(option -> !Residencies.isSetBy(option)).toList();
-      return setOptions(view, now, TableOptions.ofTable(others, editor.context()));
-    }
-    return List.of();
+    return switch (action) {
+      case Alteration.AddColumn add -> addColumn(view, now, add);
+      case Alteration.DropColumn drop -> dropColumn(view, now, drop);
+      case Alteration.AddConstraint add -> addConstraint(add.constraint(), add.isValid());
+      case Alteration.AdoptIndex adopt ->
+          adopt.isPrimary()
+              ? makePrimary(now, adopt)
+              : List.of(step((edit, current) -> Constraints.adoptIndex(edit, current, adopt)));
+      case Alteration.DropConstraint drop -> dropConstraint(view, now, drop);
+      case Alteration.AlterConstraint alter ->
+          List.of(step((edit, current) -> Constraints.alter(edit, current, alter)));
+      case Alteration.Tune tune ->
+          List.of(step((edit, current) -> Tuning.alterTable(edit, current, tune)));
+      case Alteration.Cluster cluster ->
+          List.of(step((edit, current) -> Tuning.cluster(edit, current, cluster.index())));
+      case Alteration.SetTriggers set ->
+          List.of(step((edit, current) -> TriggerDefinitions.setMode(edit, current, set)));
+      case Alteration.SetDefault set ->
+          List.of(step((edit, current) -> Columns.setDefault(edit, current, set)));
+      case Alteration.AddIdentity add ->
+          List.of(step((edit, current) -> Identities.add(edit, current, add)));
+      case Alteration.SetIdentity set ->
+          List.of(step((edit, current) -> Identities.set(edit, current, set)));
+      case Alteration.DropIdentity drop ->
+          List.of(step((edit, current) -> Identities.drop(edit, current, drop)));
+      case Alteration.DropExpression drop ->
+          List.of(step((edit, current) -> GeneratedColumns.dropExpression(edit, current, drop)));
+      case Alteration.SetNotNull set ->
+          List.of(
+              set.isNotNull()
+                  ? notNull(set.column())
+                  : step((edit, current) -> Columns.dropNotNull(edit, current, set.column())));
+      case Alteration.SetType _ ->
+          // The first change of a type stands for all.
+          setTypes(view, now);
+      case Alteration.SetOwner set ->
+          List.of(
+              step((edit, current) -> Owners.set(edit, Guarded.of(current.object()), set.role())));
+      case Alteration.SetRowSecurity set ->
+          List.of(step((edit, current) -> Policies.enable(edit, current, set)));
+      case Alteration.RenameConstraint rename ->
+          List.of(step((edit, current) -> Renames.constraint(edit, current, rename)));
+      case Alteration.SetOptions set -> {
+        List<Option> others =
+            set.options().stream().filter(option -> !Residencies.isSetBy(option)).toList();
+        yield setOptions(view, now, TableOptions.ofTable(others, editor.context()));
+      }
+      default -> List.of();
+    };
   }
 
   private Consumer<Edit> step(BiConsumer<Edit, Table> body) {

@@ -207,7 +207,7 @@ public final class ColumnUndrop {
                 Mention.in(each).stream().noneMatch(name -> name.kind() == Mention.Kind.RELATION));
     try {
       if (text.isPresent()) {
-        var unused = Defaults.bind(edit.library(), edit.context(), table, dropped);
+        var _ = Defaults.bind(edit.library(), edit.context(), table, dropped);
       }
       return text;
     } catch (SqlException typeIsGone) {
@@ -288,7 +288,7 @@ public final class ColumnUndrop {
   /** A moment after all commits so far, even if this node's clock is behind. */
   private static HlcTimestamp presentMoment(Store store, TableSpec table) {
     try (var transaction = SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {})) {
-      boolean unused = transaction.table(table).scan(RowScan.ALL, Guard.NONE).hasNext();
+      var _ = transaction.table(table).scan(RowScan.ALL, Guard.NONE).hasNext();
       return transaction.snapshot().moment().orElseGet(store::now);
     }
   }

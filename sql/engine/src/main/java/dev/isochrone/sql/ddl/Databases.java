@@ -213,7 +213,7 @@ public final class Databases {
         .filter(each -> !each.exists())
         .map(each -> each.object().orElseThrow().spec())
         .filter(context.store()::canDrop)
-        .sorted(Comparator.comparing(TableSpec::id).reversed())
+        .sorted(Comparator.comparingInt(TableSpec::id).reversed())
         .skip(DROPPED_MAX - 1)
         .forEach(edit.draft()::drop);
   }
@@ -237,8 +237,7 @@ public final class Databases {
             .withDetail("Other sessions that use the database: " + others.size() + ".");
       } else if (isForced) {
         for (Backend other : others) {
-          boolean unused =
-              backends.signal(other, Signal.TERMINATE, other.user().equals(context.user()));
+          var _ = backends.signal(other, Signal.TERMINATE, other.user().equals(context.user()));
         }
       }
       LockSupport.parkNanos(POLL.toNanos());

@@ -87,28 +87,32 @@ final class Domains {
     ObjectDefinition old = domain.definition();
     TableDefinition shape = bodyOf(domain).shape();
     SqlColumn value = bodyOf(domain).value();
-    if (action instanceof Alteration.SetDefault set) {
-      return old.withShape(shape.with(withDefault(edit, value, set.value())));
-    } else if (action instanceof Alteration.SetNotNull set) {
-      return old.withShape(shape.with(value.withNotNull(set.isNotNull())));
-    } else if (action instanceof Alteration.AddConstraint add
-        && add.constraint() instanceof Constraint.Check check) {
-      return old.withShape(shape.with(newCheck(edit, domain.name(), shape, check, add.isValid())));
-    } else if (action instanceof Alteration.ValidateConstraint named) {
-      return old.withShape(
-          shape.with(check(domain, named.name()).with(named.name(), /* isValid= */ true)));
-    } else if (action instanceof Alteration.RenameConstraint rename) {
-      Part check = check(domain, rename.name());
-      checkFree(domain.name(), shape, rename.newName());
-      return old.withShape(shape.with(check.with(rename.newName(), check.isValid())));
-    } else if (action instanceof Alteration.DropConstraint drop) {
-      if (find(shape, drop.name()).isEmpty()) {
-        edit.skipIf(drop.ifExists(), undefined(domain, drop.name()));
-        return old;
+    return switch (action) {
+      case Alteration.SetDefault set ->
+          old.withShape(shape.with(withDefault(edit, value, set.value())));
+      case Alteration.SetNotNull set ->
+          old.withShape(shape.with(value.withNotNull(set.isNotNull())));
+      case Alteration.AddConstraint add when add.constraint() instanceof Constraint.Check check ->
+          old.withShape(shape.with(newCheck(edit, domain.name(), shape, check, add.isValid())));
+      case Alteration.ValidateConstraint named ->
+          old.withShape(
+              shape.with(check(domain, named.name()).with(named.name(), /* isValid= */ true)));
+      case Alteration.RenameConstraint rename -> {
+        Part check = check(domain, rename.name());
+        checkFree(domain.name(), shape, rename.newName());
+        yield old.withShape(shape.with(check.with(rename.newName(), check.isValid())));
       }
-      return without(domain, check(domain, drop.name()));
-    }
-    throw SqlState.SYNTAX_ERROR.error("a domain can only change its default, NOT NULL and checks");
+      case Alteration.DropConstraint drop -> {
+        if (find(shape, drop.name()).isEmpty()) {
+          edit.skipIf(drop.ifExists(), undefined(domain, drop.name()));
+          yield old;
+        }
+        yield without(domain, check(domain, drop.name()));
+      }
+      default ->
+          throw SqlState.SYNTAX_ERROR.error(
+              "a domain can only change its default, NOT NULL and checks");
+    };
   }
 
   static ObjectDefinition without(SqlObject domain, Part check) {

@@ -208,7 +208,7 @@ record Editor(Library library, Context context, Mode mode, Optional<OnlineRewrit
       }
       LockMode needed = weakestLock(edit, table, changed.get().get(table.id()));
       if (mode == Mode.PAST_LOCKS && needed == LockMode.SHARE_UPDATE_EXCLUSIVE) {
-        boolean unused =
+        var _ =
             context
                 .locks()
                 .lockForTransaction(

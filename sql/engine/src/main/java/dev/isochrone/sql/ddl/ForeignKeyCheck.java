@@ -86,7 +86,7 @@ final class ForeignKeyCheck {
   }
 
   private void moveAtOnce(List<Key> strays) {
-    int unused =
+    int _ =
         new Backfill(editor.library(), context.store(), own -> StoredContext.in(own, context))
             .write(
                 context.schema(),

@@ -167,7 +167,7 @@ public final class MaterializedViews {
       editor.run(edit -> setPopulated(edit, name, /* isPopulated= */ true));
     }
     try {
-      long unused = fill(editor, name, onFilled);
+      var _ = fill(editor, name, onFilled);
     } catch (RuntimeException e) {
       if (!wasPopulated) {
         editor.undoFilled(e, edit -> setPopulated(edit, name, /* isPopulated= */ false));

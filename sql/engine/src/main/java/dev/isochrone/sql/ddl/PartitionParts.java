@@ -147,7 +147,7 @@ record PartitionParts(Editor editor, Table parent, Table partition) {
 
   private void addForeignKey(Edit edit, Table table, Part.ForeignKey key) {
     Table target = edit.schema().table(key.parent()).orElseThrow();
-    Reference unused =
+    Reference _ =
         Constraints.addForeignKey(
             edit,
             table,

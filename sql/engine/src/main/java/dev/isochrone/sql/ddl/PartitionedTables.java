@@ -122,16 +122,15 @@ final class PartitionedTables {
 
   /** The tables or indexes whose columns or parts a statement may change. */
   private static List<QualifiedName> subjectsOf(Definition statement) {
-    if (statement instanceof Definition.Alter alter) {
-      return alter.kind() == Kind.TABLE ? List.of(alter.name()) : List.of();
-    } else if (statement instanceof Definition.CreateIndex create) {
-      return List.of(create.table());
-    } else if (statement instanceof Definition.OfTrigger trigger) {
-      return List.of(trigger.table());
-    }
-    return statement instanceof Definition.Drop drop && drop.kind() == Kind.INDEX
-        ? drop.names()
-        : List.of();
+    return switch (statement) {
+      case Definition.Alter alter -> alter.kind() == Kind.TABLE ? List.of(alter.name()) : List.of();
+      case Definition.CreateIndex create -> List.of(create.table());
+      case Definition.OfTrigger trigger -> List.of(trigger.table());
+      default ->
+          statement instanceof Definition.Drop drop && drop.kind() == Kind.INDEX
+              ? drop.names()
+              : List.of();
+    };
   }
 
   private static List<Table> tablesOf(Edit view, List<QualifiedName> names) {

@@ -53,7 +53,7 @@ record PastRows(Store store, TableSpec source, HlcTimestamp moment) {
         || live.key().stream().anyMatch(key -> past.isRewritten(table, key.name()))) {
       throw past.rewritten(table, "the key");
     }
-    boolean unused = past.begin().table(source).scan(RowScan.ALL, Guard.NONE).hasNext();
+    var _ = past.begin().table(source).scan(RowScan.ALL, Guard.NONE).hasNext();
     return past;
   }
 

@@ -51,16 +51,15 @@ record RoleChanges(
 
   void run(OfRoles statement) {
     edit.authorize();
-    if (statement instanceof DefineRole define) {
-      define(define);
-    } else if (statement instanceof ConfigureRole configure) {
-      configure(
-          resolve(configure.role()),
-          settings -> this.configure.apply(settings, configure.setting()));
-    } else if (statement instanceof DropRoles drop) {
-      drop.roles().forEach(role -> drop(edit.authority().nameIn(role), drop.ifExists()));
-    } else {
-      change((Membership) statement);
+    switch (statement) {
+      case DefineRole define -> define(define);
+      case ConfigureRole configure ->
+          configure(
+              resolve(configure.role()),
+              settings -> this.configure.apply(settings, configure.setting()));
+      case DropRoles drop ->
+          drop.roles().forEach(role -> drop(edit.authority().nameIn(role), drop.ifExists()));
+      default -> change((Membership) statement);
     }
   }
 

@@ -155,7 +155,7 @@ public final class RowReplay {
       require(
           Set.copyOf(keys).size() == keys.size(),
           "has another locality since; write the rows with SQL");
-      var unused = new RowLocker(transaction, table).lock(keys, RowLockMode.WRITE, LockWait.WAIT);
+      var _ = new RowLocker(transaction, table).lock(keys, RowLockMode.WRITE, LockWait.WAIT);
       require(
           transaction.table(table.spec()).lockUnerased(keys).size() == keys.size(),
           "has erased rows since, which must not return; write the others with SQL");

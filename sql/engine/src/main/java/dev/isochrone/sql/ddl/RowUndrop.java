@@ -120,7 +120,8 @@ public final class RowUndrop {
     Edit after = editor.view();
     List<String> notes = new ArrayList<>();
     tables.stream() // A parent comes first if it gives its children their homes.
-        .sorted(Comparator.comparing(table -> Reference.homeLineage(after.schema(), table).size()))
+        .sorted(
+            Comparator.comparingInt(table -> Reference.homeLineage(after.schema(), table).size()))
         .forEach(table -> notes.add(new RowUndrop(backfill, options, after, table).insert()));
     notes.addAll(Undrop.validate(editor, foreignKeys(after, tables)));
     return notes;
@@ -162,7 +163,7 @@ public final class RowUndrop {
       try (var transaction =
           SqlTransaction.beginBounded(backfill.store(), WriteConcern.HOME, () -> {})) {
         Context context = backfill.contextOf(transaction, schema);
-        var unused = missing(context, batch, Guard.NONE);
+        var _ = missing(context, batch, Guard.NONE);
         // Also those of skipped rows, or a later row would get their children.
         noteSequenceValues(batch.stream().map(row -> convert(row, at -> null)).toList());
       }

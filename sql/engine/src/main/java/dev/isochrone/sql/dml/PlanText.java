@@ -126,28 +126,27 @@ final class PlanText {
 
   /** Adds a node with all that it runs. */
   private void add(Node node, Place place) {
-    if (node instanceof Remote remote && !remote.canTravel(run)) {
-      add(remote.input(), place);
-    } else if (node instanceof Remote remote) {
-      print(
-          remote.describe(scalars) + (Remote.source(remote).canTry(run) ? ", for many rows" : ""),
-          place);
-      add(remote.input(), place.below().in(Optional.of(remote.input())));
-    } else if (node instanceof Shortcut shortcut) {
-      shortcut(shortcut, place);
-    } else if (node instanceof Fallback fallback) {
-      add(fallback.search(), place);
-    } else if (node instanceof KeyLookup lookup) {
-      lookup(lookup, place);
-    } else if (node instanceof Lock lock && lock.lockingGet().isPresent()) {
-      lockingGets.add(lock.lockingGet().orElseThrow());
-      add(lock.input(), place);
-    } else if (node instanceof Probe probe) {
-      print(probe.describe(scalars) + (place.chain().isPresent() ? ", broadcast" : ""), place);
-      add(probe.input(), place.below().in(Optional.empty()));
-      addSubqueries(node, place.below());
-    } else {
-      addOther(node, place);
+    switch (node) {
+      case Remote remote when !remote.canTravel(run) -> add(remote.input(), place);
+      case Remote remote -> {
+        print(
+            remote.describe(scalars) + (Remote.source(remote).canTry(run) ? ", for many rows" : ""),
+            place);
+        add(remote.input(), place.below().in(Optional.of(remote.input())));
+      }
+      case Shortcut shortcut -> shortcut(shortcut, place);
+      case Fallback fallback -> add(fallback.search(), place);
+      case KeyLookup lookup -> lookup(lookup, place);
+      case Lock lock when lock.lockingGet().isPresent() -> {
+        lockingGets.add(lock.lockingGet().orElseThrow());
+        add(lock.input(), place);
+      }
+      case Probe probe -> {
+        print(probe.describe(scalars) + (place.chain().isPresent() ? ", broadcast" : ""), place);
+        add(probe.input(), place.below().in(Optional.empty()));
+        addSubqueries(node, place.below());
+      }
+      default -> addOther(node, place);
     }
   }
 

@@ -67,31 +67,32 @@ final class ReadNeeds {
 
   /** Adds a node, which may be a part of a chain that runs at the partitions. */
   private void add(Node node, Per per, Optional<Node> chain) {
-    if (node instanceof Remote remote) {
-      add(remote.input(), per, Optional.of(remote.input()).filter(any -> remote.canTravel(run)));
-    } else if (node instanceof Shortcut shortcut && !shortcut.canTry(run)) {
-      add(shortcut.fallback(), per, chain);
-    } else if (node instanceof TableScan scan) {
-      addScan(scan, per, /* isAtOnce= */ chain.isPresent());
-    } else if (node instanceof OrderedRead read) {
-      addOrdered(read, per);
-    } else if (node instanceof KeyLookup lookup) {
-      addLookup(lookup, chain);
-    } else if (node instanceof Append append) {
-      append.expectedInputs(run).forEach(input -> add(input, per, chain));
-    } else if (node instanceof Lock lock) {
-      addLock(lock, per);
-    } else if (node instanceof Probe probe) {
-      add(probe.input(), Per.STATEMENT, Optional.empty());
-    } else if (node instanceof CommonTable.Use use && seen.add(use.table())) {
-      add(use.table().plan(), use.scalars().isEmpty() ? Per.STATEMENT : Per.ROW, Optional.empty());
-    } else {
-      if (node instanceof ReadAhead ahead && per == Per.STATEMENT) {
-        batched.add(ahead.prefetcher());
-      }
-      for (int i = 0; i < node.inputs().size(); i++) {
-        boolean isRepeated = (node instanceof Join || node instanceof Recursion) && i == 1;
-        add(node.inputs().get(i), isRepeated ? Per.ROW : per, chain);
+    switch (node) {
+      case Remote remote ->
+          add(
+              remote.input(),
+              per,
+              Optional.of(remote.input()).filter(any -> remote.canTravel(run)));
+      case Shortcut shortcut when !shortcut.canTry(run) -> add(shortcut.fallback(), per, chain);
+      case TableScan scan -> addScan(scan, per, /* isAtOnce= */ chain.isPresent());
+      case OrderedRead read -> addOrdered(read, per);
+      case KeyLookup lookup -> addLookup(lookup, chain);
+      case Append append -> append.expectedInputs(run).forEach(input -> add(input, per, chain));
+      case Lock lock -> addLock(lock, per);
+      case Probe probe -> add(probe.input(), Per.STATEMENT, Optional.empty());
+      case CommonTable.Use use when seen.add(use.table()) ->
+          add(
+              use.table().plan(),
+              use.scalars().isEmpty() ? Per.STATEMENT : Per.ROW,
+              Optional.empty());
+      default -> {
+        if (node instanceof ReadAhead ahead && per == Per.STATEMENT) {
+          batched.add(ahead.prefetcher());
+        }
+        for (int i = 0; i < node.inputs().size(); i++) {
+          boolean isRepeated = (node instanceof Join || node instanceof Recursion) && i == 1;
+          add(node.inputs().get(i), isRepeated ? Per.ROW : per, chain);
+        }
       }
     }
     addScalars(node.scalars(), chain);

@@ -134,7 +134,7 @@ record WritesInWith(
   }
 
   private static void runWrite(PlannedWrite write, Execution run, RowWriter writer) {
-    RowSpool unused = run.once(write, () -> write.apply(run, writer).returned());
+    RowSpool _ = run.once(write, () -> write.apply(run, writer).returned());
   }
 
   private Result runMain(Execution run, RowWriter writer, long rowsMax) {

@@ -144,49 +144,45 @@ final class FragmentWriter {
   }
 
   private void node(Node node) {
-    if (node instanceof TableScan scan && scan.table().isGlobal()) {
-      oneReplica(scan);
-    } else if (node instanceof TableScan scan) {
-      tag(OfNode.SCAN).columns(scan);
-    } else if (node instanceof KeyLookup lookup) {
-      lookup(lookup);
-    } else if (node instanceof Probe probe) {
-      broadcast(probe);
-    } else if (node instanceof ReadAhead) {
-      node(node.inputs().get(0));
-    } else if (node instanceof Values values) {
-      tag(OfNode.VALUES).slots(values.outputs()).list(values.rows(), this::scalars);
-    } else if (node instanceof Join join) {
-      tag(OfNode.JOIN).node(join.left());
-      node(join.right());
-      flag(join.isOuter());
-    } else {
-      stage((Stage) node);
+    switch (node) {
+      case TableScan scan when scan.table().isGlobal() -> oneReplica(scan);
+      case TableScan scan -> tag(OfNode.SCAN).columns(scan);
+      case KeyLookup lookup -> lookup(lookup);
+      case Probe probe -> broadcast(probe);
+      case ReadAhead _ -> node(node.inputs().get(0));
+      case Values values ->
+          tag(OfNode.VALUES).slots(values.outputs()).list(values.rows(), this::scalars);
+      case Join join -> {
+        tag(OfNode.JOIN).node(join.left());
+        node(join.right());
+        flag(join.isOuter());
+      }
+      default -> stage((Stage) node);
     }
     filled.addAll(node.outputs());
   }
 
   private void stage(Stage stage) {
-    if (stage instanceof Filter filter) {
-      begin(OfNode.FILTER, stage).scalars(filter.scalars());
-    } else if (stage instanceof Project project) {
-      begin(OfNode.PROJECT, stage).slots(project.outputs()).scalars(project.scalars());
-    } else if (stage instanceof Aggregate aggregate) {
-      begin(OfNode.AGGREGATE, stage).scalars(aggregate.keys()).slots(aggregate.dependents());
-      list(aggregate.calls(), call -> call(call, aggregate.readsStates()))
-          .slots(aggregate.outputs());
-      flag(aggregate.readsStates()).flag(aggregate.givesStates());
-    } else if (stage instanceof Sort sort) {
-      begin(OfNode.SORT, stage)
-          .list(
-              sort.keys(),
-              key -> scalar(key.value()).flag(key.isDescending()).flag(key.areNullsFirst()));
-      slots(sort.outputs())
-          .scalar(new Scalar.Constant(Types.INT8, sort.top().orElseThrow().end(run)));
-    } else if (stage instanceof Distinct distinct) {
-      begin(OfNode.DISTINCT, stage).scalars(distinct.scalars());
-    } else {
-      begin(OfNode.LIMIT, stage).scalars(stage.scalars());
+    switch (stage) {
+      case Filter filter -> begin(OfNode.FILTER, stage).scalars(filter.scalars());
+      case Project project ->
+          begin(OfNode.PROJECT, stage).slots(project.outputs()).scalars(project.scalars());
+      case Aggregate aggregate -> {
+        begin(OfNode.AGGREGATE, stage).scalars(aggregate.keys()).slots(aggregate.dependents());
+        list(aggregate.calls(), call -> call(call, aggregate.readsStates()))
+            .slots(aggregate.outputs());
+        flag(aggregate.readsStates()).flag(aggregate.givesStates());
+      }
+      case Sort sort -> {
+        begin(OfNode.SORT, stage)
+            .list(
+                sort.keys(),
+                key -> scalar(key.value()).flag(key.isDescending()).flag(key.areNullsFirst()));
+        slots(sort.outputs())
+            .scalar(new Scalar.Constant(Types.INT8, sort.top().orElseThrow().end(run)));
+      }
+      case Distinct distinct -> begin(OfNode.DISTINCT, stage).scalars(distinct.scalars());
+      default -> begin(OfNode.LIMIT, stage).scalars(stage.scalars());
     }
   }
 

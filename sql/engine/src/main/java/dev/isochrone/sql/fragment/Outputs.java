@@ -103,7 +103,7 @@ public final class Outputs {
     ByteReader in = new ByteReader(output);
     int kind = in.u8();
     if (kind == DEFERRED) {
-      DeferredRow unused = DeferredRow.read(in);
+      var _ = DeferredRow.read(in);
       return open(in.rest());
     } else if (kind == ERROR) {
       SqlException error = SqlState.valueOf(in.string()).error("%s", in.string());

@@ -72,7 +72,7 @@ public final class SessionLocks {
 
   /** Waits for the lock of a table, and keeps it for the transaction. */
   public void lockTable(TableSpec table, LockMode mode) {
-    boolean unused =
+    var _ =
         lockForTransaction(new NamedLock(LockName.ofTable(table.id()), mode), /* waits= */ true);
   }
 
@@ -90,8 +90,7 @@ public final class SessionLocks {
     Predicate<LockMode> holds = mode -> isHeld(new NamedLock(table, mode));
     if ((holds.test(LockMode.SHARE_UPDATE_EXCLUSIVE) || holds.test(LockMode.SHARE_ROW_EXCLUSIVE))
         && !holds.test(LockMode.ACCESS_EXCLUSIVE)) {
-      boolean unused =
-          lockForTransaction(new NamedLock(table, LockMode.EXCLUSIVE), /* waits= */ true);
+      var _ = lockForTransaction(new NamedLock(table, LockMode.EXCLUSIVE), /* waits= */ true);
     }
   }
 
@@ -109,7 +108,7 @@ public final class SessionLocks {
       Duration wait = Comparators.min(GENTLE_WAIT_STEP.multipliedBy(attempt), GENTLE_WAIT_MAX);
       waited = waited.plus(wait);
       try {
-        boolean unused =
+        var _ =
             store.acquire(lock, new StoreLocks.Patience(/* waits= */ true, wait), checkCancelled);
         ofTransaction.add(lock);
         inOrder.add(lock);
@@ -137,7 +136,7 @@ public final class SessionLocks {
    * seconds.
    */
   public void lockAllGently(Collection<TableSpec> tables, LockMode mode, Runnable meanwhile) {
-    boolean unused =
+    boolean _ =
         lockAll(
             tables.stream()
                 .map(table -> new NamedLock(LockName.ofTable(table.id()), mode))

@@ -174,7 +174,7 @@ public record Lock(
       List<ValueSlot> slots,
       Execution run) {
     if (needsSnapshot) {
-      boolean unused = run.context().transaction().snapshot().pin(Set::of);
+      boolean _ = run.context().transaction().snapshot().pin(Set::of);
     }
     Iterator<Optional<@Nullable Object[]>> newest = lockAll(found, run).iterator();
     Iterator<@Nullable Object[]> before = found.iterator();

@@ -93,7 +93,7 @@ final class ReadBudget {
         && !index.isInverted()) {
       TableScan.takeEntries(
           rival.inHomes(union.get(0).evaluate(run), run),
-          Lists.transform(first, StoreTransaction.Row.class::cast),
+          Lists.transform(first, row -> (StoreTransaction.Row) row),
           run);
     }
     return first.size() < headStart;

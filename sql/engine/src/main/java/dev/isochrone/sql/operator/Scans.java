@@ -115,7 +115,7 @@ public record Scans(List<TableScan> all, List<IndexPath> ordered, List<Append> a
       expected(run).announce(run);
       return;
     }
-    Scans unused = run.once(Scans.class, () -> this);
+    Scans _ = run.once(Scans.class, () -> this);
     for (TableScan scan : all) {
       scan.checkDomain(run.context());
       run.context().workspace().channels().onUse(scan.table());

@@ -290,7 +290,7 @@ final class Estimates {
    * of the table.
    */
   double repeats(Node node, Scalar column) {
-    double unused = rows(node);
+    var _ = rows(node);
     Multiset<Optional<Object>> values =
         column.type().isOrdered()
             ? origin(column).map(this::sampledValues).orElseGet(() -> computedValues(column))

@@ -97,22 +97,21 @@ enum JoinLink {
 
   /** Whether it is certain that at most one row meets the conditions. */
   static boolean isOneRow(Node node, List<Scalar> conditions, IndexChoice indexes) {
-    if (node instanceof TableScan scan) {
-      return indexes
-          .choose(scan, conditions)
-          .filter(path ->
-              path.isWhole()
-                  && path.index().isUnique()
-                  && path.equalities().stream().noneMatch(IndexPath.Equality::isAny))
-          .isPresent();
-    } else if (node instanceof Filter filter) {
-      return isOneRow(filter.input(), filter.scalars(), indexes);
-    } else if (node instanceof Project project) {
-      return isOneRow(project.input(), List.of(), indexes);
-    } else if (node instanceof CommonTable.Use use) {
-      return isOneRow(use.table().plan(), List.of(), indexes);
-    }
-    return (node instanceof Aggregate aggregate && aggregate.keys().isEmpty())
-        || (node instanceof Values values && values.rows().size() <= 1);
+    return switch (node) {
+      case TableScan scan ->
+          indexes
+              .choose(scan, conditions)
+              .filter(path ->
+                  path.isWhole()
+                      && path.index().isUnique()
+                      && path.equalities().stream().noneMatch(IndexPath.Equality::isAny))
+              .isPresent();
+      case Filter filter -> isOneRow(filter.input(), filter.scalars(), indexes);
+      case Project project -> isOneRow(project.input(), List.of(), indexes);
+      case CommonTable.Use use -> isOneRow(use.table().plan(), List.of(), indexes);
+      default ->
+          (node instanceof Aggregate aggregate && aggregate.keys().isEmpty())
+              || (node instanceof Values values && values.rows().size() <= 1);
+    };
   }
 }

@@ -279,32 +279,34 @@ public final class Planner {
 
   /** Takes the conditions that can be tested before a node, and puts them on its inputs. */
   private static Node narrow(Node node, List<Scalar> conditions) {
-    if (node instanceof Aggregate aggregate && !aggregate.keys().isEmpty()) {
-      return narrow(aggregate, aggregate.keys(), conditions);
-    } else if (node instanceof Distinct distinct) {
-      return narrow(distinct, distinct.scalars(), conditions);
-    } else if (node instanceof Sort sort) {
-      return narrow(sort, sort.outputs(), conditions);
-    } else if (node instanceof Project project) { // Its functions must not run for the other rows.
-      Map<ValueSlot, Scalar> passed =
-          Maps.filterValues(
-              pair(project.outputs(), project.scalars()), ValueSlot.class::isInstance);
-      List<Scalar> moved =
-          take(conditions, each -> isPlainOver(List.copyOf(passed.keySet()), each));
-      return project.withInput(
-          Filter.of(
-              project.input(), moved.stream().map(each -> Scalars.replace(each, passed)).toList()));
-    } else if (node instanceof Union union) {
-      List<Scalar> moved = take(conditions, condition -> isPlainOver(union.outputs(), condition));
-      List<Node> parts = new ArrayList<>();
-      for (Node part : union.inputs()) {
-        Map<ValueSlot, Scalar> renamed = pair(union.outputs(), part.outputs());
-        parts.add(
-            Filter.of(part, moved.stream().map(each -> Scalars.replace(each, renamed)).toList()));
+    return switch (node) {
+      case Aggregate aggregate when !aggregate.keys().isEmpty() ->
+          narrow(aggregate, aggregate.keys(), conditions);
+      case Distinct distinct -> narrow(distinct, distinct.scalars(), conditions);
+      case Sort sort -> narrow(sort, sort.outputs(), conditions);
+      case Project project -> { // Its functions must not run for the other rows.
+        Map<ValueSlot, Scalar> passed =
+            Maps.filterValues(
+                pair(project.outputs(), project.scalars()), ValueSlot.class::isInstance);
+        List<Scalar> moved =
+            take(conditions, each -> isPlainOver(List.copyOf(passed.keySet()), each));
+        yield project.withInput(
+            Filter.of(
+                project.input(),
+                moved.stream().map(each -> Scalars.replace(each, passed)).toList()));
       }
-      return union.withInputs(parts);
-    }
-    return node;
+      case Union union -> {
+        List<Scalar> moved = take(conditions, condition -> isPlainOver(union.outputs(), condition));
+        List<Node> parts = new ArrayList<>();
+        for (Node part : union.inputs()) {
+          Map<ValueSlot, Scalar> renamed = pair(union.outputs(), part.outputs());
+          parts.add(
+              Filter.of(part, moved.stream().map(each -> Scalars.replace(each, renamed)).toList()));
+        }
+        yield union.withInputs(parts);
+      }
+      default -> node;
+    };
   }
 
   private static Node narrow(Stage stage, List<? extends Scalar> columns, List<Scalar> conditions) {

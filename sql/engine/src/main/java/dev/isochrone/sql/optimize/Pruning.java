@@ -43,38 +43,40 @@ record Pruning(ToIntFunction<Probe> outerRowsMax) {
     read.addAll(own.readSlots());
     Pruning below = own instanceof KeyLookup ? BELOW_LOOKUP : this;
     List<Node> inputs = own.inputs().stream().map(input -> below.prune(input, read)).toList();
-    if (own instanceof TableScan scan) {
-      return scan.reading(read);
-    } else if (own instanceof OrderedRead scan) {
-      return scan.reading(read);
-    } else if (own instanceof KeyLookup lookup) {
-      return new KeyLookup(
-          lookup.scan().reading(read), lookup.conditions(), inputs.get(0), lookup.prefersHash());
-    } else if (own instanceof Remote) {
-      return new Remote(inputs.get(0), needed);
-    } else if (own instanceof Sort sort) {
-      return new Sort(inputs.get(0), sort.keys(), among(sort.outputs(), needed), sort.top());
-    } else if (own instanceof KeyOrder order) {
-      return new KeyOrder(inputs.get(0), order.key(), among(order.outputs(), needed));
-    } else if (own instanceof Probe probe) {
-      return new Probe(
-          inputs.get(0),
-          probe.keys(),
-          probe.values(),
-          among(probe.outputs(), read),
-          outerRowsMax.applyAsInt(probe));
-    } else if (own instanceof Join join) {
-      return new Join(ReadAhead.of(inputs.get(0), inputs.get(1)), inputs.get(1), join.isOuter());
-    } else if (own instanceof Filter || own instanceof Project) {
-      Node outer = inputs.get(0);
-      List<? extends Scalar> always =
-          own instanceof Filter ? own.scalars().subList(0, 1) : own.scalars();
-      for (Subquery subquery : always.stream().flatMap(Pruning::alwaysRun).toList()) {
-        outer = ReadAhead.of(outer, subquery.plan());
+    return switch (own) {
+      case TableScan scan -> scan.reading(read);
+      case OrderedRead scan -> scan.reading(read);
+      case KeyLookup lookup ->
+          new KeyLookup(
+              lookup.scan().reading(read),
+              lookup.conditions(),
+              inputs.get(0),
+              lookup.prefersHash());
+      case Remote _ -> new Remote(inputs.get(0), needed);
+      case Sort sort ->
+          new Sort(inputs.get(0), sort.keys(), among(sort.outputs(), needed), sort.top());
+      case KeyOrder order ->
+          new KeyOrder(inputs.get(0), order.key(), among(order.outputs(), needed));
+      case Probe probe ->
+          new Probe(
+              inputs.get(0),
+              probe.keys(),
+              probe.values(),
+              among(probe.outputs(), read),
+              outerRowsMax.applyAsInt(probe));
+      case Join join ->
+          new Join(ReadAhead.of(inputs.get(0), inputs.get(1)), inputs.get(1), join.isOuter());
+      case Filter _, Project _ -> {
+        Node outer = inputs.get(0);
+        List<? extends Scalar> always =
+            own instanceof Filter ? own.scalars().subList(0, 1) : own.scalars();
+        for (Subquery subquery : always.stream().flatMap(Pruning::alwaysRun).toList()) {
+          outer = ReadAhead.of(outer, subquery.plan());
+        }
+        yield own.withFirstInput(outer);
       }
-      return own.withFirstInput(outer);
-    }
-    return own.withInputs(inputs);
+      default -> own.withInputs(inputs);
+    };
   }
 
   private static List<ValueSlot> among(List<ValueSlot> slots, Set<ValueSlot> wanted) {

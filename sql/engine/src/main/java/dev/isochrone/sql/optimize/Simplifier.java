@@ -117,16 +117,16 @@ final class Simplifier {
   }
 
   private static Scalar not(Scalar operand) {
-    if (operand instanceof Constant constant) {
-      return new Constant(Types.BOOL, constant.value() instanceof Boolean value ? !value : null);
-    } else if (operand instanceof Scalar.Let let) {
-      return let(let.slot(), let.value(), not(let.body()));
-    } else if (operand instanceof Scalar.Special special && isJunction(special)) {
-      return junction(
-          special.form() == Form.AND ? Form.OR : Form.AND,
-          special.operands().stream().map(Simplifier::not).toList());
-    }
-    return Form.NOT.test(operand);
+    return switch (operand) {
+      case Constant constant ->
+          new Constant(Types.BOOL, constant.value() instanceof Boolean value ? !value : null);
+      case Scalar.Let let -> let(let.slot(), let.value(), not(let.body()));
+      case Scalar.Special special when isJunction(special) ->
+          junction(
+              special.form() == Form.AND ? Form.OR : Form.AND,
+              special.operands().stream().map(Simplifier::not).toList());
+      default -> Form.NOT.test(operand);
+    };
   }
 
   private static Scalar junction(Form form, List<Scalar> operands) {

@@ -74,34 +74,30 @@ public record ScalarText(Environment environment, boolean isPretty, boolean isQu
   }
 
   private String print(Scalar scalar, Level around) {
-    if (scalar instanceof ValueSlot slot) {
-      return (isQualified && !slot.relation().isEmpty() ? Names.quote(slot.relation()) + "." : "")
-          + (slot.name().equals(ValueSlot.WHOLE_ROW) ? "*" : Names.quote(slot.name()));
-    } else if (scalar instanceof Scalar.Constant constant) {
-      return constant(constant.type(), constant.value());
-    } else if (scalar instanceof Scalar.Parameter parameter) {
-      return "$" + (parameter.index() + 1);
-    } else if (scalar instanceof Conversion conversion) {
-      return conversion(conversion, around);
-    } else if (scalar instanceof Scalar.Call call) {
-      return call(call.routine().name(), call.operands(), around);
-    } else if (scalar instanceof UserCall call) {
-      return call.print(this);
-    } else if (scalar instanceof Scalar.Special special) {
-      return special(special, around);
-    } else if (scalar instanceof Scalar.Let let) {
-      return "(%s for %s = %s)".formatted(of(let.body()), of(let.slot()), of(let.value()));
-    } else if (scalar instanceof Quantified each) {
-      String text =
-          "%s %s %s (%s)"
-              .formatted(
-                  print(each.left(), Level.SUM),
-                  each.operator().name(),
-                  each.isAll() ? "ALL" : "ANY",
-                  print(each.array(), Level.OR));
-      return enclose(text, Level.OR, around);
-    }
-    return "(subquery)";
+    return switch (scalar) {
+      case ValueSlot slot ->
+          (isQualified && !slot.relation().isEmpty() ? Names.quote(slot.relation()) + "." : "")
+              + (slot.name().equals(ValueSlot.WHOLE_ROW) ? "*" : Names.quote(slot.name()));
+      case Scalar.Constant constant -> constant(constant.type(), constant.value());
+      case Scalar.Parameter parameter -> "$" + (parameter.index() + 1);
+      case Conversion conversion -> conversion(conversion, around);
+      case Scalar.Call call -> call(call.routine().name(), call.operands(), around);
+      case UserCall call -> call.print(this);
+      case Scalar.Special special -> special(special, around);
+      case Scalar.Let let ->
+          "(%s for %s = %s)".formatted(of(let.body()), of(let.slot()), of(let.value()));
+      case Quantified each -> {
+        String text =
+            "%s %s %s (%s)"
+                .formatted(
+                    print(each.left(), Level.SUM),
+                    each.operator().name(),
+                    each.isAll() ? "ALL" : "ANY",
+                    print(each.array(), Level.OR));
+        yield enclose(text, Level.OR, around);
+      }
+      default -> "(subquery)";
+    };
   }
 
   private String enclose(String text, Level own, Level around) {

@@ -50,7 +50,7 @@ public record UserCall(
     Memory memory = run.memory().sibling();
     run.memory().open(this).onClear(memory::release);
     RowSpool values = new RowSpool(memory);
-    Object unused =
+    Object _ =
         run.context()
             .functions()
             .call(this, run.evaluate(operands), value -> values.add(new Object[] {value}));

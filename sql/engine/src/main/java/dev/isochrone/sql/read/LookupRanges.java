@@ -137,22 +137,22 @@ public final class LookupRanges {
 
   /** The next greater component; null after the greatest. */
   private static @Nullable KeyPart successor(KeyPart part) {
-    if (part instanceof KeyPart.Int64 number) {
-      return number.value() == Long.MAX_VALUE ? null : new KeyPart.Int64(number.value() + 1);
-    } else if (part instanceof KeyPart.Timestamp at) {
-      return at.micros() == Long.MAX_VALUE ? null : new KeyPart.Timestamp(at.micros() + 1);
-    } else if (part instanceof KeyPart.Date date) {
-      return date.epochDay() == Integer.MAX_VALUE ? null : new KeyPart.Date(date.epochDay() + 1);
-    } else if (part instanceof KeyPart.Text text) {
-      return new KeyPart.Text(text.value() + '\0');
-    } else if (part instanceof KeyPart.Binary binary) {
-      return new KeyPart.Binary(append(binary.value(), 0));
-    } else if (part instanceof KeyPart.Uuid uuid) {
-      long low = uuid.value().getLeastSignificantBits() + 1;
-      long high = uuid.value().getMostSignificantBits() + (low == 0 ? 1 : 0);
-      return (low == 0 && high == 0) ? null : new KeyPart.Uuid(new UUID(high, low));
-    }
-    return ((KeyPart.Bool) part).value() ? null : new KeyPart.Bool(true);
+    return switch (part) {
+      case KeyPart.Int64 number ->
+          number.value() == Long.MAX_VALUE ? null : new KeyPart.Int64(number.value() + 1);
+      case KeyPart.Timestamp at ->
+          at.micros() == Long.MAX_VALUE ? null : new KeyPart.Timestamp(at.micros() + 1);
+      case KeyPart.Date date ->
+          date.epochDay() == Integer.MAX_VALUE ? null : new KeyPart.Date(date.epochDay() + 1);
+      case KeyPart.Text text -> new KeyPart.Text(text.value() + '\0');
+      case KeyPart.Binary binary -> new KeyPart.Binary(append(binary.value(), 0));
+      case KeyPart.Uuid uuid -> {
+        long low = uuid.value().getLeastSignificantBits() + 1;
+        long high = uuid.value().getMostSignificantBits() + (low == 0 ? 1 : 0);
+        yield (low == 0 && high == 0) ? null : new KeyPart.Uuid(new UUID(high, low));
+      }
+      default -> ((KeyPart.Bool) part).value() ? null : new KeyPart.Bool(true);
+    };
   }
 
   private static Bytes append(Bytes bytes, int last) {

@@ -251,8 +251,7 @@ public final class FunctionRunner implements Functions {
         Programs.of(function).onConflict(),
         frame -> {
           int count = definition.parameters().size();
-          var unused =
-              declare(frame, function, definition.types().subList(0, count), new Object[count]);
+          var _ = declare(frame, function, definition.types().subList(0, count), new Object[count]);
           boolean canPlan =
               definition.isSql() && Collections.disjoint(definition.types(), Types.POLYMORPHIC);
           host.runAs(function, canPlan ? new SqlBody(this, function, frame)::validate : () -> {});
@@ -275,7 +274,7 @@ public final class FunctionRunner implements Functions {
             program.onConflict(),
             frame -> {
               int count = definition.parameters().size();
-              var unused =
+              var _ =
                   declare(frame, function, definition.types().subList(0, count), new Object[count]);
               call.ifPresent(each ->
                   new TriggerVariables(each, context.schema()).declareIn(frame, function.name()));

@@ -113,36 +113,31 @@ final class Interpreter {
   }
 
   private void step(Pl statement) {
-    if (statement instanceof Pl.Assign assign) {
-      values.assign(assign.target(), values.evaluate(assign.value()));
-    } else if (statement instanceof Pl.If choice) {
-      lines(choose(choice));
-    } else if (statement instanceof Pl.Run run) {
-      runSql(run);
-    } else if (statement instanceof Pl.Return returning) {
-      returnValue(returning);
-    } else if (statement instanceof Pl.ReturnQuery query) {
-      returnRows(query.source());
-    } else if (statement instanceof Pl.Block block) {
-      block(block);
-    } else if (statement instanceof Pl.Loop loop) {
-      scoped(() -> loop(loop));
-    } else if (statement instanceof Pl.Exit leaving) {
-      exit = leaving;
-    } else if (statement instanceof Pl.Raise raise) {
-      if (raise.message().isEmpty() && raise.options().isEmpty()) {
-        throw handledError();
+    switch (statement) {
+      case Pl.Assign assign -> values.assign(assign.target(), values.evaluate(assign.value()));
+      case Pl.If choice -> lines(choose(choice));
+      case Pl.Run run -> runSql(run);
+      case Pl.Return returning -> returnValue(returning);
+      case Pl.ReturnQuery query -> returnRows(query.source());
+      case Pl.Block block -> block(block);
+      case Pl.Loop loop -> scoped(() -> loop(loop));
+      case Pl.Exit leaving -> exit = leaving;
+      case Pl.Raise raise -> {
+        if (raise.message().isEmpty() && raise.options().isEmpty()) {
+          throw handledError();
+        }
+        Conditions.raise(raise, values);
       }
-      Conditions.raise(raise, values);
-    } else if (statement instanceof Pl.Diagnose diagnose) {
-      diagnose.items().forEach(item -> values.assign(item.getKey(), diagnostic(item.getValue())));
-    } else if (statement instanceof Pl.Open open) {
-      cursors.open(open.cursor(), () -> rows(open.source()));
-    } else if (statement instanceof Pl.Fetch fetch) {
-      rowCount = cursors.fetch(fetch) ? 1 : 0;
-      setFound(rowCount > 0);
-    } else {
-      cursors.close(((Pl.Close) statement).cursor());
+      case Pl.Diagnose diagnose ->
+          diagnose
+              .items()
+              .forEach(item -> values.assign(item.getKey(), diagnostic(item.getValue())));
+      case Pl.Open open -> cursors.open(open.cursor(), () -> rows(open.source()));
+      case Pl.Fetch fetch -> {
+        rowCount = cursors.fetch(fetch) ? 1 : 0;
+        setFound(rowCount > 0);
+      }
+      default -> cursors.close(((Pl.Close) statement).cursor());
     }
   }
 

@@ -92,7 +92,7 @@ record SqlBody(FunctionRunner runner, UserFunction function, Frame frame) {
         columns = runner.plan(sql, frame).command().flatMap(Command::columns);
       }
       if (!result.is(Types.VOID)) {
-        boolean unused =
+        boolean _ =
             isOneValue(
                 Lists.transform(columns.orElseThrow(this::mismatch), ResultColumn::type), result);
       }

@@ -241,7 +241,7 @@ public final class Arrivals {
       // Objects that can't be renamed choose their names first.
       objects =
           arriving.stream()
-              .sorted(Comparator.comparing(Arrivals::canGiveWay).thenComparing(SqlObject::oid))
+              .sorted(Comparator.comparing(Arrivals::canGiveWay).thenComparingInt(SqlObject::oid))
               .toList();
       live.stored().all().forEach(table -> storedNames.add(table.name()));
       live.relations()

@@ -57,38 +57,42 @@ public final class Counterparts {
    * Has positions in place of the numbers of columns. Empty for a part that partitions don't share.
    */
   private static List<Object> meaningOf(Table table, Part part) {
-    if (part instanceof Part.Indexed index) {
-      IndexShape shape = index.shape();
-      return List.of(
-          index.kind(),
-          shape.keys().stream().map(key -> List.of(key.expression(), key.operatorClass())).toList(),
-          table.positions(shape.plainKeys()),
-          table.positions(shape.included()),
-          shape.predicate(),
-          shape.method(),
-          shape.areNullsEqual(),
-          index.orders(),
-          index.deferral());
-    } else if (part instanceof Part.Check check) {
-      return List.of(check.name(), check.text());
-    } else if (part instanceof Part.ForeignKey key) {
-      return List.of(
-          table.positions(key.columns()),
-          key.parent(),
-          key.parentColumns(),
-          key.isMatchFull(),
-          key.onDelete(),
-          key.onUpdate(),
-          key.deferral());
-    }
-    return part instanceof Part.Trigger trigger && trigger.shape().isForRow()
-        ? List.of(
-            trigger.name(),
-            trigger.shape(),
-            table.positions(trigger.updated()),
-            trigger.condition(),
-            trigger.function(),
-            trigger.builtIn())
-        : List.of();
+    return switch (part) {
+      case Part.Indexed index -> {
+        IndexShape shape = index.shape();
+        yield List.of(
+            index.kind(),
+            shape.keys().stream()
+                .map(key -> List.of(key.expression(), key.operatorClass()))
+                .toList(),
+            table.positions(shape.plainKeys()),
+            table.positions(shape.included()),
+            shape.predicate(),
+            shape.method(),
+            shape.areNullsEqual(),
+            index.orders(),
+            index.deferral());
+      }
+      case Part.Check check -> List.of(check.name(), check.text());
+      case Part.ForeignKey key ->
+          List.of(
+              table.positions(key.columns()),
+              key.parent(),
+              key.parentColumns(),
+              key.isMatchFull(),
+              key.onDelete(),
+              key.onUpdate(),
+              key.deferral());
+      default ->
+          part instanceof Part.Trigger trigger && trigger.shape().isForRow()
+              ? List.of(
+                  trigger.name(),
+                  trigger.shape(),
+                  table.positions(trigger.updated()),
+                  trigger.condition(),
+                  trigger.function(),
+                  trigger.builtIn())
+              : List.of();
+    };
   }
 }

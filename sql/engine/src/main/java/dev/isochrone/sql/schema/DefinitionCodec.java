@@ -239,56 +239,70 @@ final class DefinitionCodec {
   private record Writer(ByteWriter out, ToLongFunction<Type> enumIds, LongUnaryOperator ids) {
     /** Returns the kind. */
     int body(ObjectDefinition.Body body) {
-      if (body instanceof TableDefinition table) {
-        list(table.columns(), this::column);
-        out.u32(table.lastNumber()).u32(table.knownFields());
-        list(table.parts(), this::part);
-        out.u32(table.revision());
-        return TABLE;
-      } else if (body instanceof ObjectDefinition.Entries entries) {
-        out.u64(id(entries.owner()));
-        flag(entries.isFilled());
-        return ENTRIES;
-      } else if (body instanceof SequenceDefinition sequence) {
-        sequence(sequence);
-        return SEQUENCE;
-      } else if (body instanceof AddOn.OfCollation own) {
-        own.collation().write(out);
-        return COLLATION;
-      } else if (body instanceof Extension extension) {
-        out.string(extension.sqlName());
-        return EXTENSION;
-      } else if (body instanceof RoleDefinition role) {
-        ProtectionCodec.write(out, role);
-        return ROLE;
-      } else if (body instanceof ObjectDefinition.Query view) {
-        view(view);
-        return VIEW;
-      } else if (body instanceof FunctionDefinition function) {
-        function(function);
-        return FUNCTION;
-      } else if (body instanceof ObjectDefinition.Materialized stored) {
-        out.u64(id(stored.owner()));
-        view(stored.query());
-        out.string(stored.continuousIn().map(ZoneId::getId).orElse(""));
-        flag(stored.isPopulated());
-        return MATERIALIZED;
-      } else if (body instanceof TypeDefinition type) {
-        flag(type.isDomain());
-        int unused = body(type.shape());
-        return TYPE;
-      } else if (body instanceof ObjectDefinition.Labels labels) {
-        list(labels.labels(), out::string);
-        return ENUM;
-      } else if (body instanceof ObjectDefinition.DatabaseState state) {
-        flag(state.isDropped());
-        flag(state.isTemplate());
-        flag(state.allowsConnections());
-        list(
-            state.settings().entrySet(), each -> out.string(each.getKey()).string(each.getValue()));
-        return DATABASE;
-      }
-      return SCHEMA;
+      return switch (body) {
+        case TableDefinition table -> {
+          list(table.columns(), this::column);
+          out.u32(table.lastNumber()).u32(table.knownFields());
+          list(table.parts(), this::part);
+          out.u32(table.revision());
+          yield TABLE;
+        }
+        case ObjectDefinition.Entries entries -> {
+          out.u64(id(entries.owner()));
+          flag(entries.isFilled());
+          yield ENTRIES;
+        }
+        case SequenceDefinition sequence -> {
+          sequence(sequence);
+          yield SEQUENCE;
+        }
+        case AddOn.OfCollation own -> {
+          own.collation().write(out);
+          yield COLLATION;
+        }
+        case Extension extension -> {
+          out.string(extension.sqlName());
+          yield EXTENSION;
+        }
+        case RoleDefinition role -> {
+          ProtectionCodec.write(out, role);
+          yield ROLE;
+        }
+        case ObjectDefinition.Query view -> {
+          view(view);
+          yield VIEW;
+        }
+        case FunctionDefinition function -> {
+          function(function);
+          yield FUNCTION;
+        }
+        case ObjectDefinition.Materialized stored -> {
+          out.u64(id(stored.owner()));
+          view(stored.query());
+          out.string(stored.continuousIn().map(ZoneId::getId).orElse(""));
+          flag(stored.isPopulated());
+          yield MATERIALIZED;
+        }
+        case TypeDefinition type -> {
+          flag(type.isDomain());
+          var _ = body(type.shape());
+          yield TYPE;
+        }
+        case ObjectDefinition.Labels labels -> {
+          list(labels.labels(), out::string);
+          yield ENUM;
+        }
+        case ObjectDefinition.DatabaseState state -> {
+          flag(state.isDropped());
+          flag(state.isTemplate());
+          flag(state.allowsConnections());
+          list(
+              state.settings().entrySet(),
+              each -> out.string(each.getKey()).string(each.getValue()));
+          yield DATABASE;
+        }
+        default -> SCHEMA;
+      };
     }
 
     void references(ObjectDefinition definition) {

@@ -67,17 +67,16 @@ public record IndexTokens(Index index, int key) {
   }
 
   private Stream<Bytes> of(@Nullable Object value) {
-    if (value instanceof String text && hasTrigrams()) {
-      return trigrams(text, Trigrams::ofText);
-    } else if (value instanceof SqlArray array) {
-      return array.size() == 0 ? Stream.of(emptyArray()) : elements(array);
-    } else if (value instanceof Json json) {
-      return Stream.concat(
-          leaves(json, 0), hasNames() ? names(json).map(this::name) : Stream.empty());
-    }
-    return value instanceof TsVector vector
-        ? vector.lexemes().keySet().stream().map(this::lexeme)
-        : Stream.empty();
+    return switch (value) {
+      case String text when hasTrigrams() -> trigrams(text, Trigrams::ofText);
+      case SqlArray array -> array.size() == 0 ? Stream.of(emptyArray()) : elements(array);
+      case Json json ->
+          Stream.concat(leaves(json, 0), hasNames() ? names(json).map(this::name) : Stream.empty());
+      case null, default ->
+          value instanceof TsVector vector
+              ? vector.lexemes().keySet().stream().map(this::lexeme)
+              : Stream.empty();
+    };
   }
 
   /** Whether {@link #query} knows an operator that has the key on its left. */

@@ -36,24 +36,23 @@ final class JsonValues {
   private JsonValues() {}
 
   static Json toJson(Value value) {
-    if (value == Value.Null.NULL) {
-      return new Json.Null();
-    } else if (value instanceof Value.Bool bool) {
-      return new Json.Bool(bool.value());
-    } else if (value instanceof Value.Text text) {
-      return new Json.Text(text.value());
-    } else if (value instanceof Value.Int64 number) {
-      return new Json.Decimal(BigDecimal.valueOf(number.value()));
-    } else if (value instanceof Value.Float64 number && isPlain(number.value())) {
-      BigDecimal decimal = BigDecimal.valueOf(number.value());
-      return new Json.Decimal(decimal.setScale(Math.max(1, decimal.scale())));
-    } else if (value instanceof Value.Listing list) {
-      return new Json.Array(list.values().stream().map(JsonValues::toJson).toList());
-    } else if (value instanceof Value.Mapping map) {
-      Json struct = new Json.Struct(Maps.transformValues(map.fields(), JsonValues::toJson));
-      return isMarked(map.fields()) ? new Json.Struct(Map.of(MAP, struct)) : struct;
-    }
-    return toMarked(value);
+    return switch (value) {
+      case Value.Null.NULL -> new Json.Null();
+      case Value.Bool bool -> new Json.Bool(bool.value());
+      case Value.Text text -> new Json.Text(text.value());
+      case Value.Int64 number -> new Json.Decimal(BigDecimal.valueOf(number.value()));
+      case Value.Float64 number when isPlain(number.value()) -> {
+        BigDecimal decimal = BigDecimal.valueOf(number.value());
+        yield new Json.Decimal(decimal.setScale(Math.max(1, decimal.scale())));
+      }
+      case Value.Listing list ->
+          new Json.Array(list.values().stream().map(JsonValues::toJson).toList());
+      case Value.Mapping map -> {
+        Json struct = new Json.Struct(Maps.transformValues(map.fields(), JsonValues::toJson));
+        yield isMarked(map.fields()) ? new Json.Struct(Map.of(MAP, struct)) : struct;
+      }
+      default -> toMarked(value);
+    };
   }
 
   private static boolean isPlain(double number) {
@@ -96,20 +95,18 @@ final class JsonValues {
   }
 
   static Value toValue(Json json) {
-    if (json instanceof Json.Bool bool) {
-      return new Value.Bool(bool.value());
-    } else if (json instanceof Json.Text text) {
-      return new Value.Text(text.value());
-    } else if (json instanceof Json.Decimal number) {
-      return toNumber(number.value());
-    } else if (json instanceof Json.Array array) {
-      return new Value.Listing(array.elements().stream().map(JsonValues::toValue).toList());
-    } else if (json instanceof Json.Struct struct) {
-      return isMarked(struct.members())
-          ? fromMarked(struct.members().entrySet().iterator().next())
-          : toMapping(struct);
-    }
-    return Value.Null.NULL;
+    return switch (json) {
+      case Json.Bool bool -> new Value.Bool(bool.value());
+      case Json.Text text -> new Value.Text(text.value());
+      case Json.Decimal number -> toNumber(number.value());
+      case Json.Array array ->
+          new Value.Listing(array.elements().stream().map(JsonValues::toValue).toList());
+      case Json.Struct struct ->
+          isMarked(struct.members())
+              ? fromMarked(struct.members().entrySet().iterator().next())
+              : toMapping(struct);
+      default -> Value.Null.NULL;
+    };
   }
 
   private static Value toNumber(BigDecimal number) {

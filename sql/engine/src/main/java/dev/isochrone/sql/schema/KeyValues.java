@@ -117,16 +117,17 @@ public final class KeyValues {
   }
 
   private static ByteWriter json(Json json, ByteWriter out) {
-    if (json instanceof Json.Struct struct) {
-      out.u8('{').varint(struct.members().size());
-      struct.members().forEach((name, member) -> json(member, out.string(name)));
-    } else if (json instanceof Json.Array array) {
-      out.u8('[').varint(array.elements().size());
-      array.elements().forEach(element -> json(element, out));
-    } else if (json instanceof Json.Decimal number) {
-      out.u8('0').bytes(decimal(number.value()));
-    } else {
-      out.u8('"').string(json.format());
+    switch (json) {
+      case Json.Struct struct -> {
+        out.u8('{').varint(struct.members().size());
+        struct.members().forEach((name, member) -> json(member, out.string(name)));
+      }
+      case Json.Array array -> {
+        out.u8('[').varint(array.elements().size());
+        array.elements().forEach(element -> json(element, out));
+      }
+      case Json.Decimal number -> out.u8('0').bytes(decimal(number.value()));
+      default -> out.u8('"').string(json.format());
     }
     return out;
   }

@@ -464,7 +464,7 @@ public record ObjectDefinition(
 
   public ObjectDefinition withComment(int subject, Optional<String> text) {
     SortedMap<Integer, String> changed = new TreeMap<>(comments);
-    changed.compute(subject, (unused, before) -> text.orElse(null));
+    changed.compute(subject, (_, before) -> text.orElse(null));
     return new ObjectDefinition(
         id,
         storedName,

@@ -165,20 +165,21 @@ public final class StoredValues {
 
   /** Whether {@link #decode} can read a value that was written outside SQL. */
   public static boolean hasForm(Type type, Value value) {
-    if (value instanceof Value.Listing list && type.is(Types.INTERVAL)) {
-      return list.values().size() == 3
-          && list.values().stream().allMatch(Value.Int64.class::isInstance)
-          && encode(decode(type, value)).equals(value);
-    } else if (value instanceof Value.Listing list && type.element().isPresent()) {
-      return list.values().stream().allMatch(element -> hasForm(type.element().get(), element));
-    } else if (value instanceof Value.Listing list && type.isComposite()) {
-      return list.values().size() == type.fields().size()
-          && IntStream.range(0, list.values().size())
-              .allMatch(i -> hasForm(type.fields().get(i).type(), list.values().get(i)));
-    } else if (value instanceof Value.Int64 micros && type.is(Types.TIME)) {
-      return micros.value() >= 0 && micros.value() <= MICROS_PER_DAY;
-    }
-    return value == Value.Null.NULL || type.storedAs().orElseThrow().tag() == value.tag();
+    return switch (value) {
+      case Value.Listing list when type.is(Types.INTERVAL) ->
+          list.values().size() == 3
+              && list.values().stream().allMatch(Value.Int64.class::isInstance)
+              && encode(decode(type, value)).equals(value);
+      case Value.Listing list when type.element().isPresent() ->
+          list.values().stream().allMatch(element -> hasForm(type.element().get(), element));
+      case Value.Listing list when type.isComposite() ->
+          list.values().size() == type.fields().size()
+              && IntStream.range(0, list.values().size())
+                  .allMatch(i -> hasForm(type.fields().get(i).type(), list.values().get(i)));
+      case Value.Int64 micros when type.is(Types.TIME) ->
+          micros.value() >= 0 && micros.value() <= MICROS_PER_DAY;
+      default -> value == Value.Null.NULL || type.storedAs().orElseThrow().tag() == value.tag();
+    };
   }
 
   private static Object list(Type type, List<Value> values) {

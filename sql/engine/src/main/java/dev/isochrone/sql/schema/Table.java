@@ -379,7 +379,7 @@ public final class Table implements Relation {
 
   /** Caches one value of each class that depends only on the schema, such as bound checks. */
   public <T> T derived(Class<T> type, Supplier<T> compute) {
-    return type.cast(derived.computeIfAbsent(type, unused -> compute.get()));
+    return type.cast(derived.computeIfAbsent(type, _ -> compute.get()));
   }
 
   public Optional<Locality> locality() {

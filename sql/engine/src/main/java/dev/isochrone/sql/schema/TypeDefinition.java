@@ -25,7 +25,7 @@ public record TypeDefinition(boolean isDomain, TableDefinition shape)
   }
 
   public List<Part.Check> checks() {
-    return Lists.transform(shape.parts(), Part.Check.class::cast);
+    return Lists.transform(shape.parts(), part -> (Part.Check) part);
   }
 
   /**

@@ -61,7 +61,7 @@ public final class ForwardedRun {
             (notice, isWarning) -> {
               throw needsSession();
             }) {
-          /** Other errors may come from running here, and must hand the statement back. */
+          // Other errors may come from running here, and must hand the statement back.
           @Override
           boolean mayCatch(SqlException error) {
             return error.isOfData() && error.refusal().isEmpty();
@@ -92,7 +92,7 @@ public final class ForwardedRun {
 
           @Override
           public Instant transactionStart() {
-            var unused = super.transactionStart(); // That keeps a plan with 'now' from the cache.
+            var _ = super.transactionStart(); // That keeps a plan with 'now' from the cache.
             return statement.transactionStart();
           }
 

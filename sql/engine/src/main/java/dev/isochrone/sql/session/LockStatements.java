@@ -191,8 +191,7 @@ final class LockStatements {
       functions.scalar(
           "pg_" + name + suffix + " void volatile",
           call -> {
-            boolean unused =
-                lock(contextOf(call), lockOf.apply(call), isForSession, /* waits= */ true);
+            var _ = lock(contextOf(call), lockOf.apply(call), isForSession, /* waits= */ true);
             return VOID;
           });
     }

@@ -268,18 +268,14 @@ final class NestedStatements implements Host {
   private Result runUtility(Prepared prepared) {
     Statement statement = prepared.parsed().statement();
     Output output = Output.of("");
-    if (statement instanceof Control.Do block) {
-      functions.runBlock(block.source());
-    } else if (statement instanceof Control.Notify notify) {
-      output = Output.of(Notifications.run(context, notify));
-    } else if (statement instanceof Control.Set set && !set.values().isEmpty()) {
-      context.set(set.name(), set.text(), set.isLocal());
-    } else if (statement instanceof Control.Commit commit) {
-      endTransaction(/* isCommit= */ true, commit.isChained());
-    } else if (statement instanceof Control.Rollback rollback) {
-      endTransaction(/* isCommit= */ false, rollback.isChained());
-    } else {
-      output = nest(() -> runInSession(prepared));
+    switch (statement) {
+      case Control.Do block -> functions.runBlock(block.source());
+      case Control.Notify notify -> output = Output.of(Notifications.run(context, notify));
+      case Control.Set set when !set.values().isEmpty() ->
+          context.set(set.name(), set.text(), set.isLocal());
+      case Control.Commit commit -> endTransaction(/* isCommit= */ true, commit.isChained());
+      case Control.Rollback rollback -> endTransaction(/* isCommit= */ false, rollback.isChained());
+      default -> output = nest(() -> runInSession(prepared));
     }
     return new Result(
         output.rows(),
@@ -295,7 +291,7 @@ final class NestedStatements implements Host {
       return session().start(prepared, new Object[0], Long.MAX_VALUE);
     } finally {
       // Takes the announced snapshot, which the outer statement would get otherwise.
-      SqlTransaction unused = context.transaction();
+      var _ = context.transaction();
     }
   }
 

@@ -134,7 +134,7 @@ final class PreparedStatements {
             context.locks().excludeRowLocks(lock.name());
           }
         }
-        boolean unused = context.locks().lockForTransaction(lock, /* waits= */ true);
+        var _ = context.locks().lockForTransaction(lock, /* waits= */ true);
       }
       if (!prepared.isPlannedFor(context.schema())) {
         refresh(prepared);
@@ -196,7 +196,7 @@ final class PreparedStatements {
   private Prepared.Plan planCommand(Statement statement, List<Type> types, boolean returnsRows) {
     context.engine().activity().onPlan();
     long sampleUses = context.sampleUses();
-    var unused = context.takeNeededLocks();
+    var _ = context.takeNeededLocks();
     Command command = Commands.plan(context.library(), context, statement, types);
     return new Prepared.Plan(
         command.parameterTypes(),
@@ -211,26 +211,27 @@ final class PreparedStatements {
   }
 
   private Optional<List<ResultColumn>> columns(@Nullable Statement statement) {
-    if (statement instanceof Control.Show show) {
-      return Optional.of(
-          show.name()
-              .map(name -> Stream.of(Settings.spelling(name)))
-              .orElseGet(() -> Stream.of("name", "setting", "description"))
-              .map(name -> new ResultColumn(name, Types.TEXT, 0, 0))
-              .toList());
-    } else if (statement instanceof Control.Fetch fetch && !fetch.isMove()) {
-      return portals.get(fetch.cursor()).columns();
-    } else if (statement instanceof Control.Execute execute) {
-      Prepared prepared = get(execute.name());
-      if (prepared.statement().orElse(null) instanceof Control) {
-        throw SqlException.notSupported("EXECUTE of a statement that is no query or write");
+    return switch (statement) {
+      case Control.Show show ->
+          Optional.of(
+              show.name()
+                  .map(name -> Stream.of(Settings.spelling(name)))
+                  .orElseGet(() -> Stream.of("name", "setting", "description"))
+                  .map(name -> new ResultColumn(name, Types.TEXT, 0, 0))
+                  .toList());
+      case Control.Fetch fetch when !fetch.isMove() -> portals.get(fetch.cursor()).columns();
+      case Control.Execute execute -> {
+        Prepared prepared = get(execute.name());
+        if (prepared.statement().orElse(null) instanceof Control) {
+          throw SqlException.notSupported("EXECUTE of a statement that is no query or write");
+        }
+        if (!prepared.isPlannedFor(context.schema())) {
+          refresh(prepared);
+        }
+        yield prepared.columns();
       }
-      if (!prepared.isPlannedFor(context.schema())) {
-        refresh(prepared);
-      }
-      return prepared.columns();
-    }
-    return Optional.empty();
+      default -> Optional.empty();
+    };
   }
 
   void requireKnown(String name) {

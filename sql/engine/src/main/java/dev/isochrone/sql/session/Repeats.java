@@ -33,7 +33,7 @@ final class Repeats {
   Repeats(SessionContext context) {
     this.context = context;
     this.begunNanos = now();
-    var unused = context.takeFailedCommit();
+    var _ = context.takeFailedCommit();
   }
 
   /** Starts the timeout for any step of a statement. */

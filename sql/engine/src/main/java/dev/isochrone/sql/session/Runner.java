@@ -225,85 +225,100 @@ record Runner(
   }
 
   private Output control(Control control, long rowsMax) {
-    if (control instanceof Control.Show show) {
-      return new Output(show(show.name()).iterator(), returned -> "SHOW");
-    } else if (control instanceof Control.Execute execute) {
-      Prepared prepared = statements.get(execute.name());
-      return prepared.statement().isEmpty()
-          ? Output.of("EXECUTE")
-          : start(prepared, arguments(execute, prepared.parameterTypes()), rowsMax);
-    } else if (control instanceof Control.Fetch fetch) {
-      return fetch(fetch);
-    } else if (control instanceof Control.OfChannel statement) {
-      if (statement instanceof Control.Notify) {
-        transactions.onQuery(/* isWrite= */ true, /* isOneRead= */ false);
+    return switch (control) {
+      case Control.Show show -> new Output(show(show.name()).iterator(), returned -> "SHOW");
+      case Control.Execute execute -> {
+        Prepared prepared = statements.get(execute.name());
+        yield prepared.statement().isEmpty()
+            ? Output.of("EXECUTE")
+            : start(prepared, arguments(execute, prepared.parameterTypes()), rowsMax);
       }
-      return Output.of(Notifications.run(context, statement));
-    } else if (control instanceof Control.Lock lock) {
-      if (transactions.isAlone()) {
-        throw TransactionBlocks.outsideBlock("LOCK TABLE");
+      case Control.Fetch fetch -> fetch(fetch);
+      case Control.OfChannel statement -> {
+        if (statement instanceof Control.Notify) {
+          transactions.onQuery(/* isWrite= */ true, /* isOneRead= */ false);
+        }
+        yield Output.of(Notifications.run(context, statement));
       }
-      if (lock.mode().isStrong() && settings.areWritesForbidden()) {
-        transactions.checkWritable("LOCK TABLE");
+      case Control.Lock lock -> {
+        if (transactions.isAlone()) {
+          throw TransactionBlocks.outsideBlock("LOCK TABLE");
+        }
+        if (lock.mode().isStrong() && settings.areWritesForbidden()) {
+          transactions.checkWritable("LOCK TABLE");
+        }
+        LockStatements.run(lock, context);
+        yield Output.of("LOCK TABLE");
       }
-      LockStatements.run(lock, context);
-      return Output.of("LOCK TABLE");
-    } else if (control instanceof Control.CopyIn copy) {
-      beginWrite("COPY FROM");
-      LockStatements.lockTarget(copy, context);
-      return Output.of("COPY " + new CopyIn(copy, context).run(client));
-    }
-    return Output.of(transact(control).or(() -> set(control)).orElseGet(() -> keepHouse(control)));
+      case Control.CopyIn copy -> {
+        beginWrite("COPY FROM");
+        LockStatements.lockTarget(copy, context);
+        yield Output.of("COPY " + new CopyIn(copy, context).run(client));
+      }
+      default ->
+          Output.of(transact(control).or(() -> set(control)).orElseGet(() -> keepHouse(control)));
+    };
   }
 
   /** Returns the tag if the statement controls the transaction. */
   private Optional<String> transact(Control control) {
-    if (control instanceof Control.Begin begin) {
-      transactions.begin(begin.modes());
-      return Optional.of(begin.tag());
-    } else if (control instanceof Control.Commit commit) {
-      return Optional.of(transactions.end(/* isCommit= */ true, commit.isChained()));
-    } else if (control instanceof Control.Rollback rollback) {
-      return Optional.of(transactions.end(/* isCommit= */ false, rollback.isChained()));
-    } else if (control instanceof Control.Savepoint savepoint) {
-      transactions.savepoint(savepoint.name());
-      return Optional.of("SAVEPOINT");
-    } else if (control instanceof Control.Release release) {
-      transactions.release(release.name());
-      return Optional.of("RELEASE");
-    } else if (control instanceof Control.RollbackTo rollback) {
-      transactions.rollBackTo(rollback.name());
-      return Optional.of("ROLLBACK");
-    }
-    return Optional.empty();
+    return switch (control) {
+      case Control.Begin begin -> {
+        transactions.begin(begin.modes());
+        yield Optional.of(begin.tag());
+      }
+      case Control.Commit commit ->
+          Optional.of(transactions.end(/* isCommit= */ true, commit.isChained()));
+      case Control.Rollback rollback ->
+          Optional.of(transactions.end(/* isCommit= */ false, rollback.isChained()));
+      case Control.Savepoint savepoint -> {
+        transactions.savepoint(savepoint.name());
+        yield Optional.of("SAVEPOINT");
+      }
+      case Control.Release release -> {
+        transactions.release(release.name());
+        yield Optional.of("RELEASE");
+      }
+      case Control.RollbackTo rollback -> {
+        transactions.rollBackTo(rollback.name());
+        yield Optional.of("ROLLBACK");
+      }
+      default -> Optional.empty();
+    };
   }
 
   /** Returns the tag if the statement changes settings. */
   private Optional<String> set(Control control) {
-    if (control instanceof Control.SetModes set) {
-      warnIfAlone(!set.isForSession(), "SET TRANSACTION");
-      transactions.setModes(set.modes(), set.isForSession() ? "default_" : "");
-      return Optional.of("SET");
-    } else if (control instanceof Control.Set set) {
-      warnIfAlone(set.isLocal(), "SET LOCAL");
-      if (set.values().isEmpty()) {
-        settings.reset(set.name(), set.isLocal());
-      } else {
-        settings.set(set.name(), set.text(), set.isLocal());
+    return switch (control) {
+      case Control.SetModes set -> {
+        warnIfAlone(!set.isForSession(), "SET TRANSACTION");
+        transactions.setModes(set.modes(), set.isForSession() ? "default_" : "");
+        yield Optional.of("SET");
       }
-      return Optional.of("SET");
-    } else if (control instanceof Control.SetConstraints set) {
-      warnIfAlone(/* needsBlock= */ true, "SET CONSTRAINTS");
-      transactions.onQuery(/* isWrite= */ true, /* isOneRead= */ false);
-      CheckRunner.setConstraints(context, set);
-      return Optional.of("SET CONSTRAINTS");
-    } else if (control instanceof Control.Reset reset) {
-      reset
-          .name()
-          .ifPresentOrElse(name -> settings.reset(name, /* isLocal= */ false), settings::resetAll);
-      return Optional.of("RESET");
-    }
-    return Optional.empty();
+      case Control.Set set -> {
+        warnIfAlone(set.isLocal(), "SET LOCAL");
+        if (set.values().isEmpty()) {
+          settings.reset(set.name(), set.isLocal());
+        } else {
+          settings.set(set.name(), set.text(), set.isLocal());
+        }
+        yield Optional.of("SET");
+      }
+      case Control.SetConstraints set -> {
+        warnIfAlone(/* needsBlock= */ true, "SET CONSTRAINTS");
+        transactions.onQuery(/* isWrite= */ true, /* isOneRead= */ false);
+        CheckRunner.setConstraints(context, set);
+        yield Optional.of("SET CONSTRAINTS");
+      }
+      case Control.Reset reset -> {
+        reset
+            .name()
+            .ifPresentOrElse(
+                name -> settings.reset(name, /* isLocal= */ false), settings::resetAll);
+        yield Optional.of("RESET");
+      }
+      default -> Optional.empty();
+    };
   }
 
   private List<@Nullable Object[]> show(Optional<String> name) {

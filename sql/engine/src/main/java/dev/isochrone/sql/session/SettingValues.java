@@ -133,7 +133,7 @@ final class SettingValues {
   }
 
   static String searchPath(String value) {
-    var unused = names(value);
+    var _ = names(value);
     return value;
   }
 
@@ -165,7 +165,7 @@ final class SettingValues {
   }
 
   static String staleness(String value) {
-    var unused = ReadLevel.within(duration(value));
+    var _ = ReadLevel.within(duration(value));
     return timeout(value);
   }
 

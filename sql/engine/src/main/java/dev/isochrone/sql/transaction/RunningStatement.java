@@ -87,7 +87,7 @@ public final class RunningStatement {
   }
 
   public void announce(Map<TableSpec, List<ScanRange>> reads) {
-    boolean unused = announce(reads, () -> true);
+    boolean _ = announce(reads, () -> true);
   }
 
   /** See {@link Snapshot#announce}. */

@@ -403,7 +403,7 @@ public final class SqlTransaction implements AutoCloseable {
   private static void deleteUnsent(UsedTable table) {
     Iterators.partition(keysOf(List.of(table), Guard.NONE), TRUNCATED_ROWS_MAX)
         .forEachRemaining(keys -> {
-          var unused = table.get(keys, Guard.LOCK);
+          var _ = table.get(keys, Guard.LOCK);
           requireNonNull(table.unsent()).write(table.spec, Lists.transform(keys, Write::delete));
         });
   }

@@ -55,7 +55,7 @@ record IndexRepair(Context context, Index index) {
    * EntryCodec#repairMark}, because an erasure can't compute such entries from the row's versions.
    */
   void remove(List<Row> entries) {
-    List<Key> unused = inBatches(entries, ROWS_MAX, 1, this::remove);
+    List<Key> _ = inBatches(entries, ROWS_MAX, 1, this::remove);
   }
 
   private List<Key> remove(SqlTransaction transaction, List<Row> entries) {

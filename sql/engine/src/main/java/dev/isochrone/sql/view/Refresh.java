@@ -102,7 +102,7 @@ public final class Refresh {
 
   private void replaceRows() {
     checkSources(context, table);
-    Optional<Progress> unused = Progress.read(transaction, view, Guard.LOCK);
+    var _ = Progress.read(transaction, view, Guard.LOCK);
     transaction.statement().renew();
     transaction.truncate(Set.of(table));
     // The query needs a snapshot of its own, which suits the homes of its tables.

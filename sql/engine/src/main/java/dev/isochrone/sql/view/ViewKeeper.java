@@ -76,8 +76,7 @@ public final class ViewKeeper {
   }
 
   private ViewStep.Result refresh(Context context, Table view) {
-    var unused =
-        Progress.read(context.transaction(), view.materialization().orElseThrow(), Guard.LOCK);
+    var _ = Progress.read(context.transaction(), view.materialization().orElseThrow(), Guard.LOCK);
     if (!ViewStep.tryLock(context, view)) {
       return ViewStep.Result.NEEDS_REFRESH;
     }

@@ -156,7 +156,7 @@ public final class SessionChannels {
       open.listen(committed);
     }
     if (echo.isPresent()) {
-      boolean unused =
+      var _ =
           Uninterruptibles.awaitUninterruptibly(
               echo.get(), ECHO_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
     }

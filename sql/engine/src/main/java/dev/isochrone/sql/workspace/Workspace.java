@@ -524,7 +524,7 @@ public final class Workspace {
   /** Uploads the rows of those tables since the last call, and returns a later moment. */
   public HlcTimestamp uploadAhead() {
     List<Upload> uploads = uploadsAhead();
-    var unused = staged().uploadAhead(uploads);
+    var _ = staged().uploadAhead(uploads);
     Map<Integer, Overlay> next = new HashMap<>(overlays);
     for (Upload upload : uploads) {
       next.computeIfPresent(

@@ -152,7 +152,7 @@ public final class BatchConflicts {
    * the plain case. The homes of the rows must be set.
    */
   public List<Optional<@Nullable Object[]>> tryFind(List<@Nullable Object[]> rows) {
-    Table unused = writer.writable(table);
+    var _ = writer.writable(table);
     undo.clear();
     List<Candidate> candidates = prepare(rows);
     if (candidates.isEmpty() || !findHolders(candidates) || !claim(candidates)) {

@@ -85,7 +85,7 @@ final class ChildMoves {
           // The children stay. But if the parent is deleted next, the locks of its former key
           // count, too.
           moves.forEachBatch(batch -> {
-            Guard unused = new ChildSearch(context, reference).begin(RowEdit.oldRows(batch));
+            var _ = new ChildSearch(context, reference).begin(RowEdit.oldRows(batch));
           });
         } else if (context.workspace().nesting().canMoveRows()) {
           new ChildSearch(context, reference).closeIfLarge(moves, /* writesPerKey= */ 2);

@@ -154,7 +154,7 @@ public final class DocumentWriter {
   public void lockReplicas(TableSpec spec, List<Key> keys) {
     Table table = table(spec);
     if (table.isGlobal()) {
-      var unused =
+      var _ =
           new RowLocker(context.transaction(), table).lock(keys, RowLockMode.WRITE, LockWait.WAIT);
     }
   }

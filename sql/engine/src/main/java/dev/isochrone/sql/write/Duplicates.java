@@ -108,7 +108,7 @@ record Duplicates(SqlTransaction transaction, Table table) {
             .forEach(entry -> keys.add(EntryCodec.rowOf(entry)));
       }
     }
-    var unused =
+    var _ =
         transaction.table(table.spec()).prefetch(keys.stream().filter(KeyValues::fits).toList());
   }
 

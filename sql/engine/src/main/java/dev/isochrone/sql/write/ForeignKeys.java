@@ -177,7 +177,7 @@ final class ForeignKeys {
         rekeyed.add(child); // A running validation would look for a stray under its old key.
       }
     }
-    var unused = lockParents(reference, rekeyed);
+    var _ = lockParents(reference, rekeyed);
     // Many children wait in the log too, which bounds the memory of COPY.
     if (writer.isDeferred(check)
         || (children.size() >= CheckRunner.BATCH_ROWS_MAX && writer.pending().isPresent())) {

@@ -242,7 +242,7 @@ public final class IndexWriter {
           continue;
         } else if (index.isClaims()) {
           // The commit must depend on the holder's absence, or a failover could bring it back.
-          var unused = transaction.table(index.spec()).get(List.of(holder), Guard.LOCK);
+          var _ = transaction.table(index.spec()).get(List.of(holder), Guard.LOCK);
         }
       }
       batcher.put(entry);
@@ -266,7 +266,7 @@ public final class IndexWriter {
     named.keySet().retainAll(claims);
     if (!named.isEmpty()) {
       // The commit must depend on the holders' absence, or a failover could bring them back.
-      var unused =
+      var _ =
           transaction
               .table(index.spec())
               .get(named.values().stream().distinct().toList(), Guard.LOCK);

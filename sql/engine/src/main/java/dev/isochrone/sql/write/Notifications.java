@@ -11,7 +11,6 @@ import dev.isochrone.sql.function.Overloads;
 import dev.isochrone.sql.plan.Context;
 import dev.isochrone.sql.store.FormatChecks;
 import dev.isochrone.sql.syntax.Control;
-import dev.isochrone.sql.transaction.SqlTransaction;
 import dev.isochrone.sql.workspace.SessionChannels;
 import java.util.Objects;
 import java.util.Optional;
@@ -82,7 +81,7 @@ public final class Notifications {
 
   /** Begins the transaction, whose savepoints and end the channels follow. */
   private static SessionChannels channelsOf(Context context) {
-    SqlTransaction unused = context.transaction();
+    var _ = context.transaction();
     return context.workspace().channels();
   }
 

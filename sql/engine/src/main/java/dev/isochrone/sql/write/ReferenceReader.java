@@ -243,7 +243,7 @@ public final class ReferenceReader {
     return reference.child().indexes().stream()
         .filter(each -> !each.isPartial() && !each.isInverted())
         .filter(each -> leading(each).size() >= Math.max(1, each.prefixMin()))
-        .max(Comparator.comparing(each -> leading(each).size()));
+        .max(Comparator.comparingInt(each -> leading(each).size()));
   }
 
   private List<Integer> leading(Index index) {

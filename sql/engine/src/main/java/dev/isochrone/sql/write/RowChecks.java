@@ -147,7 +147,7 @@ public final class RowChecks {
     Type type = table.columns().get(position).type();
     try {
       if (value != null && type.contains(part -> !part.labels().isEmpty())) {
-        Object unused = type.parse(type.format(value, context), context);
+        var _ = type.parse(type.format(value, context), context);
       }
       Optional.ofNullable(domains.get(position)).ifPresent(domain -> domain.check(value, context));
     } catch (SqlException e) {

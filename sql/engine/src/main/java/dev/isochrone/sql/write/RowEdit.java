@@ -50,6 +50,7 @@ record RowEdit(@Nullable Object @Nullable [] before, @Nullable Object @Nullable 
   }
 
   /** Equal JSON values can have different texts, such as 1 and 1.0, and so can their arrays. */
+  @SuppressWarnings("ReferenceEquality") // The Javadoc has the reason.
   private static boolean isSame(@Nullable Object old, @Nullable Object next) {
     return (old instanceof Json || old instanceof SqlArray || old instanceof List)
         ? old == next

@@ -214,7 +214,7 @@ record SequenceCounter(Context context, Sequence sequence, int stripe) {
     }
     // Unlike this node's clock, a new snapshot is never older than the row.
     transaction.statement().renew();
-    var unused = transaction.table(sequence.spec()).get(List.of(key()), Guard.NONE);
+    var _ = transaction.table(sequence.spec()).get(List.of(key()), Guard.NONE);
     return new State(
         state.position(),
         state.setbacks(),

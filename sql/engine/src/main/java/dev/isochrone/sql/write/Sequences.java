@@ -276,7 +276,7 @@ public final class Sequences {
         };
     SqlObject object = find(context, schema(context), oid, Privilege.UPDATE).object();
     if (Temporary.has(object.spec()) || context.workspace().definitions().involves(object)) {
-      SqlTransaction unused = context.transaction(); // Only its end commits or undoes the edit.
+      var _ = context.transaction(); // Only its end commits or undoes the edit.
 
       context.workspace().edit(any -> {}, edit);
     } else {

@@ -123,7 +123,7 @@ class UndropFromHistoryTest {
         new RowUndrop.Options(store.now(), /* isCascade= */ false, /* skipsConflicts= */ true);
     session.run("DELETE FROM orders WHERE buyer = 2; UPDATE orders SET sql_home = 'us-east'");
 
-    var unused = RowUndrop.run(backfill, idOf("orders"), options);
+    var _ = RowUndrop.run(backfill, idOf("orders"), options);
 
     assertThat(session.run("TABLE orders")).containsExactlyInAnyOrder("1", "2");
   }

@@ -574,7 +574,7 @@ final class MemoryTransaction implements StoreTransaction {
 
     @Override
     public List<Key> lockUnerased(List<Key> keys) {
-      var unused = get(keys, Guard.LOCK);
+      var _ = get(keys, Guard.LOCK);
       return keys;
     }
 

@@ -210,7 +210,7 @@ class ChangingRegionsTest {
   private void narrow(String name) {
     Table table = table(name);
     var narrowed = table.locality().map(own -> own.withHomes(List.of("eu-west", "us-east")));
-    var unused =
+    var _ =
         Draft.apply(
             store,
             Schema.of(store.tables()),

@@ -71,7 +71,7 @@ class LocalityAdviceTest {
         .singleElement()
         .asString()
         .contains("new values of key still need one region");
-    var unused = followAdvice();
+    var _ = followAdvice();
     String insert = "INSERT INTO sessions (key, device, tenant) SELECT '%s', '%<s', %s";
     String tenant = america.run("INSERT INTO tenants DEFAULT VALUES RETURNING id").get(0);
     america.run(insert.formatted("a", tenant));

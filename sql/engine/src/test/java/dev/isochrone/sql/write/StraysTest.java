@@ -222,7 +222,7 @@ class StraysTest {
       }
     });
 
-    var unused = europe.stateOf("ALTER TABLE projects VALIDATE CONSTRAINT payer");
+    var _ = europe.stateOf("ALTER TABLE projects VALIDATE CONSTRAINT payer");
 
     cluster.store.interleave(() -> {});
     assertThat(europe.run("SELECT id FROM projects WHERE team = 1")).containsExactly("1");
@@ -305,7 +305,7 @@ class StraysTest {
     @Override
     public void undropRows(String table, HlcTimestamp moment) {
       int id = Schema.of(store.tables()).table(TableName.parse(table)).orElseThrow().spec().id();
-      var unused =
+      var _ =
           RowUndrop.run(
               new Backfill(engine.library(), store, own -> engine.context(store, own)),
               id,
@@ -316,7 +316,7 @@ class StraysTest {
     public void undropTable(String table) {
       Context context =
           engine.context(store, SqlTransaction.beginBounded(store, WriteConcern.HOME, () -> {}));
-      var unused = Undrop.run(engine.library(), context, lastDropped(table)).validate();
+      var _ = Undrop.run(engine.library(), context, lastDropped(table)).validate();
     }
 
     TableSpec lastDropped(String table) {

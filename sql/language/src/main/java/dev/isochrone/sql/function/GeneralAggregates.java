@@ -179,16 +179,13 @@ final class GeneralAggregates {
     }
 
     private static long estimate(@Nullable Object value) {
-      if (value instanceof String text) {
-        return 48L + text.length();
-      } else if (value instanceof Bytes content) {
-        return 32L + content.length();
-      } else if (value instanceof Json json) {
-        return 8L * json.format().length();
-      } else if (value instanceof List<?> fields) {
-        return 32 + fields.stream().mapToLong(Elements::estimate).sum();
-      }
-      return value instanceof SqlArray array ? estimate(array.elements()) : 32;
+      return switch (value) {
+        case String text -> 48L + text.length();
+        case Bytes content -> 32L + content.length();
+        case Json json -> 8L * json.format().length();
+        case List<?> fields -> 32 + fields.stream().mapToLong(Elements::estimate).sum();
+        case null, default -> value instanceof SqlArray array ? estimate(array.elements()) : 32;
+      };
     }
   }
 

@@ -80,22 +80,26 @@ record JsonPathOperators(Environment environment) {
   /** Applies {@code abs}, {@code ceiling}, {@code floor} or {@code double}. */
   Json method(String name, Json item) {
     boolean isDouble = name.equals("double");
-    if (item instanceof Json.Decimal number && !isDouble) {
-      return apply(
-          Routines.BUILT_IN.function(name, List.of(Types.NUMERIC)), Numerics.of(number.value()));
-    } else if (item instanceof Json.Decimal number) {
-      toDouble(number.value().toString());
-      return item;
-    } else if (item instanceof Json.Text text && isDouble) {
-      return new Json.Decimal(
-          (BigDecimal)
-              Casts.find(Types.FLOAT8, Types.NUMERIC, Casts.Use.EXPLICIT)
-                  .orElseThrow()
-                  .apply(toDouble(text.value()), environment));
-    }
-    throw SqlState.NON_NUMERIC_SQL_JSON_ITEM.error(
-        "jsonpath item method .%s() can only be applied to a %snumeric value",
-        name, isDouble ? "string or " : "");
+    return switch (item) {
+      case Json.Decimal number when !isDouble ->
+          apply(
+              Routines.BUILT_IN.function(name, List.of(Types.NUMERIC)),
+              Numerics.of(number.value()));
+      case Json.Decimal number -> {
+        toDouble(number.value().toString());
+        yield item;
+      }
+      case Json.Text text when isDouble ->
+          new Json.Decimal(
+              (BigDecimal)
+                  Casts.find(Types.FLOAT8, Types.NUMERIC, Casts.Use.EXPLICIT)
+                      .orElseThrow()
+                      .apply(toDouble(text.value()), environment));
+      default ->
+          throw SqlState.NON_NUMERIC_SQL_JSON_ITEM.error(
+              "jsonpath item method .%s() can only be applied to a %snumeric value",
+              name, isDouble ? "string or " : "");
+    };
   }
 
   @CanIgnoreReturnValue

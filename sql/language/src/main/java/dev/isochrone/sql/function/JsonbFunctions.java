@@ -185,7 +185,7 @@ final class JsonbFunctions {
 
     private Json inObject(Map<String, Json> members, String key, int level) {
       if (level < path.size() - 1) {
-        members.computeIfPresent(key, (unused, member) -> apply(member, level + 1));
+        members.computeIfPresent(key, (_, member) -> apply(member, level + 1));
       } else if (change == Change.DELETE) {
         members.remove(key);
       } else if (change == Change.REPLACE) {

@@ -1,6 +1,5 @@
 package dev.isochrone.sql.function;
 
-import com.google.common.collect.Iterables;
 import dev.isochrone.sql.type.Type;
 import dev.isochrone.sql.type.Types;
 import java.util.Collections;
@@ -65,7 +64,7 @@ final class Resolution {
       if (!categories.contains('S') && categories.size() != 1) {
         return;
       }
-      char category = categories.contains('S') ? 'S' : Iterables.getOnlyElement(categories);
+      char category = categories.contains('S') ? 'S' : categories.iterator().next();
       boolean hasPreferred =
           taken.stream().anyMatch(type -> type.category() == category && type.isPreferred());
       fits =

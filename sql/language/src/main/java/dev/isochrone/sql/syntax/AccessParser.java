@@ -185,7 +185,7 @@ final class AccessParser {
               Lists.transform(words, word -> new RoleSpec(word.text(), /* isKeyword= */ false)),
               roles(in),
               isGrant ? in.accept("with", "admin", "option") : isOption);
-      boolean unused = isCascade(in, isGrant);
+      var _ = isCascade(in, isGrant);
       return membership;
     }
     in.expect("on");

@@ -133,7 +133,7 @@ final class ExprParser {
     }
     if (in.peek(1).is(".")) {
       // Dumps give the operators of extensions a schema. Their operands identify them.
-      var unused = in.name();
+      var _ = in.name();
       in.expect(".");
     }
     String symbol = in.expect(Kind.OPERATOR);

@@ -31,7 +31,7 @@ final class PlainValues {
     PlainValues values = new PlainValues();
     Tokens in = new Tokens(text);
     in.reportValues(values);
-    var unused = Parser.split(in);
+    var _ = Parser.split(in);
     return values.found.elementSet().stream().filter(at -> values.found.count(at) == 1).toList();
   }
 
@@ -73,13 +73,13 @@ final class PlainValues {
 
   /** Empty for other kinds of expressions, and for {@code date '2026-01-01'}. */
   private static Optional<List<Expr>> operandsOf(Expr expr) {
-    if (expr instanceof Expr.Operator operator) {
-      return Optional.of(operator.operands());
-    } else if (expr instanceof Expr.Cast cast && cast.at() > cast.operand().at()) {
-      return Optional.of(List.of(cast.operand()));
-    } else if (expr instanceof Expr.Call call && FUNCTIONS.contains(call.name().name())) {
-      return Optional.of(call.arguments());
-    }
-    return Optional.empty();
+    return switch (expr) {
+      case Expr.Operator operator -> Optional.of(operator.operands());
+      case Expr.Cast cast when cast.at() > cast.operand().at() ->
+          Optional.of(List.of(cast.operand()));
+      case Expr.Call call when FUNCTIONS.contains(call.name().name()) ->
+          Optional.of(call.arguments());
+      default -> Optional.empty();
+    };
   }
 }

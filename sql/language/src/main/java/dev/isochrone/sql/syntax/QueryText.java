@@ -41,7 +41,7 @@ public final class QueryText {
         changes.add(new Change(end, end, " AS " + Names.quote(alias)));
       }
     });
-    Query unused = QueryParser.query(in);
+    var _ = QueryParser.query(in);
   }
 
   @Override

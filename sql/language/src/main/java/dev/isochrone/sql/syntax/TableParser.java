@@ -339,7 +339,7 @@ final class TableParser {
   private static void skipIndexOptions(Tokens in) {
     in.refuse("INCLUDE", "include");
     if (in.accept("with")) {
-      var unused = in.listInParentheses(TableParser::option);
+      var _ = in.listInParentheses(TableParser::option);
     }
     in.accept("using", "index", "tablespace", "pg_default");
     in.refuse("USING INDEX", "using");

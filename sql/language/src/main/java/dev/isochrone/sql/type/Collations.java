@@ -54,7 +54,7 @@ public final class Collations {
         : named(plain).filter(found -> found.locale().equals(plain)).isEmpty()) {
       throw SqlState.INVALID_PARAMETER_VALUE.error("invalid locale name: \"%s\"", locale);
     } else if (isIcu) {
-      var unused = Icu.collator(locale);
+      var _ = Icu.collator(locale);
     } else if (!isDeterministic) {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "nondeterministic collations not supported with this provider");

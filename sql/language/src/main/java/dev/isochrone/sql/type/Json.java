@@ -89,22 +89,20 @@ public sealed interface Json {
   }
 
   private static int compareNested(Json left, Json right) {
-    if (left instanceof Text a && right instanceof Text b) {
-      return compareText(a.value, b.value);
-    } else if (left instanceof Decimal a && right instanceof Decimal b) {
-      return a.value.compareTo(b.value);
-    } else if (left instanceof Bool a && right instanceof Bool b) {
-      return Boolean.compare(a.value, b.value);
-    } else if (left instanceof Array a && right instanceof Array b) {
-      return compareEach(a.elements, b.elements, Json::compareNested);
-    } else if (left instanceof Struct a && right instanceof Struct b) {
-      return compareEach(
-          a.members.entrySet(),
-          b.members.entrySet(),
-          Map.Entry.<String, Json>comparingByKey(Json::compareText)
-              .thenComparing(Map.Entry::getValue, Json::compareNested));
-    }
-    return Integer.compare(rank(left), rank(right));
+    return switch (left) {
+      case Text a when right instanceof Text b -> compareText(a.value, b.value);
+      case Decimal a when right instanceof Decimal b -> a.value.compareTo(b.value);
+      case Bool a when right instanceof Bool b -> Boolean.compare(a.value, b.value);
+      case Array a when right instanceof Array b ->
+          compareEach(a.elements, b.elements, Json::compareNested);
+      case Struct a when right instanceof Struct b ->
+          compareEach(
+              a.members.entrySet(),
+              b.members.entrySet(),
+              Map.Entry.<String, Json>comparingByKey(Json::compareText)
+                  .thenComparing(Map.Entry::getValue, Json::compareNested));
+      default -> Integer.compare(rank(left), rank(right));
+    };
   }
 
   private static <T> int compareEach(Collection<T> left, Collection<T> right, Comparator<T> order) {

@@ -47,18 +47,15 @@ public final class JsonWriter {
   }
 
   private void value(Json value, int depth) {
-    if (value instanceof Json.Text text) {
-      out.append(quote(text.value()));
-    } else if (value instanceof Json.Decimal number) {
-      out.append(number.value().toPlainString());
-    } else if (value instanceof Json.Bool bool) {
-      out.append(bool.value());
-    } else if (value instanceof Json.Array array) {
-      container("[]", array.elements(), depth, element -> value(element, depth + 1));
-    } else if (value instanceof Json.Struct struct) {
-      container("{}", struct.members().entrySet(), depth, member -> member(member, depth + 1));
-    } else {
-      out.append("null");
+    switch (value) {
+      case Json.Text text -> out.append(quote(text.value()));
+      case Json.Decimal number -> out.append(number.value().toPlainString());
+      case Json.Bool bool -> out.append(bool.value());
+      case Json.Array array ->
+          container("[]", array.elements(), depth, element -> value(element, depth + 1));
+      case Json.Struct struct ->
+          container("{}", struct.members().entrySet(), depth, member -> member(member, depth + 1));
+      default -> out.append("null");
     }
     if (out.length() > LENGTH_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(

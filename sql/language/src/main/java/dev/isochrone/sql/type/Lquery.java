@@ -89,7 +89,7 @@ public final class Lquery implements TextValue {
     List<String> bounds =
         Splitter.on(',').splitToList(hasCount ? form.group(3) : isStar ? "," : "1");
     int least = count(bounds.get(0), 0);
-    int most = count(Iterables.getLast(bounds), Ltrees.LEVELS_MAX);
+    int most = count(bounds.getLast(), Ltrees.LEVELS_MAX);
     if (least > most) {
       throw Ltrees.syntaxError(TYPE).withDetail("A lower limit is greater than its upper limit.");
     }

@@ -109,7 +109,7 @@ public record TsVector(ImmutableSortedMap<String, ImmutableIntArray> lexemes) im
         }
         all.add(-at - 1, each);
         if (all.size() > occurrencesMax) {
-          all.remove(occurrencesMax);
+          all.removeLast();
         } else {
           bytes += 2;
         }

@@ -140,7 +140,7 @@ final class Connection {
       throw SqlState.INVALID_AUTHORIZATION_SPECIFICATION.error(
           "no user name specified in startup packet");
     }
-    parameters.compute("database", (unused, name) -> Strings.isNullOrEmpty(name) ? user : name);
+    parameters.compute("database", (_, name) -> Strings.isNullOrEmpty(name) ? user : name);
     Optional<SSLSession> tls = startup.tlsSession();
     tls.ifPresent(present -> isRevoked = server.revocations().watch(present));
     checkOpen();

@@ -78,7 +78,7 @@ final class Requests {
       endRequest(notifications);
       while ("dcf".indexOf(awaitRequest()) >= 0) {
         // The rest of a failed COPY begins no request.
-        var unused = in.next();
+        var _ = in.next();
         in.endRequest();
       }
       return in.peek() != 'X';

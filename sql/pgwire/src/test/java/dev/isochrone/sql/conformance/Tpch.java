@@ -66,7 +66,7 @@ final class Tpch {
    */
   public static void main(String[] arguments) throws IOException {
     Path directory = Files.createDirectories(Path.of(arguments[0]));
-    List<String> unused = writeRows(directory, Double.parseDouble(arguments[1]));
+    var _ = writeRows(directory, Double.parseDouble(arguments[1]));
     Files.writeString(directory.resolve("schema.sql"), SCHEMA);
     Files.writeString(directory.resolve("indexes.sql"), INDEXES);
     StringBuilder views = new StringBuilder();

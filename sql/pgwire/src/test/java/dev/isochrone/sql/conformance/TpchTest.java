@@ -39,7 +39,7 @@ class TpchTest {
           }
         }
       }
-      Answer unused = pair.postgres(Tpch.INDEXES);
+      var _ = pair.postgres(Tpch.INDEXES);
       compare(pair, "32MB");
       compare(pair, "64kB");
       Splitter.on(';').split(Tpch.INDEXES).forEach(pair::require);

@@ -52,16 +52,12 @@ final class RawClient implements AutoCloseable {
   static byte[] encode(Object... fields) {
     ByteWriter out = new ByteWriter();
     for (Object field : fields) {
-      if (field instanceof String text) {
-        out.raw(Bytes.wrap(text.getBytes(ISO_8859_1))).u8(0);
-      } else if (field instanceof Short number) {
-        out.u16(number & 0xffff);
-      } else if (field instanceof Integer number) {
-        out.u32(number);
-      } else if (field instanceof Character letter) {
-        out.u8(letter);
-      } else {
-        out.raw(Bytes.wrap((byte[]) field));
+      switch (field) {
+        case String text -> out.raw(Bytes.wrap(text.getBytes(ISO_8859_1))).u8(0);
+        case Short number -> out.u16(number & 0xffff);
+        case Integer number -> out.u32(number);
+        case Character letter -> out.u8(letter);
+        case null, default -> out.raw(Bytes.wrap((byte[]) field));
       }
     }
     return out.toArray();

@@ -44,7 +44,7 @@ class TlsPortTest {
   TlsPortTest(@TempDir Path dir) throws IOException, GeneralSecurityException {
     this.dir = dir;
     this.files = CertificateFiles.of(dir);
-    var unused = files.createAuthorities("test", VALID);
+    var _ = files.createAuthorities("test", VALID);
     Credentials node =
         issue(CertificateFiles.NODES, Subject.node("node", List.of("127.0.0.1"), Optional.empty()));
     Credentials client = issue(CertificateFiles.CLIENTS, Subject.client("client"));
@@ -67,7 +67,7 @@ class TlsPortTest {
 
   private Credentials issue(String authority, Subject subject) throws IOException {
     String name = subject.name();
-    var unused = files.add(name, files.authority(authority).issue(subject, VALID), Map.of());
+    var _ = files.add(name, files.authority(authority).issue(subject, VALID), Map.of());
     return Credentials.open(
         new TlsConfig(
             dir.resolve("ca.crt"),
@@ -114,7 +114,7 @@ class TlsPortTest {
   @Test
   void revocation_endsAnIdleSession() throws IOException {
     try (RawClient client = logInDirectly()) {
-      var unused = files.revoke(Pem.certificates(dir.resolve("client.crt")), VALID.from());
+      var _ = files.revoke(Pem.certificates(dir.resolve("client.crt")), VALID.from());
 
       assertThat(client.answers()).isEqualTo("closed");
     }

@@ -94,7 +94,8 @@ public final class ClusterMembership implements AutoCloseable {
   private final Region region;
   private final boolean isNew;
 
-  @GuardedBy("this") private @Nullable RegionLease lease;
+  @GuardedBy("this")
+  private @Nullable RegionLease lease;
 
   /**
    * What servers may write; 0 until a controller has said it. From level 3 on, the disk remembers
@@ -202,7 +203,7 @@ public final class ClusterMembership implements AutoCloseable {
    */
   public Directory awaitDirectory() throws InterruptedException, RefusedException {
     try {
-      DataDirectory unused = acceptance.get();
+      var _ = acceptance.get();
       return firstDirectory.get();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RefusedException refused) {
@@ -326,7 +327,7 @@ public final class ClusterMembership implements AutoCloseable {
 
   /** A clone must not register, because its addresses would replace those of the node. */
   private void registerUnlessCloned() {
-    var unused =
+    var _ =
         cache
             .firstAnswer()
             .completeOnTimeout(null, FIRST_ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
@@ -345,7 +346,7 @@ public final class ClusterMembership implements AutoCloseable {
   }
 
   private void register() {
-    var unused =
+    var _ =
         new NodeRegistrar(controllers)
             .register(report)
             .thenAccept(
@@ -443,8 +444,7 @@ public final class ClusterMembership implements AutoCloseable {
   }
 
   private void registerLater() {
-    var unused =
-        scheduler.schedule(this::register, registerPause.nextNanos(), TimeUnit.NANOSECONDS);
+    var _ = scheduler.schedule(this::register, registerPause.nextNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Stops registering and fetching; the last directory remains available. */

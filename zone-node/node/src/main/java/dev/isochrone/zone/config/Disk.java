@@ -26,7 +26,7 @@ public record Disk(
     @Nullable Duration outboxAge) {
   public Disk {
     // Validated here, so that the error names the line.
-    DiskWatermarks unused = watermarks(warn, refuse, resume, limits(outbox, outboxAge));
+    var _ = watermarks(warn, refuse, resume, limits(outbox, outboxAge));
   }
 
   DiskWatermarks config() {

@@ -128,7 +128,7 @@ public record NodeFile(
     public Store {
       requirePositive(memtable, "memtable");
       requirePositive(checkpointEvery, "checkpoint-every");
-      StoreConfig unused = config(memtable, memory, flushInterval, rowCache, checkpointEvery);
+      var _ = config(memtable, memory, flushInterval, rowCache, checkpointEvery);
     }
 
     StoreConfig config() {
@@ -190,8 +190,7 @@ public record NodeFile(
             "'kept-entries' is %s, and must be %s or more"
                 .formatted(keptEntries, KEPT_ENTRIES_MIN));
       }
-      GroupConfig unused =
-          config(electionTimeoutMin, electionTimeoutMax, confirmTimeout, entryMax, keptEntries);
+      var _ = config(electionTimeoutMin, electionTimeoutMax, confirmTimeout, entryMax, keptEntries);
     }
 
     private static void requireInterval(Duration interval, String key) {
@@ -425,7 +424,7 @@ public record NodeFile(
   }
 
   private DirectoryMode fixed(ZoneNodeConfig config, Directory directory) {
-    NodeEntry unused = self(config, directory);
+    var _ = self(config, directory);
     return new DirectoryMode.FromFile(directory);
   }
 

@@ -150,7 +150,7 @@ public record KeyChanges(NodeKeys own, Servers servers, Supplier<Subjects> subje
           List<KeyState> states = new ArrayList<>();
           List<String> problems = new ArrayList<>();
           nodes.forEach((node, answer) -> {
-            var unused = answer.map(states::add);
+            var _ = answer.map(states::add);
             String problem =
                 answer.fold(
                     state -> problem(state, version),

@@ -279,7 +279,7 @@ public final class NodeKeys implements AutoCloseable {
   /** Empty if the keys can be unwrapped. */
   private String failureToUnwrap(Optional<RegionKeys> keys) {
     try {
-      var unused = unwrap(keys);
+      var _ = unwrap(keys);
       return "";
     } catch (IOException | RuntimeException e) {
       return String.valueOf(e.getMessage());

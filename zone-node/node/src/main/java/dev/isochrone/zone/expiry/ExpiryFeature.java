@@ -242,7 +242,7 @@ public final class ExpiryFeature implements NodeFeature {
 
   private static void await(Future<?> future, Duration timeMax) {
     try {
-      var unused = Uninterruptibles.getUninterruptibly(future, timeMax);
+      var _ = Uninterruptibles.getUninterruptibly(future, timeMax);
     } catch (TimeoutException e) {
       // The caller goes on either way.
     } catch (ExecutionException e) {

@@ -55,7 +55,7 @@ public final class NodeTasks {
           schedule(startNanos, period, tasks);
         };
     try {
-      var unused =
+      var _ =
           thread.schedule(
               round,
               waitNanos(ticker.nanos() - startNanos, period.toNanos()),

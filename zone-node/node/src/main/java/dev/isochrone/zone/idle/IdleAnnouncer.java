@@ -46,7 +46,7 @@ public record IdleAnnouncer(
   }
 
   private void announce(GroupId log, List<PartitionReplica> sharing, HlcTimestamp until) {
-    var unused =
+    var _ =
         sharing
             .get(0)
             .group()

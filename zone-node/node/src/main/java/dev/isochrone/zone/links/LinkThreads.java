@@ -63,7 +63,7 @@ public final class LinkThreads implements AutoCloseable {
 
     @Override
     public void executeAfter(Duration delay, Runnable task) {
-      var unused = thread.schedule(() -> execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = thread.schedule(() -> execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     void runQueued() {

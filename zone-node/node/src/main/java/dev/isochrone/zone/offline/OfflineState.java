@@ -126,7 +126,7 @@ public final class OfflineState implements AutoCloseable {
    */
   public void apply(LoggedEntry logged) {
     if (logged.position().isAfter(position())) {
-      var unused = state.apply(logged.position(), logged.entry());
+      var _ = state.apply(logged.position(), logged.entry());
     }
   }
 

@@ -73,7 +73,7 @@ record RegionReads(RowRouter router, LocalReader localReader) {
           router.isLocal(region)
               ? localReader.read(inRegion, answerBy)
               : router.forward(row, region, inRegion, answerBy);
-      var unused = answer.thenAccept(outcome -> quorum.add(region, outcome));
+      var _ = answer.thenAccept(outcome -> quorum.add(region, outcome));
     }
     return quorum.result;
   }
@@ -101,9 +101,11 @@ record RegionReads(RowRouter router, LocalReader localReader) {
     private final int required;
     private final int asked;
 
-    @GuardedBy("this") private final List<ReadAnswer> done = new ArrayList<>();
+    @GuardedBy("this")
+    private final List<ReadAnswer> done = new ArrayList<>();
 
-    @GuardedBy("this") private final List<String> refused = new ArrayList<>();
+    @GuardedBy("this")
+    private final List<String> refused = new ArrayList<>();
 
     Quorum(LocatedRow row, int required, int asked) {
       this.row = row;
@@ -124,7 +126,8 @@ record RegionReads(RowRouter router, LocalReader localReader) {
       end.ifPresent(result::complete); // Without the lock, because the caller continues in here.
     }
 
-    @GuardedBy("this") private Optional<Outcome<ReadAnswer>> end() {
+    @GuardedBy("this")
+    private Optional<Outcome<ReadAnswer>> end() {
       if (done.size() == required) {
         return Optional.of(AnswerMerger.merge(row.table(), row.place().key(), done));
       }

@@ -234,7 +234,7 @@ public final class RowReads {
   }
 
   private void confirm(LeaderRead first, List<LeaderRead> round, ReadCallback callback) {
-    var unused =
+    var _ =
         WaitingThread.resume(first.replica().confirmLeadership(first.level()))
             .thenAccept(refusal -> responseBatch.run(() -> serveAll(round, refusal, callback)));
   }
@@ -260,7 +260,7 @@ public final class RowReads {
     if (refusal.isPresent()) {
       serve(read, refusal, callback);
     } else {
-      var unused =
+      var _ =
           read.replica().awaitDecided(writers).thenAccept(locked -> serve(read, locked, callback));
     }
   }
@@ -292,46 +292,43 @@ public final class RowReads {
       callback.onResult(index, Outcome.refused(refusal.get()));
       return Optional.empty();
     }
-    switch (level) {
+    return switch (level) {
       case EVENTUAL -> {
         if (row.isNotCopiedTo(router.localRegion())) {
-          return startLeaderRead(row.home().region(), index, row, pendingRead, callback);
+          yield startLeaderRead(row.home().region(), index, row, pendingRead, callback);
         } else if (needsNeighbour(row, request)) {
-          return startLeaderRead(router.localRegion(), index, row, pendingRead, callback);
+          yield startLeaderRead(router.localRegion(), index, row, pendingRead, callback);
         }
         callback.onResult(index, readLocal(row, request));
-        return Optional.empty();
+        yield Optional.empty();
       }
       case STRONG, LEASED -> {
         if (row.isHomed()) {
-          return startLeaderRead(row.home().region(), index, row, pendingRead, callback);
+          yield startLeaderRead(row.home().region(), index, row, pendingRead, callback);
         }
         callback.onResult(index, Outcome.refused(TableLookup.noSingleHome(row.table(), level)));
-        return Optional.empty();
+        yield Optional.empty();
       }
       case REGION_STRONG -> {
         Region servingRegion =
             router
                 .directory()
                 .servingRegion(row.table(), row.home().region(), router.localRegion());
-        return startLeaderRead(servingRegion, index, row, pendingRead, callback);
+        yield startLeaderRead(servingRegion, index, row, pendingRead, callback);
       }
-      case BOUNDED_STALENESS, SESSION -> {
-        return startFollowerRead(index, row, pendingRead, callback);
-      }
+      case BOUNDED_STALENESS, SESSION -> startFollowerRead(index, row, pendingRead, callback);
       case SNAPSHOT, AS_OF -> {
-        var unused = readPast(row, pendingRead).thenAccept(past -> callback.onResult(index, past));
-        return Optional.empty();
+        var _ = readPast(row, pendingRead).thenAccept(past -> callback.onResult(index, past));
+        yield Optional.empty();
       }
       case REGIONS -> {
-        var unused =
+        var _ =
             regionReads
                 .read(row, request, pendingRead.deadline())
                 .thenAccept(outcome -> callback.onResult(index, outcome));
-        return Optional.empty();
+        yield Optional.empty();
       }
-    }
-    throw new AssertionError(level);
+    };
   }
 
   /**
@@ -421,7 +418,7 @@ public final class RowReads {
     if (replica.isPresent()) {
       return Optional.of(new LeaderRead(index, row, request, replica.get()));
     }
-    var unused =
+    var _ =
         passOn(region, row, pendingRead).thenAccept(outcome -> callback.onResult(index, outcome));
     return Optional.empty();
   }

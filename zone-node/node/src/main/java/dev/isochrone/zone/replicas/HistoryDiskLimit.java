@@ -29,7 +29,9 @@ record HistoryDiskLimit(long diskBytes, double usedFractionMax) {
     long freed = 0;
     while (freed < excess) {
       Optional<Series> largest =
-          logs.stream().flatMap(HistoryDiskLimit::series).max(Comparator.comparing(Series::bytes));
+          logs.stream()
+              .flatMap(HistoryDiskLimit::series)
+              .max(Comparator.comparingLong(Series::bytes));
       if (largest.isEmpty()) {
         break;
       }

@@ -95,7 +95,7 @@ public final class LeadershipGuard {
     attempts.put(log, new Attempt(number, nanos));
     NodeId to = candidates.get(number % candidates.size());
     LOG.warn("this node's {}; it transfers the leadership of log {} to {}", reason, log, to);
-    var unused = replica.transferLeadership(to);
+    var _ = replica.transferLeadership(to);
   }
 
   /** The followers that answer, the most advanced first. */

@@ -182,7 +182,7 @@ public final class LogMover implements AutoCloseable {
               led.size(),
               transfer.to(),
               transfer.log());
-          var unused =
+          var _ =
               replicas
                   .find(transfer.log())
                   .map(replica -> replica.transferLeadership(transfer.to()));
@@ -217,9 +217,9 @@ public final class LogMover implements AutoCloseable {
     boolean isStopped = replica.filter(open -> !open.status().alive()).isPresent();
     if (isStopped && region.target(log).contains(self)) {
       // It was dismissed, and shall join again. A failure would have ended the process.
-      boolean unused = replicas.tryClose(log);
+      var _ = replicas.tryClose(log);
     } else if (isHost && replica.isPresent() && !replicas.tryOpenChildren(log)) {
-      boolean unused = replicas.tryClose(log);
+      var _ = replicas.tryClose(log);
     } else if (!leaving.isEmpty() && division.follow(log, leaving)) {
       log(log, "has lost the partitions " + leaving + ", which have their own now");
     } else if (isHost && replica.isPresent() && !leaving.isEmpty()) {
@@ -235,7 +235,7 @@ public final class LogMover implements AutoCloseable {
           logs.sharing(log).stream().filter(splits::isOrphan).map(PartitionEntry::id).toList();
       if (!empty.isEmpty()) {
         if (orphans.tryFetch(log, empty, group)) {
-          boolean unused = replicas.tryClose(log);
+          var _ = replicas.tryClose(log);
         }
       } else if (group.isLeader()
           && region.moves().containsKey(log)

@@ -233,7 +233,7 @@ public final class ReplicaManager implements LocalReplicas {
       logs.start();
     } catch (IOException | RuntimeException e) {
       logs.abandon();
-      boolean unused = tryClose(log);
+      var _ = tryClose(log);
       throw e;
     }
   }

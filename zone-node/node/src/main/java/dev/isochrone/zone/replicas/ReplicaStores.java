@@ -26,7 +26,6 @@ import dev.isochrone.zone.store.history.HistoryConfig;
 import dev.isochrone.zone.store.history.HistoryCopy;
 import dev.isochrone.zone.store.history.IndexCache;
 import dev.isochrone.zone.store.history.TableWindows;
-import dev.isochrone.zone.store.record.PartitionMetadata;
 import dev.isochrone.zone.store.runs.MaintenanceBudget;
 import dev.isochrone.zone.store.runs.OpenFiles;
 import dev.isochrone.zone.store.runs.RunEngines;
@@ -75,7 +74,7 @@ public final class ReplicaStores {
     }
     try (StateSource state = interrupted.get();
         InputStream content = state.open()) {
-      PartitionMetadata unused = store.install(content);
+      var _ = store.install(content);
       state.onInstalled();
     } finally {
       store.close();

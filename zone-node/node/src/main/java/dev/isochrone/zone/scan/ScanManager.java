@@ -175,7 +175,7 @@ public final class ScanManager implements AutoCloseable {
                 .thenApply(refusal -> refusal.or(() -> fence.check(homeVersion)))
             : router.moments().await(scan, serving.replica()).thenApply(any -> Optional.empty());
     CompletableFuture<Outcome<Scan>> opened = new CompletableFuture<>();
-    var unused =
+    var _ =
         confirmation.whenComplete((refusal, failure) -> {
           boolean isAccepted =
               failure == null

@@ -164,7 +164,7 @@ class ClusterMembershipTest {
   void awaitDirectory_noHealthCheckHasNamedTheLevel_knowsItFromTheRegistration() throws Exception {
     controller.reportedLevel = FormatLevel.UNKNOWN;
     try (ClusterMembership membership = open()) {
-      Directory unused = membership.awaitDirectory();
+      var _ = membership.awaitDirectory();
 
       assertThat(membership.controllers().formatLevel()).isEqualTo(FormatLevel.NEWEST);
     }

@@ -32,8 +32,7 @@ class NodeContextTest {
         .hasMessageContainingAll("default.prices", "locality global", "use regional-by-table");
 
     // A cluster of an earlier release has the table, and its node starts with this release.
-    NodeContext unused =
-        NodeContext.fixed(config, TwoRegions.directory(table(TableLocality.REGIONAL_BY_TABLE)));
+    var _ = NodeContext.fixed(config, TwoRegions.directory(table(TableLocality.REGIONAL_BY_TABLE)));
     assertThat(NodeContext.fixed(config, directory).directory().get()).isEqualTo(directory);
   }
 

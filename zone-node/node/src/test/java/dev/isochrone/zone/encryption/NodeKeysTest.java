@@ -159,7 +159,7 @@ class NodeKeysTest {
       assertThat(keys.state().problem()).contains("is the wrong key");
       assertThat(keys.isFailing()).isTrue();
 
-      var unused = changes(keys, keys.state()).rewrap(replacement, Set.of(OTHER.name())).join();
+      var _ = changes(keys, keys.state()).rewrap(replacement, Set.of(OTHER.name())).join();
       assertThat(keys.tryOut(stored.orElseThrow()).join().problem()).isEmpty();
       keys.runRounds(1);
       assertThat(keys.isFailing()).isFalse();
@@ -266,7 +266,7 @@ class NodeKeysTest {
               .activating(3);
       stored = Optional.of(three);
 
-      var unused =
+      var _ =
           changes(keys, new KeyState(three.version(), 3, oldest, /* hasPlainRowKeys= */ true, ""))
               .retire()
               .join();

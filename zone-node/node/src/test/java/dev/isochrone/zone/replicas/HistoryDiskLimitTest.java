@@ -31,7 +31,7 @@ class HistoryDiskLimitTest {
 
   @Test
   void enforce_diskAlmostFull_leavesOnlyTheNewestSegments() {
-    long unused = new HistoryDiskLimit(1_000 * allBytes, 0.9).enforce(logs, 0.91);
+    var _ = new HistoryDiskLimit(1_000 * allBytes, 0.9).enforce(logs, 0.91);
 
     assertThat(logs).allMatch(log -> log.evictable().isEmpty() && log.bytes() > 0);
   }

@@ -192,7 +192,7 @@ class BulkWriterTest extends BankFixture {
     patch(COMMIT, banks.eu.clock.now());
     banks.network = call -> Fate.DELAY;
     write(writer, table, key(chen), Optional.of(money(7)));
-    var unused = banks.eu.after(Duration.ZERO).thenRun(() -> patch("next", banks.eu.clock.now()));
+    var _ = banks.eu.after(Duration.ZERO).thenRun(() -> patch("next", banks.eu.clock.now()));
 
     assertFinishRefused(RefusalCode.TRANSACTION_CONFLICT);
     assertThat(banks.sent).hasSize(1);

@@ -151,7 +151,7 @@ class DoubtTracesTest extends BankFixture {
 
   @Test
   void proposal_arrivesAfterItsTransactionsRulingWasDropped_isIgnored() {
-    var unused = commitUntil(banks.eu, 2, Fate.REFUSE);
+    var _ = commitUntil(banks.eu, 2, Fate.REFUSE);
     List<Runnable> late = new ArrayList<>();
     banks.controllers =
         (node, call) -> {
@@ -200,7 +200,7 @@ class DoubtTracesTest extends BankFixture {
   @Test
   void commit_duringAnUpgrade_staysInDoubtWithoutAPromise() {
     banks.formatLevel = 4;
-    var unused = commitUntil(banks.eu, 2, Fate.REFUSE);
+    var _ = commitUntil(banks.eu, 2, Fate.REFUSE);
     banks.formatLevel = 5;
 
     banks.pass(DOUBT_MAX);

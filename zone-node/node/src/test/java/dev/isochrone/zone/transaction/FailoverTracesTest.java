@@ -359,7 +359,7 @@ class FailoverTracesTest extends BankFixture {
                 ? Fate.REFUSE
                 : Fate.DELIVER;
     banks.unlinked.addAll(banks.eu.replicas);
-    var unused = commit(transfer);
+    var _ = commit(transfer);
     banks.pass(Duration.ofSeconds(1));
 
     loseEurope();
@@ -412,7 +412,7 @@ class FailoverTracesTest extends BankFixture {
     banks.network =
         call ->
             call.isLogged() && calls.getAndIncrement() >= delivered ? Fate.REFUSE : Fate.DELIVER;
-    var unused = commit(transfer);
+    var _ = commit(transfer);
     banks.pass(Duration.ofSeconds(1)); // The links deliver what Europe has written.
 
     loseEurope();

@@ -95,7 +95,7 @@ class RowLocksTest extends BankFixture {
     Transaction removal = begin(banks.eu);
     done(lock(removal, ann, RowLockMode.KEY_WRITE));
     done(removal.write(name(ann), Optional.empty(), banks.deadline()));
-    var unused = removal.locking().searchChildren(List.of(place(ann)), place(bob).table());
+    var _ = removal.locking().searchChildren(List.of(place(ann)), place(bob).table());
     if (isSameParent) {
       banks.eu.gateway.writes().locks().release(removal.id());
     }

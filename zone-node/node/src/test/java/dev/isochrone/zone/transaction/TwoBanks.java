@@ -360,12 +360,12 @@ final class TwoBanks implements AutoCloseable {
       CompletableFuture<Outcome<Reply>> reply = new CompletableFuture<>();
       Runnable deliver =
           () -> {
-            var unused = to.serve(partition, call, deadline).thenAccept(reply::complete);
+            var _ = to.serve(partition, call, deadline).thenAccept(reply::complete);
           };
       switch (network.apply(call)) {
         case DELIVER -> deliver.run();
         case DELAY -> {
-          var unused = after(TICK).thenRun(deliver);
+          var _ = after(TICK).thenRun(deliver);
         }
         case REFUSE -> reply.complete(Outcome.refused(UNREACHABLE));
         case HOLD -> held.add(deliver);

@@ -21,6 +21,6 @@ public final class DroppedTable {
   public static Optional<Refusal> check(PartitionMetadata metadata, int tableId) {
     return Optional.ofNullable(ActiveRules.find(metadata.parts().rules(), tableId))
         .filter(ActiveRule::isDropped)
-        .map(unused -> REFUSAL);
+        .map(_ -> REFUSAL);
   }
 }

@@ -455,7 +455,7 @@ class HistoryModelTest {
     }
 
     void flush() {
-      var unused = store.flush();
+      var _ = store.flush();
       while (store.flushStep()) {}
     }
 

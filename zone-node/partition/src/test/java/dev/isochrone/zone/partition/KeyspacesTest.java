@@ -218,7 +218,7 @@ class KeyspacesTest {
 
   /** Flushes the store, and returns the keyspace's entries in its engine. */
   private static List<KvEntry> flush(PartitionStore store, Keyspace keyspace) {
-    var unused = store.flush().join();
+    var _ = store.flush().join();
     List<KvEntry> entries = new ArrayList<>();
     try (KvSnapshot content = store.flushed()) {
       content.from(keyspace.family(), Bytes.EMPTY).forEachRemaining(entries::add);

@@ -209,7 +209,7 @@ public final class LinkedRegions {
             preamble,
             groups,
             () -> false,
-            unused ->
+            _ ->
                 new PartitionReplica.Listener() {
                   @Override
                   public void onAnnounced() {}

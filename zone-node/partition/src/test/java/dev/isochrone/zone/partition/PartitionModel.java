@@ -69,14 +69,13 @@ final class PartitionModel {
     }
 
     static Result of(ApplyResult result) {
-      if (result instanceof ApplyResult.Written done) {
-        return new Result(Optional.empty(), Optional.of(done.version()), Optional.empty());
-      } else if (result instanceof ApplyResult.Refused refused) {
-        return refused(refused.refusal().code());
-      } else if (result instanceof ApplyResult.Received received) {
-        return received(received.cursor());
-      }
-      return NOTED;
+      return switch (result) {
+        case ApplyResult.Written done ->
+            new Result(Optional.empty(), Optional.of(done.version()), Optional.empty());
+        case ApplyResult.Refused refused -> refused(refused.refusal().code());
+        case ApplyResult.Received received -> received(received.cursor());
+        default -> NOTED;
+      };
     }
   }
 

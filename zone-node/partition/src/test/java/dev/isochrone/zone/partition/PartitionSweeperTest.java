@@ -126,7 +126,7 @@ class PartitionSweeperTest {
               }
             },
             () -> false,
-            unused ->
+            _ ->
                 new PartitionReplica.Listener() {
                   @Override
                   public void onAnnounced() {}

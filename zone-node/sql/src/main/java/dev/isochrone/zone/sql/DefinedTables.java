@@ -34,7 +34,6 @@ import dev.isochrone.zone.data.grpc.DefinedWrites;
 import dev.isochrone.zone.routing.TableLookup;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.grpc.DefinedStatements;
-import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -354,7 +353,7 @@ public final class DefinedTables implements DefinedWrites, DefinedStatements, Au
                 .asException();
           }
           Key key = completeKey(table, form, Optional.of(transaction.callerRegion()));
-          PlacedKey unused = context.place(table, key).orThrow();
+          var _ = context.place(table, key).orThrow();
           var statement =
               new DocumentStatement(
                   engine, stores.storeOf(grants), table.name(), transaction, deadline);

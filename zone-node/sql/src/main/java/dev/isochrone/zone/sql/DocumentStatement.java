@@ -33,7 +33,6 @@ import dev.isochrone.sql.write.DocumentWriter;
 import dev.isochrone.zone.data.grpc.DefinedWrites;
 import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
-import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -169,7 +168,7 @@ final class DocumentStatement {
       }
     }
     atomically(table, () -> writer.deleteAll(table, unchanged));
-    Transaction.Committed unused = commit(WriteConcern.HOME);
+    var _ = commit(WriteConcern.HOME);
     return new DefinedWrites.Expired(unchanged.size(), candidates.referenced());
   }
 
@@ -201,7 +200,7 @@ final class DocumentStatement {
       writer.put(table, key, document.get());
     } else if (writer.delete(table, key)) {
       var delete = new Transaction.Write(place(table, key), document);
-      Step.Ok unused = await(transaction.writeAll(List.of(delete), deadline));
+      var _ = await(transaction.writeAll(List.of(delete), deadline));
     }
   }
 

@@ -85,7 +85,7 @@ final class LockAttempt {
         since = HlcTimestamp.MIN;
         waits.end();
       } else {
-        Step.Ok unused = valueOf(waits.await(blockers, waiter.deadline()));
+        var _ = valueOf(waits.await(blockers, waiter.deadline()));
       }
     }
   }
@@ -115,7 +115,7 @@ final class LockAttempt {
 
   /** A request that can't be decided must not hold up the statements of other regions. */
   private void withdraw() {
-    var unused = waiter.await(claims.keepOnly(Map.of(own, own.get().held())));
+    var _ = waiter.await(claims.keepOnly(Map.of(own, own.get().held())));
   }
 
   private static Outcome<Claims.Round> ifDecided(Claims.Round round) {

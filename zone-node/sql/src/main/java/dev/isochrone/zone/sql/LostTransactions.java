@@ -157,7 +157,7 @@ public final class LostTransactions {
     }
     admit("Show", group.rows(), AuditLevel.ALL, Action.READ);
     Comparator<Entry> order =
-        Comparator.comparing((Entry row) -> row.table().id())
+        Comparator.comparingInt((Entry row) -> row.table().id())
             .thenComparing(row -> row.key().tuple());
     List<Entry> next = group.rows().stream().sorted(order).skip(skip).limit(PAGE_MAX).toList();
     Map<Entry, RowReplay.Write> writes = records.read(next);
@@ -357,7 +357,7 @@ public final class LostTransactions {
     Map<Entry, RowReplay.Write> found = records.read(wanted);
     checkNoneSurvived(found);
     Map<TableSpec, List<RowReplay.Write>> writes =
-        new TreeMap<>(Comparator.comparing(TableSpec::id));
+        new TreeMap<>(Comparator.comparingInt(TableSpec::id));
     for (Entry entry : wanted) {
       RowReplay.Write write = found.get(entry);
       if (write != null
@@ -397,7 +397,7 @@ public final class LostTransactions {
         var statement =
             new DocumentStatement(engine, stores.storeOf(grants), any, transaction, deadline);
         new RowReplay(engine.library(), statement.session(), overwrites).run(writes);
-        var unused = statement.commit(WriteConcern.HOME);
+        var _ = statement.commit(WriteConcern.HOME);
         return;
       } catch (SqlException e) {
         RefusalCode code = SqlErrors.toRefusal(e).code();

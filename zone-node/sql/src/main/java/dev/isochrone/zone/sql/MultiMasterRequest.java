@@ -22,7 +22,6 @@ import dev.isochrone.model.request.WriteRequest;
 import dev.isochrone.model.table.ColumnView;
 import dev.isochrone.model.table.MergeType;
 import dev.isochrone.model.table.TableSpec;
-import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.write.FieldUpdater;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +77,7 @@ record MultiMasterRequest(
   private RowWrite translate(RowWrite row, boolean isMerge) throws RefusedException {
     Key key = row.key().in(table).orThrow();
     Chunks.requireRow(table, key);
-    PlacedKey unused = context.place(table, key).orThrow();
+    var _ = context.place(table, key).orThrow();
     Optional<Document> named =
         naming.resolve(
             view(),

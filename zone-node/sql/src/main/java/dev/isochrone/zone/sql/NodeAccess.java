@@ -79,7 +79,7 @@ record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
     if (state == CommandState.REFUSED) {
       schema.audit().appendRefusal(event);
     } else if (state != CommandState.STARTED) {
-      var unused = schema.audit().appendDurably(event);
+      var _ = schema.audit().appendDurably(event);
     } else if (!schema.audit().tryAppend(event)
         && !waiter.await(schema.audit().appendDurably(event))) {
       throw SqlErrors.of(SchemaGrants.NOT_RECORDED);
@@ -174,7 +174,7 @@ record NodeAccess(SchemaGrants schema, DirectoryChanges changes, Waiter waiter)
               ? new AccessChange.SetPassword(user, key, Optional.empty())
               : new AccessChange.CreateUser(user, key));
       if (isOwn) { // A new password ends all connections of its user, but this one knows it.
-        var unused = waiter.await(own().logIn(user, password));
+        var _ = waiter.await(own().logIn(user, password));
       }
     };
   }

@@ -146,7 +146,7 @@ final class NodeCommit implements StagedCommit {
 
   @Override
   public void close(List<TableSpec> tables) {
-    HlcTimestamp unused = fence(tables);
+    var _ = fence(tables);
   }
 
   @Override

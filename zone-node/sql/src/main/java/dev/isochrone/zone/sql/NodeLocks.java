@@ -187,7 +187,7 @@ final class NodeLocks {
   /** Returns the view for {@link StoreTable#searchChildren}. */
   Transaction.View searchChildren(
       List<PlacedKey> parents, TableSpec table, Predicate<Transaction.View> hasOrphans) {
-    var unused =
+    var _ =
         lockParts(
             parents.stream().filter(key -> locking.modeOf(key) != RowLockMode.KEY_WRITE).toList(),
             RowLockMode.KEY_WRITE,
@@ -207,7 +207,7 @@ final class NodeLocks {
    */
   private Transaction.View searchOnce(List<PlacedKey> parents, TableSpec table) {
     int mark = locking.mark();
-    var unused = lockParts(parents, RowLockMode.KEY_WRITE, LockWait.WAIT);
+    var _ = lockParts(parents, RowLockMode.KEY_WRITE, LockWait.WAIT);
     Transaction.View view = locking.searchChildren(parents, table);
     locking.forgetSearches();
     Step.Ok unusedOk = SqlErrors.valueOf(await(locking.unlockSince(mark)));
@@ -229,7 +229,7 @@ final class NodeLocks {
         savepointCount = depth + 1;
         onRollBack.accept(lockMark);
         searches.subList(searchCount, searches.size()).clear();
-        var unused = waiter.uncancellable().await(locking.unlockSince(lockMark));
+        var _ = waiter.uncancellable().await(locking.unlockSince(lockMark));
       }
 
       @Override
@@ -334,7 +334,7 @@ final class NodeLocks {
   private boolean findsOrphans() {
     locking.forgetSearches();
     for (Search search : searches) {
-      var unused = lockParts(search.parents(), RowLockMode.KEY_WRITE, LockWait.WAIT);
+      var _ = lockParts(search.parents(), RowLockMode.KEY_WRITE, LockWait.WAIT);
       if (findsOrphans(search)) {
         return true;
       }
@@ -370,8 +370,7 @@ final class NodeLocks {
     try {
       while (lacksMemory(outcome)) {
         List<TransactionId> holder = transaction.largestOther().stream().toList();
-        Step.Ok unused =
-            SqlErrors.valueOf(waiter.await(waits.await(holder, waiter.deadline()).future()));
+        var _ = SqlErrors.valueOf(waiter.await(waits.await(holder, waiter.deadline()).future()));
         waiter.pause(MEMORY_PAUSE);
         outcome = await(waiter.start(statement, waiter.deadline()));
       }

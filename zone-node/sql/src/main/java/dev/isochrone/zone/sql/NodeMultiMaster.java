@@ -25,7 +25,6 @@ import dev.isochrone.sql.store.MultiMasterStore;
 import dev.isochrone.sql.store.StoreTransaction;
 import dev.isochrone.sql.store.StoreTransaction.Guard;
 import dev.isochrone.sql.store.StoreTransaction.Write;
-import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.write.ReplicatedWrites;
 import java.util.ArrayList;
@@ -110,7 +109,7 @@ record NodeMultiMaster(
     for (Write write : writes) {
       if (write.document().isPresent()) {
         grants.put(table, List.of(write.key()));
-        PlacedKey unused = SqlErrors.valueOf(context.place(table, write.key()));
+        var _ = SqlErrors.valueOf(context.place(table, write.key()));
         checkSize(planned, write);
       } else {
         grants.delete(table, List.of(write.key()));

@@ -24,7 +24,6 @@ import dev.isochrone.zone.transaction.coordinator.Transaction;
 import dev.isochrone.zone.transaction.coordinator.WriteMark;
 import dev.isochrone.zone.transaction.protocol.PlacedKey;
 import dev.isochrone.zone.transaction.protocol.Refusals;
-import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -281,7 +280,7 @@ final class NodeStatement implements StoreStatement {
 
   void unlock(List<PlacedKey> keys) {
     if (!keys.isEmpty()) {
-      Step.Ok unused = owner.valueOf(transaction().locking().unlock(keys, lockMark));
+      var _ = owner.valueOf(transaction().locking().unlock(keys, lockMark));
     }
   }
 
@@ -340,7 +339,7 @@ final class NodeStatement implements StoreStatement {
             () ->
                 "can't reach all rows of "
                     + ranges.keySet().stream().map(TableSpec::visibleName).toList();
-        HlcTimestamp unused = SqlErrors.valueOf(AwayRefusals.naming(message, time));
+        var _ = SqlErrors.valueOf(AwayRefusals.naming(message, time));
       }
       return isSuitable.getAsBoolean();
     }
@@ -390,7 +389,7 @@ final class NodeStatement implements StoreStatement {
 
     private void pinIn(Set<Region> regions) {
       var origins = owner.context.origins(regions);
-      Step.Ok unused = owner.valueOf(transaction().pin(view(), origins, owner.waiter.deadline()));
+      var _ = owner.valueOf(transaction().pin(view(), origins, owner.waiter.deadline()));
     }
   }
 }

@@ -148,7 +148,7 @@ final class NodeStore implements Store {
 
   @Override
   public void recordDenial(TableSpec table) {
-    Optional<Refusal> unused =
+    var _ =
         grants
             .caller()
             .admit("Data/Scan", Demand.toSee(grants.demands().table(table)).withDetail("sql"));

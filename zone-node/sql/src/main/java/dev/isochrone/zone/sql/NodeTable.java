@@ -235,7 +235,7 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
   }
 
   List<Transaction.Row> lockAndRead(List<PlacedKey> keys, RowLockMode mode) {
-    var unused = owner.statement().view(table, Guard.LOCK);
+    var _ = owner.statement().view(table, Guard.LOCK);
     return owner.begun().locks().lockParts(keys, mode, LockWait.WAIT).stream()
         .flatMap(part -> part.rows().stream())
         .toList();

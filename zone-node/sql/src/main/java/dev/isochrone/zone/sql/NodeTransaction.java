@@ -233,7 +233,7 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public <T> T nest(Supplier<T> work) {
-    var unused = held();
+    var _ = held();
     NodeStatement outer = statement;
     statement = outer.newInner();
     try {
@@ -249,7 +249,7 @@ final class NodeTransaction implements StoreTransaction {
       List<PlacedKey> written = placeHere(fresh);
       List<PlacedKey> shared = placeHere(parents);
       Locking locking = held().locking();
-      Step.Ok unused =
+      Step.Ok _ =
           SqlErrors.valueOf(
               begun().locks().run(limit -> locking.lockAhead(written, shared, limit)));
     }
@@ -301,13 +301,13 @@ final class NodeTransaction implements StoreTransaction {
 
   @Override
   public Savepoint savepoint() {
-    var unused = held();
+    var _ = held();
     return begun().locks().savepoint(lockMark -> statement.onUnlockedSince(lockMark));
   }
 
   @Override
   public void storeLocksIn(StagedCommit commit) {
-    var unused = held();
+    var _ = held();
     begun().locks().storeIn(new LockStorage(context, commit, begun().transaction()));
   }
 
@@ -355,7 +355,7 @@ final class NodeTransaction implements StoreTransaction {
   /** Protects the reads of a transaction whose writes take another way than its commit. */
   private void awaitStandbys() {
     if (begun != null || statement.hasRead()) {
-      Step.Ok unused = valueOf(begun().transaction().staging().awaitStandbys(waiter.deadline()));
+      var _ = valueOf(begun().transaction().staging().awaitStandbys(waiter.deadline()));
     }
   }
 
@@ -393,7 +393,7 @@ final class NodeTransaction implements StoreTransaction {
     if (begun != null) {
       begun.transaction().rollBack();
       // A NOWAIT that follows the answer must not meet these locks.
-      boolean unused = Waiter.endsSoon(begun.transaction().unlocked());
+      var _ = Waiter.endsSoon(begun.transaction().unlocked());
     }
   }
 

@@ -115,7 +115,7 @@ public final class NotificationFeeds implements AutoCloseable {
       var request =
           new FeedRequest(
               context.newHeader(), queue.name(), FeedScope.ALL, next, 0, FeedRequest.WAIT_MAX);
-      var unused =
+      var _ =
           context
               .feeds()
               .apply(request)

@@ -212,7 +212,7 @@ final class OwnerLocks implements StoreLocks {
   private void awaitCollected(NamedLock lock, Waiter cancellable) {
     LockKeeper keeper = context.locks().keeper();
     if (!keeper.started().isDone()) {
-      boolean unused = waiter.await(keeper.started());
+      var _ = waiter.await(keeper.started());
     }
     Supplier<Set<Region>> homes = () -> tables.homesOf(lock.name());
     if (lock.mode() == LockMode.ROW_EXCLUSIVE && !keeper.hasCollected(homes)) {
@@ -222,8 +222,7 @@ final class OwnerLocks implements StoreLocks {
                   keeper.hasCollected(homes)
                       ? Outcome.done(true)
                       : Outcome.refused(LockAttempt.NO_QUORUM));
-      boolean unused =
-          SqlErrors.valueOf(cancellable.repeat(waiter.deadline(), any -> true, attempt));
+      boolean _ = SqlErrors.valueOf(cancellable.repeat(waiter.deadline(), any -> true, attempt));
     }
   }
 
@@ -293,7 +292,7 @@ final class OwnerLocks implements StoreLocks {
         byName.remove(own.get().name());
       }
     });
-    boolean unused = Waiter.endsSoon(claims.keepOnly(kept));
+    var _ = Waiter.endsSoon(claims.keepOnly(kept));
     kept.keySet().forEach(tables::onReleased);
   }
 

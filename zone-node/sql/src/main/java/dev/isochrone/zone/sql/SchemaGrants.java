@@ -92,7 +92,7 @@ record SchemaGrants(TableGrants grants, OwnerLocks locks, AuditTrail audit) {
       result = e.refusal().map(refusal -> refusal.code().name()).orElse(result);
       throw e;
     } finally {
-      boolean unused =
+      var _ =
           waiter
               .uncancellable()
               .await(record(needs, result).completeOnTimeout(false, 500, TimeUnit.MILLISECONDS));

@@ -50,7 +50,7 @@ public record SqlLogins(AccessControl access, Function<Caller, Store> stores, bo
         && caller.identity().isPresent()) { // Logins by password have their record.
       Demand how =
           Demand.KNOWN_CALLER.withDetail(isByCertificate ? "sql by certificate" : "sql by token");
-      boolean unused = access.audit().tryAppend(caller.event("Access/Login", how, AuditEvent.DONE));
+      var _ = access.audit().tryAppend(caller.event("Access/Login", how, AuditEvent.DONE));
     }
     return admit(
         caller,

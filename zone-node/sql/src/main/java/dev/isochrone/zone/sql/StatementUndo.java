@@ -85,6 +85,6 @@ final class StatementUndo {
   }
 
   private void unlock(Predicate<StoredKey> isUnwanted) {
-    var unused = waiter.await(transaction.locking().unlockSince(lockMark, isUnwanted));
+    var _ = waiter.await(transaction.locking().unlockSince(lockMark, isUnwanted));
   }
 }

@@ -163,7 +163,7 @@ public record StoreContext(
                     .findFirst()
                     .map(away -> Outcome.<Boolean>refused(AwayRefusals.of(away)))
                     .orElse(Outcome.done(true)));
-    boolean unused = SqlErrors.valueOf(AwayRefusals.naming(table, waiter.repeat(look)));
+    var _ = SqlErrors.valueOf(AwayRefusals.naming(table, waiter.repeat(look)));
   }
 
   /** One of these regions that the fences of another one skip. */

@@ -14,7 +14,6 @@ import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.schema.Compatibility;
 import dev.isochrone.zone.transaction.protocol.Refusals;
-import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -184,7 +183,7 @@ final class TableWaits {
         if (search.isExpired()) {
           List<TransactionId> owners =
               closed.stream().flatMap(table -> ownerOf(table).stream()).distinct().toList();
-          Step.Ok unused =
+          var _ =
               SqlErrors.valueOf(
                   waiter.await(waits.get().await(owners, waiter.deadline()).future()));
           search = TimeLimit.in(SEARCH_PERIOD, waiter.ticker());

@@ -289,7 +289,7 @@ final class TransactionalTable extends NodeTable {
     Transaction transaction = owner.held();
     transaction.dependOnForWrites(table, Compatibility::keepsWrites);
     owner.onWrite(writes.get(0).key());
-    Step.Ok unused =
+    Step.Ok _ =
         SqlErrors.valueOf(owner.begun().locks().run(limit -> transaction.writeAll(writes, limit)));
   }
 

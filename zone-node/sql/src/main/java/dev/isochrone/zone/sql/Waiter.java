@@ -98,7 +98,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
     onUse();
     if (!future.isDone()) {
       CountDownLatch done = new CountDownLatch(1);
-      var unused = future.whenComplete((result, failure) -> done.countDown());
+      var _ = future.whenComplete((result, failure) -> done.countDown());
       while (!awaitOnePoll(done, POLL_MILLIS)) {
         onUse();
         checkCancelled.run();
@@ -108,7 +108,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
   }
 
   void pause(Duration time) {
-    boolean unused =
+    var _ =
         await(
             new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS));
@@ -143,7 +143,7 @@ public record Waiter(Ticker ticker, Runnable checkCancelled, AtomicLong usedNano
           || deadline.remaining().toMillis() < 5 * POLL_MILLIS) {
         return outcome;
       }
-      boolean unused = awaitOnePoll(new CountDownLatch(1), pauseMillis);
+      var _ = awaitOnePoll(new CountDownLatch(1), pauseMillis);
       checkCancelled.run();
     }
   }

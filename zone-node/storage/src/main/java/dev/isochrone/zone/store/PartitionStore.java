@@ -512,14 +512,14 @@ public final class PartitionStore implements AutoCloseable {
     completeEntry(metadata);
     view.active().endEntry(outbox.last());
     if (!view.active().dropped().isEmpty()) {
-      var unused = flush();
+      var _ = flush();
       awaitFlushes(); // No later entry may find the rows.
       slotSum.cancel();
       subscribers.forEach(RowChanges::close);
     }
     flushIfDue();
     if (isFull()) {
-      var unused = flusher.hurry();
+      var _ = flusher.hurry();
     }
     long share = memoryShare;
     flusher.awaitBelow(
@@ -602,7 +602,7 @@ public final class PartitionStore implements AutoCloseable {
   /** Hurries the running flush, and starts another one with the first entry that ends after it. */
   public void requestFlush() {
     isFlushRequested = true;
-    var unused = flusher.hurry();
+    var _ = flusher.hurry();
   }
 
   /**
@@ -724,7 +724,7 @@ public final class PartitionStore implements AutoCloseable {
   }
 
   private void awaitFlushes() {
-    var unused = flusher.hurry();
+    var _ = flusher.hurry();
     flusher.awaitBelow(0);
   }
 

@@ -38,9 +38,11 @@ public final class RowChanges implements AutoCloseable {
   private final Semaphore freeBytes;
   private final Consumer<RowChanges> onClose;
 
-  @GuardedBy("this") private final Queue<Change> queue = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Queue<Change> queue = new ArrayDeque<>();
 
-  @GuardedBy("this") private boolean isClosed;
+  @GuardedBy("this")
+  private boolean isClosed;
 
   RowChanges(int tableId, Semaphore freeBytes, Consumer<RowChanges> onClose) {
     this.tableId = tableId;
@@ -82,7 +84,7 @@ public final class RowChanges implements AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    var unused = take(Long.MAX_VALUE);
+    var _ = take(Long.MAX_VALUE);
     onClose.accept(this);
   }
 }

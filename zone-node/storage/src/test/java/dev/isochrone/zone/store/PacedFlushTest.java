@@ -82,7 +82,7 @@ class PacedFlushTest {
       gated.block();
       for (long index : List.of(1L, 2L, 3L)) {
         busy.endEntry(() -> Samples.metadata(index, 0, 0), () -> SessionChanges.NONE);
-        var unused = busy.flush();
+        var _ = busy.flush();
       }
       gated.unblock();
 

@@ -89,7 +89,7 @@ class StoreSnapshotTest {
   void snapshot_memtableBeingFlushed_readsEachRowOnce() {
     entry(1, 2);
     engine.block();
-    var unused = store.flush();
+    var _ = store.flush();
     entry(2, 3);
     try (StoreSnapshot snapshot = store.snapshot()) {
       engine.unblock();
@@ -203,7 +203,7 @@ class StoreSnapshotTest {
     rows.next();
     try (StateSource state = store.exports().open();
         InputStream in = state.open()) {
-      PartitionMetadata unused = store.install(in);
+      var _ = store.install(in);
     }
 
     assertThatThrownBy(rows::hasNext)
@@ -224,7 +224,7 @@ class StoreSnapshotTest {
     put(1);
     try (StateSource state = store.exports().open();
         InputStream in = state.open()) {
-      PartitionMetadata unused = store.install(in);
+      var _ = store.install(in);
     }
 
     try (StoreSnapshot snapshot = store.snapshot()) {
@@ -265,7 +265,7 @@ class StoreSnapshotTest {
   }
 
   private void flush() throws Exception {
-    LogPosition unused = store.flush().get(1, TimeUnit.MINUTES);
+    var _ = store.flush().get(1, TimeUnit.MINUTES);
   }
 
   private static void join(java.util.concurrent.CompletableFuture<LogPosition> flushed) {

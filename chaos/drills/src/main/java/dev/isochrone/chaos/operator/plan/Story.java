@@ -56,7 +56,7 @@ public enum Story {
       script.replace(node);
     }
 
-    /** A node that has forgotten entries is harmless only while the other two run. */
+    // A node that has forgotten entries is harmless only while the other two run.
     @Override
     Set<Story> excludes() {
       return Set.of(KILL, PAUSE, CUT, FAILOVER, DRAIN);
@@ -127,7 +127,7 @@ public enum Story {
       script.failBack(region);
     }
 
-    /** The copies must know the present nodes, homes and leases, or the region serves by others. */
+    // The copies must know the present nodes, homes and leases, or the region serves by others.
     @Override
     Set<Story> excludes() {
       return Set.of(FAILOVER, DRAIN, MOVE, LEASES);

@@ -34,7 +34,7 @@ final class ForcedCalls<S> {
       boolean mayBeFirst = model.apply(model.initial(), call.step()) != null;
       S state = call.isUnknown() || mayBeFirst ? null : onlyState(model, call, changes);
       if (state != null) {
-        forcedCalls.byState.computeIfAbsent(state, unused -> new ArrayList<>()).add(call.number());
+        forcedCalls.byState.computeIfAbsent(state, _ -> new ArrayList<>()).add(call.number());
       }
     }
     return forcedCalls;

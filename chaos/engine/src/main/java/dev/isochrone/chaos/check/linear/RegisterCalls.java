@@ -89,7 +89,7 @@ final class RegisterCalls {
   }
 
   private NavigableSet<ObservedVersion> versionsWithoutAnswer(Optional<String> value) {
-    return versionsOfUnanswered.computeIfAbsent(value, unused -> new TreeSet<>());
+    return versionsOfUnanswered.computeIfAbsent(value, _ -> new TreeSet<>());
   }
 
   private void numberVersions() {
@@ -166,7 +166,7 @@ final class RegisterCalls {
   }
 
   private int valueNumber(Optional<String> value) {
-    return valueNumbers.computeIfAbsent(value, unused -> valueNumbers.size());
+    return valueNumbers.computeIfAbsent(value, _ -> valueNumbers.size());
   }
 
   private static boolean isConditionFailed(Operation operation) {

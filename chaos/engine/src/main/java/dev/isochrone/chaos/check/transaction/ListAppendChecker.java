@@ -57,7 +57,7 @@ public final class ListAppendChecker {
     List<ListTransaction> committed = history.stream().filter(this::isCommitted).toList();
     committed.forEach(this::checkAppends);
     if (isAcyclic(graph, Violation.NOT_SERIALIZABLE)) {
-      boolean unused =
+      boolean _ =
           isAcyclic(
               graph.inRealTime(committed.stream().filter(ListAppendChecker::isStrict).toList()),
               Violation.NOT_STRICTLY_SERIALIZABLE);

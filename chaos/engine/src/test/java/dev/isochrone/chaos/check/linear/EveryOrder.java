@@ -65,6 +65,7 @@ final class EveryOrder {
     return false;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The constant is a marker.
   private Optional<State> apply(State state, Operation next) {
     Answer answer = next.answer().orElse(null);
     if (answer instanceof Answer.ReadResult) {
@@ -99,6 +100,7 @@ final class EveryOrder {
         && versionedValue.version().map(version -> hasVersion(state, version)).orElse(true);
   }
 
+  @SuppressWarnings("ReferenceEquality") // The constant is a marker.
   private boolean hasVersion(State state, ObservedVersion version) {
     return state.version.equals(version)
         || (state.version == UNOBSERVED && !observedVersions.contains(version));

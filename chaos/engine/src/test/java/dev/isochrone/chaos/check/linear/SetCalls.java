@@ -56,6 +56,6 @@ final class SetCalls {
   }
 
   private int number(String element) {
-    return elements.computeIfAbsent(element, unused -> elements.size());
+    return elements.computeIfAbsent(element, _ -> elements.size());
   }
 }

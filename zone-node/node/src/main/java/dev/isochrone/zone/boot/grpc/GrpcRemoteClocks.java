@@ -35,7 +35,7 @@ public record GrpcRemoteClocks(ClusterId cluster, Channels channels, RegionDisks
             .setToNode(node.id().name())
             .build();
     try {
-      UnaryCall<?, ?> unused =
+      var _ =
           UnaryCall.send(
               channels.to(node.internal()),
               ClocksGrpc.getReadMethod(),

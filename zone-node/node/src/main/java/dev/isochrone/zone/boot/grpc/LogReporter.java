@@ -33,7 +33,7 @@ public record LogReporter(ControllerClient controllers, String instanceId) {
             .addAllAnswering(report.answering().stream().map(NodeId::name).toList())
             .setLogsMax(report.logsMax())
             .build();
-    var unused =
+    var _ =
         controllers
             .callLeader(DirectoriesGrpc.getReportLogsMethod(), request)
             .thenAccept(outcome -> {

@@ -66,7 +66,7 @@ public record MembershipFeature(NodeParts node, AuditTrail audit) implements Nod
     tasks.every(
         CLONE_CHECK_PAUSE,
         () -> {
-          var unused =
+          var _ =
               check
                   .run(node.directory().get())
                   .thenAccept(clone -> clone.map(Refusal::asException).ifPresent(node.onFailure()));

@@ -129,7 +129,7 @@ public final class FeedsFeature implements NodeFeature {
     tasks.every(
         METERS_PAUSE,
         () -> {
-          var unused =
+          var _ =
               threads.run(() -> {
                 meters.refresh();
                 return true;

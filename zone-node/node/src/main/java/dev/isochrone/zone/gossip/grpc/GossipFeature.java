@@ -44,9 +44,11 @@ public final class GossipFeature implements NodeFeature {
   private final NodeParts node;
   private final NodeId self;
 
-  @GuardedBy("this") private final FailureDetector detector;
+  @GuardedBy("this")
+  private final FailureDetector detector;
 
-  @GuardedBy("this") private long directoryVersion;
+  @GuardedBy("this")
+  private long directoryVersion;
 
   private volatile Map<NodeId, NodeEntry> members = Map.of();
   private volatile List<NodeId> suspected = List.of();
@@ -82,7 +84,7 @@ public final class GossipFeature implements NodeFeature {
         () ->
             tick()
                 .forEach(probe -> {
-                  var unused = send(probe);
+                  var _ = send(probe);
                 }));
   }
 
@@ -133,7 +135,7 @@ public final class GossipFeature implements NodeFeature {
       return completedFuture(false);
     }
     try {
-      var unused =
+      var _ =
           UnaryCall.send(
               node.channels().to(to.internal()),
               GossipGrpc.getProbeMethod(),

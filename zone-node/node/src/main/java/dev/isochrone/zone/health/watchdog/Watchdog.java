@@ -171,23 +171,26 @@ public final class Watchdog implements AutoCloseable {
     long now = ticker.nanos();
     missing.put(monitor.target().partition(), missing(monitor, now, sample.memberStatus().role()));
     ReplicaHealth health = monitor.progress().check(now, sample);
-    if (health instanceof ReplicaHealth.Stuck stuck) {
-      isTerminating = true;
-      terminate(
-          new PartitionStuckException(monitor.target().partition(), stuck, sample.memberStatus()));
-    } else if (health instanceof ReplicaHealth.Waiting waiting) {
-      LOG.warn(
-          "partition {}: this leader resigns, because it has waited {} s for {}",
-          monitor.target().partition(),
-          waiting.since().toSeconds(),
-          waiting.awaited());
-      monitor.target().resign().run();
-    } else if (health instanceof ReplicaHealth.Lagging lagging) {
-      updateLagging(monitor.target().partition(), lagging.members());
-    } else if (health instanceof ReplicaHealth.Healthy) {
-      updateLagging(monitor.target().partition(), Collections.emptySortedMap());
-    } else {
-      throw new AssertionError(health);
+    switch (health) {
+      case ReplicaHealth.Stuck stuck -> {
+        isTerminating = true;
+        terminate(
+            new PartitionStuckException(
+                monitor.target().partition(), stuck, sample.memberStatus()));
+      }
+      case ReplicaHealth.Waiting waiting -> {
+        LOG.warn(
+            "partition {}: this leader resigns, because it has waited {} s for {}",
+            monitor.target().partition(),
+            waiting.since().toSeconds(),
+            waiting.awaited());
+        monitor.target().resign().run();
+      }
+      case ReplicaHealth.Lagging lagging ->
+          updateLagging(monitor.target().partition(), lagging.members());
+      case ReplicaHealth.Healthy _ ->
+          updateLagging(monitor.target().partition(), Collections.emptySortedMap());
+      default -> throw new AssertionError(health);
     }
   }
 

@@ -141,8 +141,7 @@ public final class IdleFeature implements NodeFeature, NoticeRelay.Node {
   @Override
   public void after(Duration delay, Runnable task) {
     try {
-      var unused =
-          node.channels().eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = node.channels().eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       // The node is stopping.
     }

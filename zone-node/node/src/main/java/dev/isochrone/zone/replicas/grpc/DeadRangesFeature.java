@@ -102,7 +102,7 @@ public final class DeadRangesFeature implements NodeFeature {
     for (NodeEntry other : region.get().nodes().values()) {
       MemberId member = PartitionReplica.member(other.id());
       if (!other.id().equals(node.self().id()) && hosts.contains(member)) {
-        var unused =
+        var _ =
             DeadRangeHintsGrpc.newFutureStub(node.channels().to(other.internal()))
                 .withDeadlineAfter(PERIOD.toMillis(), TimeUnit.MILLISECONDS)
                 .hint(request.setSubject(subject.to(member)).build());

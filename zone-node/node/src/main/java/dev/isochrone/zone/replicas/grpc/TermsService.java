@@ -68,7 +68,7 @@ public final class TermsService extends TermsGrpc.TermsImplBase implements AutoC
     if (found instanceof Outcome.Refused<PartitionReplica> refused) {
       observer.onError(GrpcRefusals.toStatus(refused.refusal(), /* requestId= */ ""));
     } else if (found instanceof Outcome.Done<PartitionReplica> replica) {
-      var unused =
+      var _ =
           confirmed(replica.value().group())
               .thenAccept(confirmed -> {
                 observer.onNext(

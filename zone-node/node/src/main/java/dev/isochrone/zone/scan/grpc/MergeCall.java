@@ -124,7 +124,7 @@ final class MergeCall {
     reads++;
     CompletableFuture<Outcome<ScanPage>> answer =
         reader.apply(scan.request(part, merge.position(), rowsMax));
-    var unused =
+    var _ =
         answer.whenComplete((page, failure) -> run(() -> onPage(part, answer.join().orThrow())));
   }
 

@@ -36,14 +36,18 @@ public final class ScanCall {
   private final Optional<ScanForwarder> forwarder;
   private final ScanPages pages;
 
-  @GuardedBy("this") private @Nullable Scan scan;
+  @GuardedBy("this")
+  private @Nullable Scan scan;
 
-  @GuardedBy("this") private boolean isReading;
+  @GuardedBy("this")
+  private boolean isReading;
 
-  @GuardedBy("this") private boolean isEnded;
+  @GuardedBy("this")
+  private boolean isEnded;
 
   /** The refusal that ends the stream after the page that is being read. */
-  @GuardedBy("this") private @Nullable Refusal pendingRefusal;
+  @GuardedBy("this")
+  private @Nullable Refusal pendingRefusal;
 
   private ScanCall(ScanManager scans, Optional<ScanForwarder> forwarder, ScanPages pages) {
     this.scans = scans;
@@ -105,7 +109,7 @@ public final class ScanCall {
     if (divided instanceof Outcome.Refused<?> refused) {
       call.end(refused.refusal());
     } else {
-      var unused = scans.open(request, call::end).whenComplete(call::onOpened);
+      var _ = scans.open(request, call::end).whenComplete(call::onOpened);
     }
   }
 

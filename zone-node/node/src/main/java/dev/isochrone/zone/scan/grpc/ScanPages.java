@@ -41,13 +41,17 @@ final class ScanPages {
   private final AtomicBoolean isEnded = new AtomicBoolean();
   private volatile Runnable onReady = () -> {};
 
-  @GuardedBy("this") private boolean hasPages;
+  @GuardedBy("this")
+  private boolean hasPages;
 
-  @GuardedBy("this") private long rows;
+  @GuardedBy("this")
+  private long rows;
 
-  @GuardedBy("this") private Optional<ResumeToken> resume;
+  @GuardedBy("this")
+  private Optional<ResumeToken> resume;
 
-  @GuardedBy("this") private ByteString sessionToken = ByteString.EMPTY;
+  @GuardedBy("this")
+  private ByteString sessionToken = ByteString.EMPTY;
 
   /** Must be called while gRPC starts the call. */
   ScanPages(
@@ -162,7 +166,7 @@ final class ScanPages {
 
   /** A caller that has the last page may leave before the stream ends; its scan counts as done. */
   void onCancel() {
-    boolean unused = end(hasLastPage() ? RequestOutcome.DONE : RequestOutcome.CANCELLED);
+    var _ = end(hasLastPage() ? RequestOutcome.DONE : RequestOutcome.CANCELLED);
   }
 
   private boolean end(RequestOutcome outcome) {

@@ -105,7 +105,7 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             : GrpcRefusals.ofWrite(status.asRuntimeException(trailers), GrpcRefusals.SendState.SENT)
                 .code()
                 .name();
-    var unused = recordIfPossible(change, result).thenRun(() -> super.close(status, trailers));
+    var _ = recordIfPossible(change, result).thenRun(() -> super.close(status, trailers));
   }
 
   private CompletableFuture<Boolean> record(List<AuditEvent> events, String result) {
@@ -125,9 +125,11 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private final class RequestListener extends ServerCall.Listener<Q> {
     private final ServerCall.Listener<Q> service;
 
-    @GuardedBy("this") private @Nullable Q request;
+    @GuardedBy("this")
+    private @Nullable Q request;
 
-    @GuardedBy("this") private boolean isEnded;
+    @GuardedBy("this")
+    private boolean isEnded;
 
     RequestListener(ServerCall.Listener<Q> service) {
       this.service = service;
@@ -166,7 +168,7 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             check.isRescue()
                 ? recordIfPossible(events, AuditEvent.STARTED).thenApply(isRecorded -> true)
                 : record(events, AuditEvent.STARTED);
-        var unused = mayStart.thenAccept(may -> startChange(events, may, received));
+        var _ = mayStart.thenAccept(may -> startChange(events, may, received));
       } else {
         serve(received);
       }
@@ -176,7 +178,7 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
       if (!mayStart) {
         end(NOT_RECORDED);
       } else if (isEnded) {
-        var unused = record(events, RefusalCode.DEADLINE_PASSED.name());
+        var _ = record(events, RefusalCode.DEADLINE_PASSED.name());
       } else {
         started = events;
         try {
@@ -193,7 +195,8 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
       service.onHalfClose();
     }
 
-    @GuardedBy("this") private void end(Refusal refusal) {
+    @GuardedBy("this")
+    private void end(Refusal refusal) {
       if (!isEnded) {
         isEnded = true;
         refuse(GuardedCall.this, refusal);

@@ -172,7 +172,7 @@ public final class BulkWriter implements AutoCloseable {
       chunk = null;
     }
     while (unanswered.size() > unansweredMax) {
-      Step.Ok unused = patience.await(unanswered.element().future()).orThrow();
+      var _ = patience.await(unanswered.element().future()).orThrow();
       unanswered.remove();
     }
   }

@@ -7,8 +7,6 @@ import dev.isochrone.model.Origin;
 import dev.isochrone.model.row.TransactionId;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Calls;
-import dev.isochrone.zone.transaction.protocol.Reply;
-import dev.isochrone.zone.transaction.protocol.Step;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -67,7 +65,7 @@ final class NewLeaders {
             .origin(region)
             .map(entry -> entry.nodes().keySet())
             .orElse(Set.of())) {
-      Step<Reply> unused = calls.toNode(region, node, new Call.Visit(holder), calls.in(DOUBT));
+      var _ = calls.toNode(region, node, new Call.Visit(holder), calls.in(DOUBT));
     }
   }
 }

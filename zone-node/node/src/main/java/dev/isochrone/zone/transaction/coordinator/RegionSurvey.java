@@ -58,7 +58,7 @@ record RegionSurvey(Calls calls, RoundTrips trips) {
   private Step<List<Reply.Rows>> send(List<RoundTrips.Request> requests, TimeLimit deadline) {
     return trips
         .sendAll(requests, deadline)
-        .map(replies -> Lists.transform(replies, Reply.Rows.class::cast))
+        .map(replies -> Lists.transform(replies, reply -> (Reply.Rows) reply))
         .then(replies ->
             haveAllSlots(replies) ? Step.done(replies) : Step.refused(Refusals.OTHER_DIRECTORY));
   }

@@ -43,7 +43,7 @@ final class SharedCalls<Q, A> {
   /** A call that has already ended gets no queue. Otherwise its thread could send calls forever. */
   private void await(Q question, CompletableFuture<A> sent, List<CompletableFuture<A>> callers) {
     boolean hasQueue = !sent.isDone() && waiting.putIfAbsent(question, new ArrayList<>()) == null;
-    var unused =
+    var _ =
         sent.whenComplete((answer, failure) -> {
           List<CompletableFuture<A>> next = hasQueue ? waiting.remove(question) : null;
           if (next != null && !next.isEmpty()) {

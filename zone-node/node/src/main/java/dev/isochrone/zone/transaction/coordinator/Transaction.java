@@ -736,7 +736,7 @@ public final class Transaction {
 
   /** Runs an action when the transaction has ended, on any thread. It must not block. */
   public void onEnd(Runnable action) {
-    var unused = end.thenRun(action);
+    var _ = end.thenRun(action);
   }
 
   public Locking locking() {

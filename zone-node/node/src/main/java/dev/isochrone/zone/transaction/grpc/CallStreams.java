@@ -133,7 +133,7 @@ final class CallStreams {
 
     private void start(Operation call) {
       long id = call.getId();
-      var unused =
+      var _ =
           serve(call)
               .thenApply(CallStreams::toAnswer)
               .exceptionally(CallStreams::onFailure)

@@ -146,7 +146,7 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
     }
     // A call that is made while another is served must not end with that one.
     Context.ROOT.run(() -> {
-      var unused =
+      var _ =
           UnaryCall.send(
               channel, ParticipantsGrpc.getCallMethod(), request, deadline.remaining(), reply);
     });
@@ -279,7 +279,7 @@ final class GrpcEnvironment implements TransactionEnvironment, AutoCloseable {
     try {
       Future<?> task =
           timer.schedule(() -> over.complete(true), pause.toNanos(), TimeUnit.NANOSECONDS);
-      var unused = over.thenRun(() -> task.cancel(/* mayInterruptIfRunning= */ false));
+      var _ = over.thenRun(() -> task.cancel(/* mayInterruptIfRunning= */ false));
     } catch (RejectedExecutionException e) {
       // The ports are closing, so no caller waits.
     }

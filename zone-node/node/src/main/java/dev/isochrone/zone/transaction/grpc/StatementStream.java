@@ -30,10 +30,12 @@ final class StatementStream implements StreamObserver<TransactionRequest> {
   private final ServerCallStreamObserver<TransactionAnswer> caller;
   private final Consumer<StatementStream> onEnd;
 
-  @GuardedBy("this") private State state = State.WRITING;
+  @GuardedBy("this")
+  private State state = State.WRITING;
 
   /** How to end the call once the running request is answered; null while the stream goes on. */
-  @GuardedBy("this") private @Nullable Runnable closing;
+  @GuardedBy("this")
+  private @Nullable Runnable closing;
 
   private enum State {
     /** Waits until the client takes more answers. */
@@ -71,7 +73,7 @@ final class StatementStream implements StreamObserver<TransactionRequest> {
   }
 
   private void run(TransactionRequest request) {
-    var unused = runner.run(request).thenAccept(this::answer).exceptionally(this::fail);
+    var _ = runner.run(request).thenAccept(this::answer).exceptionally(this::fail);
   }
 
   private void answer(TransactionAnswer answer) {

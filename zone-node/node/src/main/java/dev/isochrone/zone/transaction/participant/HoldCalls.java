@@ -17,7 +17,6 @@ import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Confirmed;
 import dev.isochrone.zone.transaction.protocol.Refusals;
 import dev.isochrone.zone.transaction.protocol.Reply;
-import dev.isochrone.zone.transaction.protocol.Routes;
 import dev.isochrone.zone.transaction.protocol.Step;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +30,7 @@ record HoldCalls(Homes homes, Executor disk) {
   Step<Reply> serve(PartitionReplica leader, Call.Hold call, TimeLimit deadline)
       throws RefusedException {
     StoredKeyRange table = ScanRange.ALL.byTuple(call.tableId());
-    Routes unused = homes.admit(new Call.Range(table, call.homes()), leader);
+    var _ = homes.admit(new Call.Range(table, call.homes()), leader);
     var hold =
         TransactionCommand.Prepare.hold(
             call.id(),

@@ -19,7 +19,6 @@ import dev.isochrone.zone.partition.replica.PartitionReplica;
 import dev.isochrone.zone.partition.rows.Mutation;
 import dev.isochrone.zone.partition.rows.RowEvents;
 import dev.isochrone.zone.partition.transaction.OpenTransactions;
-import dev.isochrone.zone.routing.LocatedRow;
 import dev.isochrone.zone.transaction.protocol.Call;
 import dev.isochrone.zone.transaction.protocol.Confirmed;
 import dev.isochrone.zone.transaction.protocol.NamedLocks;
@@ -273,7 +272,7 @@ record LockCalls(
   Step<Step.Ok> weaken(PartitionReplica leader, Call.Weaken call, TimeLimit deadline)
       throws RefusedException {
     for (StoredKey key : call.kept().keySet()) {
-      LocatedRow unused = homes.admit(key, leader);
+      var _ = homes.admit(key, leader);
     }
     return recovery
         .await(leader)

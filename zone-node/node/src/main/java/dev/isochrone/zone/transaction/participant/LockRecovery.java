@@ -100,7 +100,7 @@ public final class LockRecovery {
           .ifPresent(replica -> {
             replica.transactions().events().watchOnly(locks::isLocked);
             if (!replica.isIdle() && replica.isReadyForWrites() && !replica.isAdopting()) {
-              Step<?> unused = await(replica);
+              var _ = await(replica);
             }
           });
     }
@@ -129,7 +129,7 @@ public final class LockRecovery {
                     last != null && last.covers(leader, identity) ? last.collected() : first));
     if (tenure.collected().equals(next)) {
       locks.clear(identity::contains);
-      Step<?> unused =
+      Step<?> _ =
           collect(identity.slots()).always(() -> next.future().complete(Outcome.done(Step.Ok.OK)));
     }
     return tenure.collected();

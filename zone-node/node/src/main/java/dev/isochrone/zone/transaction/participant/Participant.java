@@ -110,57 +110,45 @@ public final class Participant {
 
   private Step<Reply> serve(PartitionReplica leader, Call call, TimeLimit deadline)
       throws RefusedException {
-    if (call instanceof Call.Get get) {
-      return reads
-          .get(leader, get)
-          .then(rows ->
-              homes.routes().lastPatch(get.keys()).isAfter(get.lastPatch())
-                  ? Step.refused(Refusals.OTHER_DIRECTORY)
-                  : Step.done(rows));
-    } else if (call instanceof Call.Scan scan) {
-      return reads.scan(leader, scan);
-    } else if (call instanceof Call.Recheck recheck) {
-      return reads.recheck(leader, recheck);
-    } else if (call instanceof Call.Lock lock) {
-      return lockCalls.lock(leader, lock, deadline);
-    } else if (call instanceof Call.Acquire acquire) {
-      return lockCalls.acquire(leader, acquire, deadline);
-    } else if (call instanceof Call.Weaken weaken) {
-      return lockCalls.weaken(leader, weaken, deadline).map(any -> DONE);
-    } else if (call instanceof Call.LastWrite last) {
-      return lockCalls.lastWrite(leader, last);
-    } else if (call instanceof Call.Unlock unlock) {
-      locks.release(unlock.id());
-      return Step.done(DONE);
-    } else if (call instanceof Call.Write write) {
-      return onePhaseCalls.write(leader, write, deadline);
-    } else if (call instanceof Call.Joint joint) {
-      return onePhaseCalls.writeJointly(leader, joint, deadline);
-    } else if (call instanceof Call.Draw draw) {
-      return sequenceCalls.draw(leader, draw);
-    } else if (call instanceof Call.AwaitHeirs await) {
-      return serve(leader, new Call.AwaitStandbys(await.upTo()), deadline)
-          .then(any ->
-              sequenceCalls.awaitHeirs(leader, await.upTo(), Answers.timeToAnswer(deadline)));
-    } else if (call instanceof Call.Bulk bulk) {
-      return bulkCalls.serve(leader, bulk, deadline);
-    } else if (call instanceof Call.Prepare prepare) {
-      return awaitReads(leader, prepare.awaited(), deadline)
-          .then(any -> prepare(leader, prepare, deadline));
-    } else if (call instanceof Call.Hold hold) {
-      return holdCalls.serve(leader, hold, deadline);
-    } else if (call instanceof Call.Intend intend) {
-      return logged(leader.prepare(intend.command(), deadline)).map(any -> DONE);
-    } else if (call instanceof Call.AwaitStandbys await) {
-      return awaitStandbys(leader, await.upTo(), Answers.timeToAnswer(deadline));
-    } else if (call instanceof Call.AwaitSurvival await) {
-      return awaitSurvival(leader, await, Answers.timeToAnswer(deadline));
-    } else if (call instanceof Call.Conclude conclude) {
-      return conclude(leader, conclude.command(), conclude.owner());
-    } else if (call instanceof Call.Replicate replicate) {
-      return replicate(leader, replicate, Answers.timeToAnswer(deadline));
-    }
-    return inquire(leader, (Call.Inquire) call);
+    return switch (call) {
+      case Call.Get get ->
+          reads
+              .get(leader, get)
+              .then(rows ->
+                  homes.routes().lastPatch(get.keys()).isAfter(get.lastPatch())
+                      ? Step.refused(Refusals.OTHER_DIRECTORY)
+                      : Step.done(rows));
+      case Call.Scan scan -> reads.scan(leader, scan);
+      case Call.Recheck recheck -> reads.recheck(leader, recheck);
+      case Call.Lock lock -> lockCalls.lock(leader, lock, deadline);
+      case Call.Acquire acquire -> lockCalls.acquire(leader, acquire, deadline);
+      case Call.Weaken weaken -> lockCalls.weaken(leader, weaken, deadline).map(any -> DONE);
+      case Call.LastWrite last -> lockCalls.lastWrite(leader, last);
+      case Call.Unlock unlock -> {
+        locks.release(unlock.id());
+        yield Step.done(DONE);
+      }
+      case Call.Write write -> onePhaseCalls.write(leader, write, deadline);
+      case Call.Joint joint -> onePhaseCalls.writeJointly(leader, joint, deadline);
+      case Call.Draw draw -> sequenceCalls.draw(leader, draw);
+      case Call.AwaitHeirs await ->
+          serve(leader, new Call.AwaitStandbys(await.upTo()), deadline)
+              .then(any ->
+                  sequenceCalls.awaitHeirs(leader, await.upTo(), Answers.timeToAnswer(deadline)));
+      case Call.Bulk bulk -> bulkCalls.serve(leader, bulk, deadline);
+      case Call.Prepare prepare ->
+          awaitReads(leader, prepare.awaited(), deadline)
+              .then(any -> prepare(leader, prepare, deadline));
+      case Call.Hold hold -> holdCalls.serve(leader, hold, deadline);
+      case Call.Intend intend ->
+          logged(leader.prepare(intend.command(), deadline)).map(any -> DONE);
+      case Call.AwaitStandbys await ->
+          awaitStandbys(leader, await.upTo(), Answers.timeToAnswer(deadline));
+      case Call.AwaitSurvival await -> awaitSurvival(leader, await, Answers.timeToAnswer(deadline));
+      case Call.Conclude conclude -> conclude(leader, conclude.command(), conclude.owner());
+      case Call.Replicate replicate -> replicate(leader, replicate, Answers.timeToAnswer(deadline));
+      default -> inquire(leader, (Call.Inquire) call);
+    };
   }
 
   /**
@@ -182,7 +170,7 @@ public final class Participant {
     TransactionCommand.Prepare command = prepare.command();
     homes.admit(command.mutations(), leader);
     for (Call.RangeRead read : prepare.ranges()) {
-      Routes unused = homes.admit(read.range(), leader);
+      var _ = homes.admit(read.range(), leader);
     }
     Routes routes = homes.routes();
     if (routes.isFailedOver(command.deciders().primary().origin())
@@ -284,20 +272,20 @@ public final class Participant {
 
   private Step<Reply> conclude(
       PartitionReplica leader, TransactionCommand command, Optional<TransactionId> owner) {
-    if (command instanceof TransactionCommand.Commit commit) {
-      return logged(leader.log(commit, commit.after()))
-          .map(at -> committed(leader, commit.id(), owner, at))
-          .then(reply -> isTooLate(reply) ? Step.refused(FENCED) : Step.done(reply))
-          .map(reply -> isAbortInFailedRegion(reply) ? new Reply.Unknown() : reply);
-    } else if (command instanceof TransactionCommand.Decide decide) {
-      return logged(leader.log(decide, decide.committedAt().orElse(HlcTimestamp.MIN)))
-          .map(at -> concluded(leader, decide.id(), owner, at))
-          .map(reply -> isTooLate(reply) ? new Reply.Unknown() : reply);
-    } else if (command instanceof TransactionCommand.Promise promise) {
-      return logged(leader.log(promise, HlcTimestamp.MIN))
-          .map(any -> verdict(leader, promise.id()));
-    }
-    return logged(leader.log(command, HlcTimestamp.MIN)).map(any -> DONE);
+    return switch (command) {
+      case TransactionCommand.Commit commit ->
+          logged(leader.log(commit, commit.after()))
+              .map(at -> committed(leader, commit.id(), owner, at))
+              .then(reply -> isTooLate(reply) ? Step.refused(FENCED) : Step.done(reply))
+              .map(reply -> isAbortInFailedRegion(reply) ? new Reply.Unknown() : reply);
+      case TransactionCommand.Decide decide ->
+          logged(leader.log(decide, decide.committedAt().orElse(HlcTimestamp.MIN)))
+              .map(at -> concluded(leader, decide.id(), owner, at))
+              .map(reply -> isTooLate(reply) ? new Reply.Unknown() : reply);
+      case TransactionCommand.Promise promise ->
+          logged(leader.log(promise, HlcTimestamp.MIN)).map(any -> verdict(leader, promise.id()));
+      default -> logged(leader.log(command, HlcTimestamp.MIN)).map(any -> DONE);
+    };
   }
 
   /**

@@ -223,7 +223,7 @@ public record SnapshotReads(
       tables.add(homes.admit(key, leader).table().id());
     }
     for (Call.Range range : ranges) {
-      Routes unused = homes.admit(range, leader);
+      var _ = homes.admit(range, leader);
       tables.add(range.keys().tableId());
     }
     HlcTimestamp at = closed.at();

@@ -43,67 +43,51 @@ public final class CallCodec {
 
   public static Bytes encode(Call call) {
     ByteWriter out = new ByteWriter(256);
-    if (call instanceof Call.Get get) {
-      write(keys(out.u8(1), get.keys()), get.moment());
-      writeLast(out, get.lastPatch());
-    } else if (call instanceof Call.Scan scan) {
-      write(out.u8(2), scan);
-    } else if (call instanceof Call.Recheck recheck) {
-      rangeReads(MutationCodec.write(out.u8(3), recheck.rows()), recheck.ranges())
-          .hlc(recheck.at());
-    } else if (call instanceof Call.Lock lock) {
-      keys(lock.id().write(out.u8(4)), lock.keys());
-    } else if (call instanceof Call.Unlock unlock) {
-      unlock.id().write(out.u8(5));
-    } else if (call instanceof Call.Write write) {
-      write.id().write(out.u8(6)).raw(write.command().encode()).u8(write.isRepeated() ? 1 : 0);
-      writeLast(out, write.after());
-    } else if (call instanceof Call.Joint joint) {
-      joint.owner().write(out.u8(34)).raw(joint.command().encode()).hlc(joint.after());
-    } else if (call instanceof Call.Hold hold) {
-      hold.homes().write(hold.id().write(out.u8(35)).u32(hold.tableId()));
-    } else if (call instanceof Call.Bulk bulk) {
-      bulk.block().write(bulk.homes().write(out.u8(21).string(bulk.commit())));
-    } else if (call instanceof Call.Prepare prepare) {
-      write(out.u8(7), prepare);
-    } else if (call instanceof Call.Delegate delegate) {
-      delegate.owner().write(out.u8(22).raw(delegate.command().encode()));
-    } else if (call instanceof Call.Conclude conclude) {
-      out.u8(8).raw(conclude.command().encode());
-      conclude.owner().ifPresent(owner -> owner.write(out));
-    } else if (call instanceof Call.Replicate replicate) {
-      write(out.u8(9).bytes(replicate.key().bytes()), replicate.version())
-          .u32(replicate.concern().count());
-    } else if (call instanceof Call.Inquire inquire) {
-      inquire.id().write(out.u8(10)).u32(inquire.frozen());
-    } else if (call instanceof Call.Intend intend) {
-      out.u8(12).raw(intend.command().encode());
-    } else if (call instanceof Call.AwaitStandbys await) {
-      out.u8(13).hlc(await.upTo());
-    } else if (call instanceof Call.Compute compute) {
-      ComputeCodec.write(out.u8(14), compute);
-    } else if (call instanceof Call.Cancel cancel) {
-      ComputeCodec.write(out.u8(15), cancel.id());
-    } else if (call instanceof Call.Acquire acquire) {
-      LockCodec.write(out.u8(16), acquire);
-    } else if (call instanceof Call.Weaken weaken) {
-      LockCodec.write(out.u8(17), weaken);
-    } else if (call instanceof Call.Collect collect) {
-      LockCodec.write(out.u8(18), collect);
-    } else if (call instanceof Call.Draw draw) {
-      DrawCodec.write(out.u8(30), draw);
-    } else if (call instanceof Call.AwaitHeirs await) {
-      out.u8(31).hlc(await.upTo());
-    } else if (call instanceof Call.AwaitSurvival await) {
-      out.u8(32).hlc(await.upTo()).u32(await.homeVersion());
-    } else if (call instanceof Call.Query query) {
-      out.u8(33).bytes(query.request());
-    } else if (call instanceof Call.Visit visit) {
-      visit.id().write(out.u8(19));
-    } else if (call instanceof Call.LastWrite last) {
-      out.u8(20).u32(last.tableId()).u8(last.hasSkipped() ? 1 : 0);
-    } else {
-      ((Call.Status) call).id().write(out.u8(11));
+    switch (call) {
+      case Call.Get get -> {
+        write(keys(out.u8(1), get.keys()), get.moment());
+        writeLast(out, get.lastPatch());
+      }
+      case Call.Scan scan -> write(out.u8(2), scan);
+      case Call.Recheck recheck ->
+          rangeReads(MutationCodec.write(out.u8(3), recheck.rows()), recheck.ranges())
+              .hlc(recheck.at());
+      case Call.Lock lock -> keys(lock.id().write(out.u8(4)), lock.keys());
+      case Call.Unlock unlock -> unlock.id().write(out.u8(5));
+      case Call.Write write -> {
+        write.id().write(out.u8(6)).raw(write.command().encode()).u8(write.isRepeated() ? 1 : 0);
+        writeLast(out, write.after());
+      }
+      case Call.Joint joint ->
+          joint.owner().write(out.u8(34)).raw(joint.command().encode()).hlc(joint.after());
+      case Call.Hold hold -> hold.homes().write(hold.id().write(out.u8(35)).u32(hold.tableId()));
+      case Call.Bulk bulk ->
+          bulk.block().write(bulk.homes().write(out.u8(21).string(bulk.commit())));
+      case Call.Prepare prepare -> write(out.u8(7), prepare);
+      case Call.Delegate delegate ->
+          delegate.owner().write(out.u8(22).raw(delegate.command().encode()));
+      case Call.Conclude conclude -> {
+        out.u8(8).raw(conclude.command().encode());
+        conclude.owner().ifPresent(owner -> owner.write(out));
+      }
+      case Call.Replicate replicate ->
+          write(out.u8(9).bytes(replicate.key().bytes()), replicate.version())
+              .u32(replicate.concern().count());
+      case Call.Inquire inquire -> inquire.id().write(out.u8(10)).u32(inquire.frozen());
+      case Call.Intend intend -> out.u8(12).raw(intend.command().encode());
+      case Call.AwaitStandbys await -> out.u8(13).hlc(await.upTo());
+      case Call.Compute compute -> ComputeCodec.write(out.u8(14), compute);
+      case Call.Cancel cancel -> ComputeCodec.write(out.u8(15), cancel.id());
+      case Call.Acquire acquire -> LockCodec.write(out.u8(16), acquire);
+      case Call.Weaken weaken -> LockCodec.write(out.u8(17), weaken);
+      case Call.Collect collect -> LockCodec.write(out.u8(18), collect);
+      case Call.Draw draw -> DrawCodec.write(out.u8(30), draw);
+      case Call.AwaitHeirs await -> out.u8(31).hlc(await.upTo());
+      case Call.AwaitSurvival await -> out.u8(32).hlc(await.upTo()).u32(await.homeVersion());
+      case Call.Query query -> out.u8(33).bytes(query.request());
+      case Call.Visit visit -> visit.id().write(out.u8(19));
+      case Call.LastWrite last -> out.u8(20).u32(last.tableId()).u8(last.hasSkipped() ? 1 : 0);
+      default -> ((Call.Status) call).id().write(out.u8(11));
     }
     return out.toBytes();
   }
@@ -165,27 +149,21 @@ public final class CallCodec {
 
   public static Bytes encode(Reply reply) {
     ByteWriter out = new ByteWriter(256);
-    if (reply instanceof Reply.Rows rows) {
-      write(out.u8(1), rows);
-    } else if (reply instanceof Reply.Locked locked) {
-      write(keys(out.u8(7), locked.skipped()).hlc(locked.keyChangedAt()), locked.rows());
-    } else if (reply instanceof Reply.Holdings holdings) {
-      LockCodec.write(out.u8(8), holdings.locks());
-    } else if (reply instanceof Reply.Computed computed) {
-      ComputeCodec.write(out.u8(6), computed);
-    } else if (reply instanceof Reply.Drawn drawn) {
-      DrawCodec.write(out.u8(30), drawn.drawn());
-    } else if (reply instanceof Reply.Output output) {
-      out.u8(33).bytes(output.bytes());
-    } else if (reply instanceof Reply.Done done) {
-      out.u8(2).hlc(done.at());
-    } else if (reply instanceof Reply.Decided decided) {
-      out.u8(9).hlc(decided.at());
-    } else if (reply instanceof Reply.Waiting waiting) {
-      out.u8(3);
-      waiting.holders().forEach(holder -> holder.write(out));
-    } else {
-      out.u8(reply instanceof Reply.Aborted ? 4 : 5);
+    switch (reply) {
+      case Reply.Rows rows -> write(out.u8(1), rows);
+      case Reply.Locked locked ->
+          write(keys(out.u8(7), locked.skipped()).hlc(locked.keyChangedAt()), locked.rows());
+      case Reply.Holdings holdings -> LockCodec.write(out.u8(8), holdings.locks());
+      case Reply.Computed computed -> ComputeCodec.write(out.u8(6), computed);
+      case Reply.Drawn drawn -> DrawCodec.write(out.u8(30), drawn.drawn());
+      case Reply.Output output -> out.u8(33).bytes(output.bytes());
+      case Reply.Done done -> out.u8(2).hlc(done.at());
+      case Reply.Decided decided -> out.u8(9).hlc(decided.at());
+      case Reply.Waiting waiting -> {
+        out.u8(3);
+        waiting.holders().forEach(holder -> holder.write(out));
+      }
+      default -> out.u8(reply instanceof Reply.Aborted ? 4 : 5);
     }
     return out.toBytes();
   }

@@ -116,7 +116,7 @@ public final class Calls {
 
   /** Sends a call that recovery makes up for if it gets lost. */
   public void tell(OriginPartition to, Call call) {
-    Step<Reply> unused = toLeader(to, call, in(ATTEMPT_MAX));
+    var _ = toLeader(to, call, in(ATTEMPT_MAX));
   }
 
   /** Asks the coordinator of a transaction whether it is open. */

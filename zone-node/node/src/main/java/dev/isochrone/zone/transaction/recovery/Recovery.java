@@ -85,7 +85,7 @@ public final class Recovery {
     void runIfDue(Function<Watch, Step<?>> step) {
       if (!isAsking && next.isExpired()) {
         isAsking = true;
-        var unused = step.apply(this).future().whenComplete(this::onEnd);
+        var _ = step.apply(this).future().whenComplete(this::onEnd);
       }
     }
 

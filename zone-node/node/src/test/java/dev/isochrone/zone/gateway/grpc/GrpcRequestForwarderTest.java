@@ -100,7 +100,7 @@ class GrpcRequestForwarderTest {
   }
 
   /** Answers that no release sends. */
-  private enum Unreadable {
+  enum Unreadable {
     /** Not a protobuf message, so the stream breaks. */
     BYTES_OF_NOTHING {
       @Override

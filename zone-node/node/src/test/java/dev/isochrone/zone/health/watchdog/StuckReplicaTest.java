@@ -84,7 +84,7 @@ class StuckReplicaTest {
     for (Member member : members) {
       nodes.add(new Node(member, members, dir.resolve(member.id().name())));
     }
-    var unused =
+    var _ =
         scheduler.scheduleWithFixedDelay(
             () -> nodes.forEach(node -> node.replica.tick()), 50, 50, TimeUnit.MILLISECONDS);
     var unusedClosing =

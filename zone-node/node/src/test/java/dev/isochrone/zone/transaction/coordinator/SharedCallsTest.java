@@ -31,7 +31,7 @@ class SharedCallsTest {
 
   @Test
   void ask_anotherQuestion_doesNotWait() {
-    var unused = calls.ask("a");
+    var _ = calls.ask("a");
     var other = calls.ask("b");
 
     sent.get(1).complete(2);

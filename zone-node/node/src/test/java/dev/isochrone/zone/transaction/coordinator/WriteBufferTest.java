@@ -137,7 +137,7 @@ class WriteBufferTest {
       buffer.putInBlock(write, DIRECTORY);
     }
 
-    var unused = buffer.makeRoom();
+    var _ = buffer.makeRoom();
 
     assertThat(buffer.size()).isOne();
     assertThat(buffer.takesBlock(1)).isFalse();
@@ -188,7 +188,7 @@ class WriteBufferTest {
     files.isFull = true;
     List<Optional<RefusalCode>> refusals = new ArrayList<>();
     for (int i = 0; i < 36; i++) {
-      WriteMark unused = buffer.mark();
+      var _ = buffer.mark();
       refusals.add(write(0, payload));
     }
 

@@ -37,7 +37,7 @@ public final class SessionTable {
 
   /** By last use, then by id, so that a restarted replica has the same order. */
   private static final Comparator<SessionRecord> BY_USE =
-      Comparator.comparing(SessionRecord::lastUse).thenComparing(SessionRecord::id);
+      Comparator.comparing(SessionRecord::lastUse).thenComparingLong(SessionRecord::id);
 
   /**
    * Limits what one partition keeps. All replicas need the same values, because apply depends on

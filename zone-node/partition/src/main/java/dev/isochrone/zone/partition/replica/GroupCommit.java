@@ -81,18 +81,24 @@ final class GroupCommit {
   private final Function<ProposalBatch, CompletableFuture<ProposeOutcome>> propose;
   private final Supplier<Optional<Command>> first;
 
-  @GuardedBy("this") private final Queue<ProposalBatch.Pending> queue = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Queue<ProposalBatch.Pending> queue = new ArrayDeque<>();
 
-  @GuardedBy("this") private long queuedBytes;
+  @GuardedBy("this")
+  private long queuedBytes;
 
-  @GuardedBy("this") private int inFlight;
+  @GuardedBy("this")
+  private int inFlight;
 
   /** Of those in flight, the entries that are {@linkplain ProposalBatch#isAnnounced announced}. */
-  @GuardedBy("this") private int announcedInFlight;
+  @GuardedBy("this")
+  private int announcedInFlight;
 
-  @GuardedBy("this") private int lastEntryCommands;
+  @GuardedBy("this")
+  private int lastEntryCommands;
 
-  @GuardedBy("this") private boolean closeRequested;
+  @GuardedBy("this")
+  private boolean closeRequested;
 
   private final AtomicInteger pumpRequests = new AtomicInteger();
   private final ResponseBatch responseBatch;
@@ -118,7 +124,7 @@ final class GroupCommit {
 
   /** Queues a command and ignores its result. For commands that are repeated if they get lost. */
   void submitAndForget(Command command) {
-    CompletableFuture<ApplyResult> unused = submit(command);
+    var _ = submit(command);
   }
 
   /** Queues a command without a deadline. */
@@ -278,7 +284,7 @@ final class GroupCommit {
   }
 
   private void send(ProposalBatch batch) {
-    CompletableFuture<ProposeOutcome> unused =
+    CompletableFuture<ProposeOutcome> _ =
         propose
             .apply(batch)
             .whenComplete((outcome, failure) -> {

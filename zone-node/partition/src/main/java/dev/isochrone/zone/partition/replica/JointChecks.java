@@ -50,21 +50,25 @@ final class JointChecks {
     }
 
     private boolean dependsOn(Command earlier) {
-      if (earlier instanceof JointWrites.Checked joint) {
-        Check other = joint.checks().get(JointChecks.this);
-        return other != null && (other.session.equals(session) || meetsWrites(other.share));
-      } else if (earlier instanceof RowCommand.Write write) {
-        return write.session().equals(Optional.of(session)) || meetsWrites(write.mutations());
-      } else if (earlier instanceof TransactionCommand.Prepare prepare) {
-        return !prepare.ranges().isEmpty() || Iterables.any(prepare.mutations(), this::meets);
-      } else if (earlier instanceof RowCommand.Remote remote) {
-        return remote.usesTimestamp()
-            || Iterables.any(remote.batch().changes(), change -> byKey.containsKey(change.key()));
-      } else if (earlier instanceof RowCommand.Bulk bulk) {
-        int table = bulk.block().firstKey().tableId();
-        return Iterables.any(share, own -> own.key().tableId() == table);
-      }
-      return !HARMLESS.contains(earlier.getClass());
+      return switch (earlier) {
+        case JointWrites.Checked joint -> {
+          Check other = joint.checks().get(JointChecks.this);
+          yield other != null && (other.session.equals(session) || meetsWrites(other.share));
+        }
+        case RowCommand.Write write ->
+            write.session().equals(Optional.of(session)) || meetsWrites(write.mutations());
+        case TransactionCommand.Prepare prepare ->
+            !prepare.ranges().isEmpty() || Iterables.any(prepare.mutations(), this::meets);
+        case RowCommand.Remote remote ->
+            remote.usesTimestamp()
+                || Iterables.any(
+                    remote.batch().changes(), change -> byKey.containsKey(change.key()));
+        case RowCommand.Bulk bulk -> {
+          int table = bulk.block().firstKey().tableId();
+          yield Iterables.any(share, own -> own.key().tableId() == table);
+        }
+        case null, default -> !HARMLESS.contains(earlier.getClass());
+      };
     }
 
     private boolean meetsWrites(List<Mutation> others) {
@@ -103,7 +107,8 @@ final class JointChecks {
 
   private final Queue<Appended> unapplied = new ConcurrentLinkedQueue<>();
 
-  @GuardedBy("this") private final Set<Check> open = new HashSet<>();
+  @GuardedBy("this")
+  private final Set<Check> open = new HashSet<>();
 
   /** Call it before reading the state. */
   synchronized Check begin(SessionSequence session, List<Mutation> share) {

@@ -63,9 +63,11 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   private volatile TimeGaps timeGaps;
 
-  @GuardedBy("this") private PartitionReplica.@Nullable Listener listener;
+  @GuardedBy("this")
+  private PartitionReplica.@Nullable Listener listener;
 
-  @GuardedBy("this") private boolean isLeader;
+  @GuardedBy("this")
+  private boolean isLeader;
 
   PartitionStateMachine(PartitionStore store, PartitionReplica.Context context) {
     this.store = store;
@@ -213,8 +215,7 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
    */
   @Override
   public void onLogEnd(LogPosition position) {
-    List<ApplyResult> unused =
-        state.apply(position, new LogEntry(HlcTimestamp.MIN, HlcTimestamp.MIN, List.of()));
+    var _ = state.apply(position, new LogEntry(HlcTimestamp.MIN, HlcTimestamp.MIN, List.of()));
     var unusedFlush = store.flush();
   }
 

@@ -105,7 +105,7 @@ final class Sweep {
   boolean catchUp(TimeLimit limit) {
     if (removal != null) {
       try {
-        var unused = Uninterruptibles.getUninterruptibly(removal, limit.remaining());
+        var _ = Uninterruptibles.getUninterruptibly(removal, limit.remaining());
       } catch (ExecutionException | TimeoutException e) {
         return false; // The next step looks at it again.
       }

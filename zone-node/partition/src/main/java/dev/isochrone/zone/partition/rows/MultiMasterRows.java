@@ -103,21 +103,23 @@ public record MultiMasterRows(
   }
 
   private static Refusal refusal(LocalWriteResult result, NewVersion newVersion) {
-    if (result instanceof LocalWriteResult.TooLarge tooLarge) {
-      return Refusal.of(
-          RefusalCode.TOO_LARGE,
-          "a version in this table may have at most " + tooLarge.bytesMax() + " bytes");
-    } else if (result instanceof LocalWriteResult.ContextTooNew tooNew) {
-      return Refusal.clockBehind(newVersion.stamp().at(), tooNew.latestSeen());
-    } else if (result instanceof LocalWriteResult.ReadRequired readRequired) {
-      return Refusal.of(
-          RefusalCode.UNREAD,
-          switch (readRequired) {
-            case SIBLINGS -> "the row has several versions; read them and send their context";
-            case TOO_MANY -> "the row has too many versions from this region; read and merge them";
-          });
-    }
-    throw new AssertionError(result);
+    return switch (result) {
+      case LocalWriteResult.TooLarge tooLarge ->
+          Refusal.of(
+              RefusalCode.TOO_LARGE,
+              "a version in this table may have at most " + tooLarge.bytesMax() + " bytes");
+      case LocalWriteResult.ContextTooNew tooNew ->
+          Refusal.clockBehind(newVersion.stamp().at(), tooNew.latestSeen());
+      case LocalWriteResult.ReadRequired readRequired ->
+          Refusal.of(
+              RefusalCode.UNREAD,
+              switch (readRequired) {
+                case SIBLINGS -> "the row has several versions; read them and send their context";
+                case TOO_MANY ->
+                    "the row has too many versions from this region; read and merge them";
+              });
+      default -> throw new AssertionError(result);
+    };
   }
 
   /**

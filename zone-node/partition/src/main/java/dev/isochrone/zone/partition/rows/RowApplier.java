@@ -628,16 +628,15 @@ public record RowApplier(
   }
 
   private static boolean isMet(Mutation mutation, Optional<StoredRow> newest) {
-    if (mutation.condition() instanceof Condition.IsVersion is) {
-      return newest.isPresent()
-          && (newest.get().version().equals(is.version())
-              || RepeatedVersions.isRewriteOf(mutation.key(), newest.get(), is.version()));
-    } else if (mutation.condition() == Condition.Absent.ABSENT) {
-      return !exists(newest);
-    } else if (mutation.condition() == Condition.Present.PRESENT) {
-      return exists(newest);
-    }
-    return !mutation.needsPresence() || exists(newest);
+    return switch (mutation.condition()) {
+      case Condition.IsVersion is ->
+          newest.isPresent()
+              && (newest.get().version().equals(is.version())
+                  || RepeatedVersions.isRewriteOf(mutation.key(), newest.get(), is.version()));
+      case Condition.Absent.ABSENT -> !exists(newest);
+      case Condition.Present.PRESENT -> exists(newest);
+      default -> !mutation.needsPresence() || exists(newest);
+    };
   }
 
   private static boolean exists(Optional<StoredRow> newest) {

@@ -55,25 +55,21 @@ record SplitApplier(
 
   /** Applies the step; empty if it has no effect. */
   Optional<Result> apply(SplitStep step) {
-    if (step instanceof SplitStep.Give give) {
-      return give(give);
-    } else if (step instanceof SplitStep.Sync sync) {
-      return isDue(sync) ? Optional.of(sync(sync)) : Optional.empty();
-    } else if (step instanceof SplitStep.Adopt adopt) {
-      return isAt(adopt.after()) ? Optional.of(adopt(adopt)) : Optional.empty();
-    } else if (step instanceof SplitStep.Begin begin) {
-      // The child's writes must be later than every time that its parent had closed for them.
-      return isAt(begin.after()) && entryAt.isAfter(begin.transfer().giver().time().last())
-          ? Optional.of(begin(begin.transfer()))
-          : Optional.empty();
-    } else if (step instanceof SplitStep.Release release) {
-      return release(release);
-    } else if (step instanceof SplitStep.Absorb absorb) {
-      return merger().absorb(absorb);
-    } else if (step instanceof SplitStep.Take take) {
-      return merger().take(take);
-    }
-    throw new AssertionError(step);
+    return switch (step) {
+      case SplitStep.Give give -> give(give);
+      case SplitStep.Sync sync -> isDue(sync) ? Optional.of(sync(sync)) : Optional.empty();
+      case SplitStep.Adopt adopt ->
+          isAt(adopt.after()) ? Optional.of(adopt(adopt)) : Optional.empty();
+      case SplitStep.Begin begin ->
+          // The child's writes must be later than every time that its parent had closed for them.
+          isAt(begin.after()) && entryAt.isAfter(begin.transfer().giver().time().last())
+              ? Optional.of(begin(begin.transfer()))
+              : Optional.empty();
+      case SplitStep.Release release -> release(release);
+      case SplitStep.Absorb absorb -> merger().absorb(absorb);
+      case SplitStep.Take take -> merger().take(take);
+      default -> throw new AssertionError(step);
+    };
   }
 
   private MergeApplier merger() {

@@ -39,33 +39,34 @@ final class SplitStepCodec {
 
   static ByteWriter encode(SplitStep step) {
     ByteWriter out = new ByteWriter(256);
-    if (step instanceof SplitStep.Give give) {
-      return SplitProgressCodec.write(
-          SplitProgressCodec.write(out.u8(GIVE), give.kept()), give.taker());
-    } else if (step instanceof SplitStep.Sync sync) {
-      out.u8(SYNC).u32(sync.giver()).bytes(sync.after()).bytes(sync.upTo());
-      return SplitProgressCodec.write(
-          out, sync.changes().stream().map(SplitStepCodec::toEntry).toList());
-    } else if (step instanceof SplitStep.Fork fork) {
-      return out.u8(FORK).u32(fork.child());
-    } else if (step instanceof SplitStep.Adopt adopt) {
-      return write(out.u8(ADOPT), adopt);
-    } else if (step instanceof SplitStep.Absorb absorb) {
-      return write(out.u8(ABSORB).u32(absorb.child()), absorb.part());
-    } else if (step instanceof SplitStep.Take take) {
-      SplitProgressCodec.write(out.u8(TAKE).bytes(take.after()), take.transfer());
-      out.varint(take.sessions().size());
-      take.sessions().forEach(out::u64);
-      return out;
-    } else if (step instanceof SplitStep.Begin begin) {
-      return SplitProgressCodec.write(out.u8(BEGIN).bytes(begin.after()), begin.transfer());
-    } else if (step instanceof SplitStep.Release release) {
-      out.u8(RELEASE).u32(release.child()).varint(release.rows().size());
-      release.rows().forEach(key -> out.bytes(key.bytes()));
-      writeRemovals(out, release.removals());
-      return out.u8(release.isLast() ? 1 : 0);
-    }
-    throw new AssertionError(step);
+    return switch (step) {
+      case SplitStep.Give give ->
+          SplitProgressCodec.write(
+              SplitProgressCodec.write(out.u8(GIVE), give.kept()), give.taker());
+      case SplitStep.Sync sync -> {
+        out.u8(SYNC).u32(sync.giver()).bytes(sync.after()).bytes(sync.upTo());
+        yield SplitProgressCodec.write(
+            out, sync.changes().stream().map(SplitStepCodec::toEntry).toList());
+      }
+      case SplitStep.Fork fork -> out.u8(FORK).u32(fork.child());
+      case SplitStep.Adopt adopt -> write(out.u8(ADOPT), adopt);
+      case SplitStep.Absorb absorb -> write(out.u8(ABSORB).u32(absorb.child()), absorb.part());
+      case SplitStep.Take take -> {
+        SplitProgressCodec.write(out.u8(TAKE).bytes(take.after()), take.transfer());
+        out.varint(take.sessions().size());
+        take.sessions().forEach(out::u64);
+        yield out;
+      }
+      case SplitStep.Begin begin ->
+          SplitProgressCodec.write(out.u8(BEGIN).bytes(begin.after()), begin.transfer());
+      case SplitStep.Release release -> {
+        out.u8(RELEASE).u32(release.child()).varint(release.rows().size());
+        release.rows().forEach(key -> out.bytes(key.bytes()));
+        writeRemovals(out, release.removals());
+        yield out.u8(release.isLast() ? 1 : 0);
+      }
+      default -> throw new AssertionError(step);
+    };
   }
 
   private static ByteWriter write(ByteWriter out, SplitStep.Adopt adopt) {
@@ -141,7 +142,7 @@ final class SplitStepCodec {
     for (RecordKeyspace keyspace : Keyspaces.OF_RECORDS) {
       for (int left = in.count(2); left > 0; left--) {
         Bytes key = in.bytes();
-        var unused = keyspace.rowOf(key); // Validates the key.
+        var _ = keyspace.rowOf(key); // Validates the key.
         removals.add(StoredRecord.removed(keyspace, key));
       }
       if (in.remaining() <= 1) { // Only the flag follows.

@@ -162,24 +162,17 @@ final class CommandDispatcher implements StateView {
   }
 
   private ApplyResult dispatch(Command command) {
-    if (command instanceof RowCommand member) {
-      return member.applyTo(rowHandler);
-    } else if (command instanceof OutboxCommand member) {
-      return member.applyTo(outbox);
-    } else if (command instanceof PreambleCommand member) {
-      return member.applyTo(preamble);
-    } else if (command instanceof LossCommand member) {
-      return member.applyTo(losses);
-    } else if (command instanceof OwnershipCommand member) {
-      return member.applyTo(homes);
-    } else if (command instanceof SlotCommand member) {
-      return member.applyTo(splits);
-    } else if (command instanceof RetentionCommand member) {
-      return member.applyTo(retention);
-    } else if (command instanceof TransactionCommand member) {
-      return member.applyTo(transactions);
-    }
-    throw new AssertionError("a command without a family: " + command.getClass());
+    return switch (command) {
+      case RowCommand member -> member.applyTo(rowHandler);
+      case OutboxCommand member -> member.applyTo(outbox);
+      case PreambleCommand member -> member.applyTo(preamble);
+      case LossCommand member -> member.applyTo(losses);
+      case OwnershipCommand member -> member.applyTo(homes);
+      case SlotCommand member -> member.applyTo(splits);
+      case RetentionCommand member -> member.applyTo(retention);
+      case TransactionCommand member -> member.applyTo(transactions);
+      default -> throw new AssertionError("a command without a family: " + command.getClass());
+    };
   }
 
   /**

@@ -106,7 +106,7 @@ public final class PartitionState {
     }
     List<ApplyResult> results = dispatcher.apply(position, entry);
     if (!dispatcher.before().parts().split().since().equals(metadata.parts().split().since())) {
-      var unused = store.flush(); // The other partition gets its rows from the disk.
+      var _ = store.flush(); // The other partition gets its rows from the disk.
     }
     arrivals.onEntry(
         metadata.parts(), dispatcher.before().parts(), dispatcher.before().time().closed());

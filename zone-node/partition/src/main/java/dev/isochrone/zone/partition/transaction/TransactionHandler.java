@@ -83,14 +83,12 @@ public final class TransactionHandler {
       ByteReader in = new ByteReader(record.body());
       HlcTimestamp at = in.hlc();
       Command command = CODEC.decode(in);
-      if (command instanceof TransactionCommand.Prepare prepare) {
-        open.add(new OpenTransactions.Prepared(prepare, at));
-      } else if (command instanceof TransactionCommand.Intent intent) {
-        open.add(intent);
-      } else if (command instanceof TransactionCommand.Promise promise) {
-        open.add(promise);
-      } else {
-        open.add(new OpenTransactions.Verdict((TransactionCommand.Commit) command, at));
+      switch (command) {
+        case TransactionCommand.Prepare prepare ->
+            open.add(new OpenTransactions.Prepared(prepare, at));
+        case TransactionCommand.Intent intent -> open.add(intent);
+        case TransactionCommand.Promise promise -> open.add(promise);
+        default -> open.add(new OpenTransactions.Verdict((TransactionCommand.Commit) command, at));
       }
     } catch (FormatException e) {
       throw StoreException.damaged(ColumnFamily.LOCKS, e);

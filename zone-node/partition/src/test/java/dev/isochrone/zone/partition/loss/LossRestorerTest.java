@@ -136,7 +136,7 @@ public class LossRestorerTest {
     regions.replicate();
 
     regions.responses.run(() -> {
-      var unused = third.receive(last); // It is proposed after this block.
+      var _ = third.receive(last); // It is proposed after this block.
       restorer.orElseThrow().advance();
     });
     restore();

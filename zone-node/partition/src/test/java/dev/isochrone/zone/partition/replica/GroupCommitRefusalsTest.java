@@ -136,7 +136,7 @@ class GroupCommitRefusalsTest {
     for (int i = 0; i < writes; i++) {
       int number = deadlines.size();
       deadlines.add(end);
-      CompletableFuture<Void> unused =
+      CompletableFuture<Void> _ =
           commit
               .submit(command(number), new TimeLimit(() -> nanos, end))
               .thenAccept(result -> receive(number, result));

@@ -135,7 +135,7 @@ class GroupCommitTest {
     GroupCommit commit = commit(new GroupCommit.Limits(2, 10, 1 << 20, 4, 1_000));
     responseBatch.run(() -> submit(commit, 3));
 
-    var unused = commit.submit(Entries.write(Entries.putBytes(1, 600)));
+    var _ = commit.submit(Entries.write(Entries.putBytes(1, 600)));
     var unusedToo = commit.submit(Entries.write(Entries.putBytes(2, 600)));
 
     assertThat(sizes()).containsExactly(3, 1);
@@ -335,7 +335,7 @@ class GroupCommitTest {
     GroupCommit commit = commit(new GroupCommit.Limits(1, 1, 1 << 20, 1, 1 << 20));
     List<Boolean> lockHeld = new ArrayList<>();
     for (int i = 0; i < 3; i++) { // The third is refused immediately, because the queue holds one.
-      CompletableFuture<Void> unused =
+      CompletableFuture<Void> _ =
           commit.submit(command(i)).thenRun(() -> lockHeld.add(Thread.holdsLock(commit)));
     }
 

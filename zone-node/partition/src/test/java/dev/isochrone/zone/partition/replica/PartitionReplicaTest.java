@@ -164,7 +164,7 @@ class PartitionReplicaTest {
 
     wallMillis += 10_000;
     countAwakeTicks();
-    var unused = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
+    var _ = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
     assertThat(countAwakeTicks()).as("a peer lacks a change").isEqualTo(Activity.CYCLE_TICKS);
   }
 
@@ -226,7 +226,7 @@ class PartitionReplicaTest {
   @Test
   void forget_removesTheRow_unlessANewerHomeVersionMayHaveBroughtIt() {
     replica.tick();
-    var unused = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
+    var _ = done(replica.write(put(Condition.None.NONE), NO_DEADLINE));
     var frozen = done(replica.propose(new OwnershipCommand.FreezeHomes(4, false, 0, List.of())));
 
     assertThat(refusal(replica.propose(new RetentionCommand.Forget(3, 1, List.of(KEY)))).kind())

@@ -43,7 +43,7 @@ class DeletionHorizonTest {
 
   @ForSeeds(100)
   void onSurvey_randomHistory_noDeletedRowComesBack(long seed) {
-    int unused = run(seed, (own, other) -> other);
+    int _ = run(seed, (own, other) -> other);
   }
 
   /** Otherwise the test above would prove nothing. */
@@ -63,12 +63,12 @@ class DeletionHorizonTest {
   @ForSeeds(200)
   @Tag("ci")
   void onSurvey_randomHistoryWithSiblings_allRegionsKeepTheSameOnes(long seed) {
-    int unused = runVector(seed, (own, other) -> other, VectorRows.Mistake.NONE);
+    int _ = runVector(seed, (own, other) -> other, VectorRows.Mistake.NONE);
   }
 
   @Test
   void onSurvey_deletedVersionIsSentAgain_doesNotComeBack() {
-    int unused = runVector(RARE_SEED, (own, other) -> other, VectorRows.Mistake.NONE);
+    int _ = runVector(RARE_SEED, (own, other) -> other, VectorRows.Mistake.NONE);
   }
 
   @Test

@@ -104,7 +104,7 @@ class ReplicationPointTest {
 
   @ForSeeds(SEEDS)
   void isAppliedByAll_randomHistory_noDeletedRowComesBack(long seed) {
-    int unused = forgottenBy(seed, UnaryOperator.identity());
+    var _ = forgottenBy(seed, UnaryOperator.identity());
   }
 
   @Test
@@ -193,7 +193,7 @@ class ReplicationPointTest {
 
   private static boolean comesBack(long seed, Mistake mistake) {
     try {
-      int unused = forgottenBy(seed, mistake);
+      var _ = forgottenBy(seed, mistake);
       return false;
     } catch (AssertionError e) {
       return true;

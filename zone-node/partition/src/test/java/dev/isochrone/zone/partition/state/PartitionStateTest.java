@@ -105,7 +105,7 @@ class PartitionStateTest {
   void write_newTable_isRefusedForNow() {
     PartitionStore other = Stores.inMemory();
     PartitionState withoutRule = new PartitionState(other);
-    var unused = withoutRule.apply(new LogPosition(1, 0), entry(1, INIT));
+    var _ = withoutRule.apply(new LogPosition(1, 0), entry(1, INIT));
 
     List<ApplyResult> results =
         withoutRule.apply(new LogPosition(1, 1), entry(10, write(Entries.routedBy(1, 1, 1))));

@@ -151,7 +151,7 @@ record DefinitionCalls(NodeParts node, DirectorySpread spread) {
     if (outcome instanceof Outcome.Refused<A> refused
         && refused.refusal().code() == RefusalCode.CONDITION_FAILED) {
       long digest = new SqlTables(basis.all()).digest();
-      var unused =
+      var _ =
           waiter.await(
               spread.awaitHere(() -> node.directory().get().sqlTables().digest() != digest));
     }

@@ -216,7 +216,7 @@ final class GrpcCommit implements DirectoryChanges.Commit {
     if (refusal.code() == RefusalCode.LOCKED) {
       throw SqlErrors.of(refusal);
     }
-    var unused = send(request().setRollBack(true));
+    var _ = send(request().setRollBack(true));
     if (last.getPhase() == Phase.PHASE_ROLLED_BACK) {
       throw SqlErrors.of(refusal.kind() == RefusalKind.UNKNOWN ? conflict(refusal) : refusal);
     } else if (!isPatching() && last.getPhase() != Phase.PHASE_PUBLISHED) {
@@ -246,7 +246,7 @@ final class GrpcCommit implements DirectoryChanges.Commit {
           if (++failures == FAILURES_MAX) {
             throw e;
           }
-          var unused = SqlErrors.valueOf(send(request()));
+          var _ = SqlErrors.valueOf(send(request()));
         }
       }
     } catch (SqlException e) {
@@ -273,10 +273,10 @@ final class GrpcCommit implements DirectoryChanges.Commit {
       if (hasOpenPatches) {
         awaitShipped();
       }
-      var unused = SqlErrors.valueOf(send(seal()));
+      var _ = SqlErrors.valueOf(send(seal()));
     } else if (last.getPhase() == Phase.PHASE_PATCHED) {
       var dated = ChangeTablesRequest.newBuilder().setRequest(id).setHlc(last.getFencedAtHlc());
-      var unused = SqlErrors.valueOf(send(request().setPublish(dated)));
+      var _ = SqlErrors.valueOf(send(request().setPublish(dated)));
     }
   }
 
@@ -299,7 +299,7 @@ final class GrpcCommit implements DirectoryChanges.Commit {
   @Override
   public void rollBack() {
     if (renewed.remove(this) && send(request().setRollBack(true)) instanceof Outcome.Done) {
-      var unused =
+      var _ =
           waiter
               .uncancellable()
               .await(calls.spread().awaitEverywhere(last.getVersions().getGlobalVersion()));
@@ -314,7 +314,7 @@ final class GrpcCommit implements DirectoryChanges.Commit {
       renewed.remove(this);
       request.setRollBack(true);
     }
-    var unused =
+    var _ =
         calls
             .call(DefinitionsGrpc.getStepCommitMethod(), request.build())
             .thenAccept(answer ->

@@ -78,7 +78,7 @@ final class GrpcDirectoryChanges implements DirectoryChanges {
                     .newestCopy()
                     .filter(copy -> copy.access().version() >= version)
                     .isPresent())));
-    boolean unused = waiter.await(spread.awaitOthers(spread.version()));
+    var _ = waiter.await(spread.awaitOthers(spread.version()));
   }
 
   @Override

@@ -264,7 +264,7 @@ final class GrpcErasureCalls implements ErasureCalls {
             .with(Document.of(Map.of(ErasureScope.TIME, upTo.packed(), ErasureScope.HOMES, own)));
     createRecords();
     for (List<Key> some : Iterables.partition(prefixes, RECORDS_IN_FLIGHT_MAX)) {
-      var unused =
+      var _ =
           SqlErrors.valueOf(
               waiter.repeat(
                   TimeLimit.in(ATTEMPTS_MAX, node.ticker()),
@@ -310,7 +310,7 @@ final class GrpcErasureCalls implements ErasureCalls {
                           request,
                           "this cluster has no controllers"));
       if (directory().table(BackupTables.ERASURES).isEmpty()) {
-        var unused = SqlErrors.valueOf(created);
+        var _ = SqlErrors.valueOf(created);
       }
     }
   }

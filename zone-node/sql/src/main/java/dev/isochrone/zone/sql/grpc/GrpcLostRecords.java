@@ -188,7 +188,7 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
 
   @Override
   public void mark(List<Entry> entries, Settlement settlement) {
-    var unused = callAll(LostRecordsGrpc.getMarkMethod(), entries, settlement != Settlement.DROP);
+    var _ = callAll(LostRecordsGrpc.getMarkMethod(), entries, settlement != Settlement.DROP);
   }
 
   /** Asks the leaders of these records, through elections and moves, until each has an answer. */
@@ -200,7 +200,7 @@ record GrpcLostRecords(NodeParts node, Gateway gateway, RowSealer sealer) implem
     Waiter waiter = new Waiter(node.ticker(), () -> {});
     for (List<Entry> batch : Lists.partition(entries, RECORDS_PER_CALL)) {
       while (!batch.stream().allMatch(answers::containsKey)) {
-        var unused =
+        var _ =
             SqlErrors.valueOf(
                 waiter.repeat(
                     waiter.deadline(),

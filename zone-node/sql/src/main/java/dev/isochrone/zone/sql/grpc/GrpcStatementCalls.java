@@ -121,7 +121,7 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
     var call =
         new ControllerClient(node.channels(), List.of(chosen), isWrite ? WRITE_MAX : QUERY_MAX)
             .callLeader(SqlSessionsGrpc.getRunStatementMethod(), requestOf(caller, statement));
-    var unused =
+    var _ =
         call.thenApply(Outcome.Done.class::isInstance)
             .completeOnTimeout(false, AGE_MAX.toMillis(), TimeUnit.MILLISECONDS)
             .thenAccept(isAnswered -> turn.compareAndSet(taken, isAnswered ? taken : taken + 1));
@@ -186,14 +186,14 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
     Context.CancellableContext call = Context.ROOT.withCancellation();
     CompletableFuture<Outcome<Bytes>> result = new CompletableFuture<>();
     call.run(() -> {
-      var unused =
+      var _ =
           new ControllerClient(node.channels(), List.of(chosen), WORK_MAX)
               .callAny(SqlSessionsGrpc.getRunDomainWorkMethod(), request)
               .thenAccept(outcome ->
                   result.complete(
                       outcome.map(answer -> Bytes.wrap(answer.getOutput().toByteArray()))));
     });
-    var unused = result.whenComplete((outcome, failure) -> call.close());
+    var _ = result.whenComplete((outcome, failure) -> call.close());
     return result;
   }
 
@@ -334,7 +334,7 @@ final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
 
   /** So the commits of a session have growing times, wherever they run. */
   private void observe(long clock) {
-    var unused = node.clock().observe(new ClockReading(new HlcTimestamp(clock)));
+    var _ = node.clock().observe(new ClockReading(new HlcTimestamp(clock)));
   }
 
   private long globalVersion() {

@@ -150,7 +150,7 @@ final class LoadCommit implements DirectoryChanges.Commit {
       renewed.remove(this);
     }
     var step = isExpired ? LoadsGrpc.getRollBackMethod() : LoadsGrpc.getRenewMethod();
-    var unused = calls.call(Relays.methodFor(step), request);
+    var _ = calls.call(Relays.methodFor(step), request);
   }
 
   Duration idleFor() {
@@ -180,7 +180,7 @@ final class LoadCommit implements DirectoryChanges.Commit {
             && change.dropped().isEmpty()
             && change.changed().stream().allMatch(this::isSuccessor));
     checkOpen();
-    LoadAnswer unused = SqlErrors.valueOf(step(LoadsGrpc.getPrepareMethod()));
+    var _ = SqlErrors.valueOf(step(LoadsGrpc.getPrepareMethod()));
     awaitRegions();
     if (step(LoadsGrpc.getCommitMethod()) instanceof Outcome.Refused<LoadAnswer> refused) {
       // An attempt may still be on its way; the rollback decides.
@@ -213,7 +213,7 @@ final class LoadCommit implements DirectoryChanges.Commit {
         () ->
             hidden.stream()
                 .noneMatch(table -> node.directory().get().tables().containsKey(table.name()));
-    var unused =
+    var _ =
         waiter
             .uncancellable()
             .await(
@@ -227,7 +227,7 @@ final class LoadCommit implements DirectoryChanges.Commit {
   }
 
   private void awaitRegions() {
-    LoadAnswer unused =
+    LoadAnswer _ =
         SqlErrors.valueOf(
             waiter.repeat(
                 calls.regionsWait(),

@@ -134,7 +134,7 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
     var event =
         new AuditEvent(
             user, address, "Sql/Cancel", Optional.empty(), List.of(), detail, AuditEvent.DONE);
-    boolean unused = logins.access().audit().tryAppend(event);
+    var _ = logins.access().audit().tryAppend(event);
   }
 
   @Override
@@ -148,7 +148,7 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
 
   private void cancelAt(NodeEntry other, CancelKey key, String address) {
     try {
-      var unused =
+      var _ =
           SqlSessionsGrpc.newBlockingStub(node.channels().to(other.internal()))
               .withDeadlineAfter(CANCEL_SECONDS_MAX, TimeUnit.SECONDS)
               .cancelStatement(

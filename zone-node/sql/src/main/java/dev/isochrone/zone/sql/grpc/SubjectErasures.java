@@ -63,7 +63,7 @@ record SubjectErasures(
             .setTableId(scope.table())
             .setSelector(ProtoBytes.toProto(scope.selector())));
     rows.keySet().forEach(table -> inEachDomain(table, scopes, Step.REQUIRE_NO_ROWS, waiter));
-    var unused = SqlErrors.valueOf(waiter.await(service.create(request.build())));
+    var _ = SqlErrors.valueOf(waiter.await(service.create(request.build())));
     if (!isKnownEverywhere(name, any -> true, waiter)) {
       throw SqlState.SYSTEM_ERROR.error(
           "not all nodes have confirmed the subject; repeat the call, and write no rows before it succeeds");
@@ -111,7 +111,7 @@ record SubjectErasures(
   }
 
   private void forget(String name, Waiter waiter) {
-    var unused = SqlErrors.valueOf(waiter.repeat(deadline -> service.forget(name)));
+    var _ = SqlErrors.valueOf(waiter.repeat(deadline -> service.forget(name)));
     boolean unusedAll = isKnownEverywhere(name, Subject::isErased, waiter);
   }
 
@@ -146,7 +146,7 @@ record SubjectErasures(
     Directory directory = node.directory().get();
     List<Region> homes = new ArrayList<>(directory.homes(table));
     if (homes.removeIf(home -> directory.mayHold(table, home, node.config().region()))) {
-      var unused = takeStep(request.build(), waiter);
+      var _ = takeStep(request.build(), waiter);
     }
     while (!homes.isEmpty()) {
       Region next = homes.remove(0);
@@ -158,7 +158,7 @@ record SubjectErasures(
                   .map(each -> Address.of(each.internal()))
                   .toList(),
               STEP_MAX);
-      var unused =
+      var _ =
           SqlErrors.valueOf(
               waiter.repeat(deadline ->
                   nodes.callAny(ErasureStepsGrpc.getEraseScopesMethod(), request.build())));

@@ -85,7 +85,7 @@ public final class Claims {
     if (keepers.isEmpty() || keepers.contains(cluster.self()) || homes.equals(visited.get(table))) {
       return CompletableFuture.completedFuture(true);
     }
-    var unused = local.visit(cluster.self(), table);
+    var _ = local.visit(cluster.self(), table);
     Predicate<Map<NodeId, List<Claim>>> isEnough =
         answers -> Iterables.any(homes, home -> cluster.isMajority(answers.keySet(), home));
     return gather(keepers, keeper -> peer(keeper).visit(cluster.self(), table), isEnough)
@@ -246,7 +246,7 @@ public final class Claims {
     silent.retainAll(cluster.nodes());
     silent.forEach(this::probe);
     strong.forEach(OwnClaim::skipSilent);
-    var unused = publish(strong.stream().filter(own -> !own.isLost()).toList());
+    var _ = publish(strong.stream().filter(own -> !own.isLost()).toList());
     ListMultimap<NodeId, MissedRelease> byKeeper = ArrayListMultimap.create();
     for (MissedRelease next = missed.poll(); next != null; next = missed.poll()) {
       if (!next.expiry().isExpired()) {
@@ -260,14 +260,14 @@ public final class Claims {
   }
 
   private void probe(NodeId node) {
-    var unused =
+    var _ =
         peer(node)
             .publish(List.of())
             .thenAccept(answer -> answer.ifPresent(any -> silent.remove(node)));
   }
 
   private void repeat(NodeId keeper, List<MissedRelease> releases) {
-    var unused =
+    var _ =
         peer(keeper)
             .publish(Lists.transform(releases, MissedRelease::claim))
             .thenAccept(answer -> missed.addAll(answer.isEmpty() ? releases : List.of()));
@@ -347,7 +347,7 @@ public final class Claims {
                 }
               }));
     }
-    var unused =
+    var _ =
         CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
             .whenComplete((any, failure) -> result.complete(answers));
     return result;

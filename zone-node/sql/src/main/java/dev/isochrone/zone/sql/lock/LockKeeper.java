@@ -43,13 +43,16 @@ public final class LockKeeper implements LockPeer {
   /** The tables with a strong claim. A table enters before any vote reads the weak locks. */
   private final Set<LockName> contended = ConcurrentHashMap.newKeySet();
 
-  @GuardedBy("this") private final Map<LockName, LockClaims> locks = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<LockName, LockClaims> locks = new HashMap<>();
 
   /** In the order of expiry. */
-  @GuardedBy("this") private final Map<Id, Received> received = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<Id, Received> received = new LinkedHashMap<>();
 
   /** Those that are only queued, in the order of their earlier expiry. */
-  @GuardedBy("this") private final Map<Id, Received> queued = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<Id, Received> queued = new LinkedHashMap<>();
 
   private final Guests guests = new Guests();
 
@@ -61,9 +64,11 @@ public final class LockKeeper implements LockPeer {
   private volatile TimeLimit forgottenExpiry;
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
-  @GuardedBy("this") private AdvisoryHomes homes;
+  @GuardedBy("this")
+  private AdvisoryHomes homes;
 
-  @GuardedBy("this") private TimeLimit formerHomeExpiry;
+  @GuardedBy("this")
+  private TimeLimit formerHomeExpiry;
 
   /** The collection is a live view of the weak locks of all owners at this node. */
   public LockKeeper(LockEnvironment cluster, Collection<WeakLocks> weakLocks) {
@@ -151,7 +156,7 @@ public final class LockKeeper implements LockPeer {
             .filter(claim -> !claim.skipped().contains(cluster.self()))
             .toList();
     if (!missed.isEmpty()) {
-      var unused = cluster.peer(neighbor).publish(missed);
+      var _ = cluster.peer(neighbor).publish(missed);
     }
   }
 
@@ -291,7 +296,7 @@ public final class LockKeeper implements LockPeer {
         awaited.add(call);
       }
     }
-    var unused =
+    var _ =
         CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new))
             .thenRun(() -> started.complete(true));
   }
@@ -305,7 +310,7 @@ public final class LockKeeper implements LockPeer {
               learn(its.claims());
               its.visited().forEach(table -> guests.add(other, table));
               uncollected.remove(other);
-              var unused = copyFences(cluster.peer(other));
+              var _ = copyFences(cluster.peer(other));
             }));
   }
 

@@ -121,7 +121,7 @@ class ReplicaIndexTest {
       if (round >= 3) {
         assertExact("v" + random.nextInt(VALUES));
       }
-      boolean unused = index.advance(positions);
+      var _ = index.advance(positions);
     }
     assertThat(fills).as("garbage causes further fills").isBetween(2, 3);
   }
@@ -170,7 +170,7 @@ class ReplicaIndexTest {
   @Test
   void select_afterAnInstall_scansUntilTheNextFill() throws Exception {
     endEntry();
-    var unused = store.flush().join();
+    var _ = store.flush().join();
     byte[] empty;
     try (var state = store.exports().open();
         InputStream in = state.open()) {

@@ -431,7 +431,7 @@ class ClaimsTest {
               release(own);
               return Optional.empty();
             }
-            var unused = claims.take(own, mode, round);
+            var _ = claims.take(own, mode, round);
             return Optional.of(own);
           });
     }
@@ -442,7 +442,7 @@ class ClaimsTest {
     }
 
     void release(OwnClaim own) {
-      var unused = claims.keepOnly(Map.of(own, Set.of()));
+      var _ = claims.keepOnly(Map.of(own, Set.of()));
     }
 
     @Override

@@ -292,7 +292,7 @@ public final class RowHistory {
     }
     Consumer<OldVersion> show =
         entry -> entry.row().ifPresent(row -> action.accept(entry.key(), row));
-    var unused =
+    var _ =
         search(
                 () -> {
                   HistoryLog.View view = log.view(tableId, entry -> keys.contains(entry.key()));

@@ -40,6 +40,6 @@ public final class BoundedRows implements Iterator<KeyedRow> {
 
   /** The last key that was returned, if the range has rows after it. */
   public Optional<StoredKey> resumeAfter() {
-    return Optional.ofNullable(last).filter(unused -> rows.hasNext());
+    return Optional.ofNullable(last).filter(_ -> rows.hasNext());
   }
 }

@@ -60,6 +60,6 @@ public final class LockKeyspace extends RecordKeyspace {
   /** The bodies are commands, which the partition decodes when it opens. */
   @Override
   protected void verifyContent(StoredRecord record) throws FormatException {
-    TransactionId unused = TransactionId.read(new ByteReader(record.key()));
+    var _ = TransactionId.read(new ByteReader(record.key()));
   }
 }

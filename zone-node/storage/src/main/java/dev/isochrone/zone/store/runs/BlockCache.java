@@ -53,7 +53,7 @@ final class BlockCache {
     Block block = blocks.policy().getIfPresentQuietly(place);
     (block == null ? misses : hits).increment();
     if (block != null && block.countHit() % HITS_PER_USE == 0) {
-      Block unused = blocks.getIfPresent(place);
+      var _ = blocks.getIfPresent(place);
     }
     return block;
   }

@@ -292,7 +292,7 @@ final class Maintenance {
     int position = commits.list().positionOf(before.next());
     Bytes end = position + 1 < stacks.size() ? stacks.get(position + 1).from() : RunKeys.END;
     if (!stacks.isEmpty() && stacks.get(position).runs().size() > 1) {
-      boolean unused = merge(Optional.of(new MergePolicy.Complete(position, 1)), editor);
+      var _ = merge(Optional.of(new MergePolicy.Complete(position, 1)), editor);
     }
     Scrub after = before.advance(commits.list(), end, config.digest(), editor.step());
     if (end.equals(RunKeys.END)) {

@@ -262,7 +262,7 @@ final class Run {
   }
 
   void verifyRoot() {
-    Root unused = root();
+    var _ = root();
   }
 
   /** Reads and checks all blocks. */
@@ -449,7 +449,7 @@ final class Run {
           level--;
         } else {
           Block child = child(blocks[level], positions[level]);
-          int unused = advance();
+          var _ = advance();
           blocksRead++;
           enter(child);
         }

@@ -301,7 +301,7 @@ public final class StateArrival {
 
     @Override
     public void persist() throws IOException {
-      StateSource unused = saved();
+      var _ = saved();
     }
 
     private StateSource saved() throws IOException {

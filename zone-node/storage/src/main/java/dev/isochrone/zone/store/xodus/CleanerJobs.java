@@ -24,7 +24,7 @@ final class CleanerJobs extends DelegatingJobProcessor<JobProcessorAdapter> {
   static void install(EnvironmentImpl environment) {
     var shared = (DelegatingJobProcessor<?>) environment.getGC().getCleanerJobProcessor();
     // The public setter takes effect only after the running job, which is too late for a close.
-    var unused =
+    var _ =
         environment
             .getGC()
             .getCleaner$xodus_environment()

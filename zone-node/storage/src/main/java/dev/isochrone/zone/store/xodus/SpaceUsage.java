@@ -121,7 +121,7 @@ final class SpaceUsage {
       return; // Xodus never counts, and the job would keep the closed environment in memory.
     }
     long start = environment.getCreated() + environment.getEnvironmentConfig().getGcStartIn();
-    var unused =
+    var _ =
         environment
             .getGC()
             .getCleanerJobProcessor()

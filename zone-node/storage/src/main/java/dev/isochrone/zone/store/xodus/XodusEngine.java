@@ -62,7 +62,8 @@ public final class XodusEngine implements FileEngine {
   private final CountDownLatch drained = new CountDownLatch(1);
 
   /** Whether the engine is read-only, or a write or sync is running or has failed. */
-  @GuardedBy("this") private boolean refusesWrites;
+  @GuardedBy("this")
+  private boolean refusesWrites;
 
   private XodusEngine(
       EnvironmentImpl environment, Map<ColumnFamily, Store> stores, boolean refusesWrites) {
@@ -361,7 +362,7 @@ public final class XodusEngine implements FileEngine {
   private void awaitReaders() {
     try {
       // Readers that are still open after this get exceptions, not old data.
-      boolean unused = drained.await(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
+      var _ = drained.await(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

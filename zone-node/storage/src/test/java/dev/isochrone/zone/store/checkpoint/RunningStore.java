@@ -98,7 +98,7 @@ final class RunningStore {
     PartitionMetadata metadata = Samples.metadata(index, digest, counts);
     store.addLoggedBytes(bytes);
     store.endEntry(() -> metadata, () -> SessionChanges.NONE);
-    var unused = store.flush().join();
+    var _ = store.flush().join();
   }
 
   /** Applies one more entry, unless the store has failed. */

@@ -121,7 +121,7 @@ class SharedHistoryTest {
     fork(parent, "child", 8).close();
     parent.purge(TABLE);
 
-    var unused = fork(parent, "child", 8);
+    var _ = fork(parent, "child", 8);
 
     assertThat(MoreFiles.listFiles(directory.resolve("child")))
         .containsExactly(directory.resolve("child/manifest"));

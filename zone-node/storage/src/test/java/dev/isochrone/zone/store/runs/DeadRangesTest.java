@@ -148,7 +148,7 @@ class DeadRangesTest {
     return isOn -> {
       for (RandomGenerator random = Samples.random(seed); isOn.getAsBoolean(); ) {
         try (StoreSnapshot snapshot = store.snapshot()) {
-          long unused = compare(snapshot, random);
+          var _ = compare(snapshot, random);
         }
       }
     };
@@ -218,7 +218,7 @@ class DeadRangesTest {
         StateSource flushed = store.exports().open();
         InputStream state = flushed.open()) {
       Iterators.advance(snapshot.skippingRows(BY_TUPLE, ASCENDING, HlcTimestamp.MAX), 100);
-      PartitionMetadata unused = store.install(state);
+      var _ = store.install(state);
     }
     assertThat(examined(BY_SLOT, ASCENDING)).isEqualTo(IDS);
     assertThat(examined(BY_TUPLE, ASCENDING)).isEqualTo(IDS);

@@ -182,7 +182,7 @@ final class DiskReplica implements EngineOpener, AutoCloseable {
     store().endEntry(() -> next, () -> SessionChanges.NONE);
     var flushed = store().flush();
     while (store().flushStep()) {}
-    var unused = flushed.join();
+    var _ = flushed.join();
   }
 
   /** Applies an entry that gives slots to a child, which may have got them before a crash. */

@@ -195,7 +195,7 @@ class RunDamageTest {
   void salvage_onlyReplicaAfterAPowerLoss_keepsTheIntactRowsAndNoOlderOnes(String lost)
       throws IOException {
     replica.hasOtherReplicas = false;
-    Path unused = fill(100);
+    var _ = fill(100);
     replica.write(IntStream.of(0, 14), lock(1, 1));
     replica.checkpoint();
     Path run = Collections.max(replica.runs("checkpoints"));
@@ -226,7 +226,7 @@ class RunDamageTest {
   @Test
   void salvage_damageThatTheCheckpointLacks_leavesItToTheLog() throws IOException {
     replica.hasOtherReplicas = false;
-    Path unused = fill(20);
+    var _ = fill(20);
     replica.write(IntStream.of(0));
     flip(Collections.max(replica.runs("store")), 9);
 
@@ -239,7 +239,7 @@ class RunDamageTest {
   /** All replicas have such a digest after a damaged leader has summed a dropped table. */
   @Test
   void salvage_wrongDigestInTheLog_correctsIt() throws IOException {
-    Path unused = fill(20);
+    var _ = fill(20);
     PartitionMetadata right = StoreLoader.loadMetadata(replica.engine());
     PartitionMetadata wrong = right.withContent(new Digest(1, 2), right.parts().rowCounts());
     replica.engine().write(KvBatch.of(PartitionMetadataCodec.changes(right, wrong)));
@@ -255,7 +255,7 @@ class RunDamageTest {
 
   @Test
   void scrub_rowMissing_isReportedAndKeepsTheOtherRows() throws IOException {
-    Path unused = fill(100);
+    var _ = fill(100);
     replica
         .engine()
         .write(KvBatch.of(List.of(new KvChange.Delete(ColumnFamily.ROWS, rowKey(50, 1)))));
@@ -265,7 +265,7 @@ class RunDamageTest {
 
   @Test
   void scrub_tupleEntryMissing_isReportedAndKeepsTheRows() throws IOException {
-    Path unused = fill(20);
+    var _ = fill(20);
     KvEntry row = replica.engine().row(DiskReplica.key(5), /* caches= */ false).orElseThrow();
     replica.engine().write(KvBatch.of(List.of(new KvChange.Delete(ColumnFamily.ROWS, row.key()))));
     // What looks like an overwrite gets no tuple entry.
@@ -304,7 +304,7 @@ class RunDamageTest {
 
   @Test
   void read_afterTheCloseOfItsSnapshot_isNoDamage() throws IOException {
-    Path unused = fill(20);
+    var _ = fill(20);
     KvSnapshot closed = replica.engine().snapshot();
     closed.close();
     replica.write(IntStream.range(0, 20));
@@ -317,7 +317,7 @@ class RunDamageTest {
 
   @Test
   void read_interruptedDuringCommits_seesWholeCommitsAndHarmsNobody() throws Exception {
-    Path unused = fill(40);
+    var _ = fill(40);
     AtomicBoolean isDone = new AtomicBoolean();
     FutureTask<Boolean> reads =
         new FutureTask<>(

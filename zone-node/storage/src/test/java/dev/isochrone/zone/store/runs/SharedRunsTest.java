@@ -63,7 +63,7 @@ class SharedRunsTest {
         DiskReplica child = start("child", true)) {
       parent.write(IntStream.range(0, ROWS));
       for (int step = 0; step < 6; step++) {
-        boolean unused = parent.store().slotSum().advance(GIVEN, random.nextInt(30_000));
+        var _ = parent.store().slotSum().advance(GIVEN, random.nextInt(30_000));
         parent.write(random.ints(10, 0, ROWS).distinct());
       }
       parent.fork(GIVEN, child);

@@ -97,7 +97,7 @@ class StateArrivalTest {
 
   @Test
   void fetch_senderRestartsWithAChangedRow_sendsOnlyWhatDiffers() throws Exception {
-    var unused = fetch(UNLIMITED); // The next partition of the log then fails.
+    var _ = fetch(UNLIMITED); // The next partition of the log then fails.
     write(ROWS / 2, ROWS / 2 + 1);
     restartSender();
     sentBytes = 0;

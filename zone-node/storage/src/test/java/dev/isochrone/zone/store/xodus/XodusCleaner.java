@@ -23,7 +23,7 @@ public final class XodusCleaner {
     FutureTask<Boolean> done = new FutureTask<>(() -> true);
     // Xodus has a queue for timed jobs and another for immediate ones. The marker passes both.
     RunnableJob last = new RunnableJob(done);
-    var unused = thread.queueIn(new RunnableJob(() -> thread.queue(last, Priority.lowest)), 0);
+    var _ = thread.queueIn(new RunnableJob(() -> thread.queue(last, Priority.lowest)), 0);
     assertThat(done).succeedsWithin(Duration.ofMinutes(1));
   }
 

@@ -157,7 +157,7 @@ class XodusEngineTest extends KvEngineContract {
   @Test
   void close_anotherEngineIsCounting_doesNotCancelTheCount() throws Exception {
     KvEngine written = openAndAwaitUsage();
-    var unused = overwrite(written, ColumnFamily.ROWS, 1_000);
+    var _ = overwrite(written, ColumnFamily.ROWS, 1_000);
     written.close();
     KvEngine engine = reopen(written); // Its pages are not in the cache, so the count reads them.
     XodusCleaner.awaitJobs(engine);
@@ -221,7 +221,7 @@ class XodusEngineTest extends KvEngineContract {
   @Test
   void settings_neighbouringPages_stayInTheCacheTogether() {
     KvEngine engine = open();
-    var unused = overwrite(engine, ColumnFamily.ROWS, 1_000);
+    var _ = overwrite(engine, ColumnFamily.ROWS, 1_000);
     engine.close();
     XodusConfig config = new XodusConfig(at(engine), XodusConfig.CACHE_BYTES_MIN, true);
     AtomicInteger reads = new AtomicInteger();
