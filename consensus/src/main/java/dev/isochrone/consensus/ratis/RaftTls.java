@@ -30,8 +30,7 @@ final class RaftTls {
   private final RatisConfig.Tls config;
 
   /** Ratis does not show the connections that it opens, but each has an engine. */
-  @GuardedBy("this")
-  private final Set<SSLEngine> outgoing = Collections.newSetFromMap(new WeakHashMap<>());
+  @GuardedBy("this") private final Set<SSLEngine> outgoing = Collections.newSetFromMap(new WeakHashMap<>());
 
   RaftTls(RatisConfig.Tls config) {
     this.config = config;

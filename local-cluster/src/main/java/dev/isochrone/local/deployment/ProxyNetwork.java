@@ -46,11 +46,9 @@ public final class ProxyNetwork {
   private final int network;
   private volatile Servers servers;
 
-  @GuardedBy("this")
-  private final Map<String, Integer> blockCounts = new HashMap<>();
+  @GuardedBy("this") private final Map<String, Integer> blockCounts = new HashMap<>();
 
-  @GuardedBy("this")
-  private long faultCount;
+  @GuardedBy("this") private long faultCount;
 
   ProxyNetwork(LocalDeploymentFile file, int network, Path dir) {
     this.network = network;

@@ -71,11 +71,9 @@ final class LeaderRounds {
   private final Ticker ticker;
   private final Function<Round, CompletableFuture<?>> upkeep;
 
-  @GuardedBy("this")
-  private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private boolean isRunning;
+  @GuardedBy("this") private boolean isRunning;
 
   /** When another controller was last known to lead; empty once this one has led. */
   private volatile OptionalLong followedNanos = OptionalLong.empty();

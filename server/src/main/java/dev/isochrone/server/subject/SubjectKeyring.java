@@ -57,8 +57,7 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
   private final Map<Long, String> problems = new ConcurrentHashMap<>();
 
   /** The next attempt for each wanted subject. */
-  @GuardedBy("this")
-  private final Map<Long, Future<?>> attempts = new HashMap<>();
+  @GuardedBy("this") private final Map<Long, Future<?>> attempts = new HashMap<>();
 
   /**
    * Creates the keyring; its threads start when there are keys to load.
@@ -126,8 +125,7 @@ public final class SubjectKeyring implements SubjectKeys, AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private void schedule(Subject subject, Duration delay, Duration retryDelay) {
+  @GuardedBy("this") private void schedule(Subject subject, Duration delay, Duration retryDelay) {
     Runnable attempt = () -> load(subject, retryDelay);
     cancel(
         attempts.put(

@@ -51,8 +51,7 @@ sealed class BankWorkload implements WorkloadDefinition permits SqlBankWorkload 
   private final WorkloadContext context;
   private final List<String> accounts;
 
-  @GuardedBy("this")
-  private final List<BankChecker.Audit> audits = new ArrayList<>();
+  @GuardedBy("this") private final List<BankChecker.Audit> audits = new ArrayList<>();
 
   /** A transfer of the wanted amount, or of less if the account has less. */
   record Transfer(String from, String to, int wanted, String receiptKey) {

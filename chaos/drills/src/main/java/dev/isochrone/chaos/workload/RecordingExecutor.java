@@ -20,11 +20,9 @@ final class RecordingExecutor {
   private final Recorder recorder;
   private final UnaryOperator<String> historyKey;
 
-  @GuardedBy("this")
-  private final Findings findings = new Findings();
+  @GuardedBy("this") private final Findings findings = new Findings();
 
-  @GuardedBy("this")
-  private long operations;
+  @GuardedBy("this") private long operations;
 
   /** A blocking request. */
   interface Request<T> {

@@ -94,8 +94,7 @@ public final class ClusterMembership implements AutoCloseable {
   private final Region region;
   private final boolean isNew;
 
-  @GuardedBy("this")
-  private @Nullable RegionLease lease;
+  @GuardedBy("this") private @Nullable RegionLease lease;
 
   /**
    * What servers may write; 0 until a controller has said it. From level 3 on, the disk remembers

@@ -33,15 +33,12 @@ final class DiskKeys {
   private final Path file;
   private volatile int oldest;
 
-  @GuardedBy("this")
-  private boolean hasPlainRowKeys;
+  @GuardedBy("this") private boolean hasPlainRowKeys;
 
-  @GuardedBy("this")
-  private Optional<DataKey> primary = Optional.empty();
+  @GuardedBy("this") private Optional<DataKey> primary = Optional.empty();
 
   /** A text under the primary key, by which the key is recognised. */
-  @GuardedBy("this")
-  private Bytes sample;
+  @GuardedBy("this") private Bytes sample;
 
   private DiskKeys(Path file, int oldest, Bytes sample) {
     this.file = file;

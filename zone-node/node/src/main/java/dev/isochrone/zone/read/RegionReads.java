@@ -101,11 +101,9 @@ record RegionReads(RowRouter router, LocalReader localReader) {
     private final int required;
     private final int asked;
 
-    @GuardedBy("this")
-    private final List<ReadAnswer> done = new ArrayList<>();
+    @GuardedBy("this") private final List<ReadAnswer> done = new ArrayList<>();
 
-    @GuardedBy("this")
-    private final List<String> refused = new ArrayList<>();
+    @GuardedBy("this") private final List<String> refused = new ArrayList<>();
 
     Quorum(LocatedRow row, int required, int asked) {
       this.row = row;
@@ -126,8 +124,7 @@ record RegionReads(RowRouter router, LocalReader localReader) {
       end.ifPresent(result::complete); // Without the lock, because the caller continues in here.
     }
 
-    @GuardedBy("this")
-    private Optional<Outcome<ReadAnswer>> end() {
+    @GuardedBy("this") private Optional<Outcome<ReadAnswer>> end() {
       if (done.size() == required) {
         return Optional.of(AnswerMerger.merge(row.table(), row.place().key(), done));
       }

@@ -38,11 +38,9 @@ public final class RowChanges implements AutoCloseable {
   private final Semaphore freeBytes;
   private final Consumer<RowChanges> onClose;
 
-  @GuardedBy("this")
-  private final Queue<Change> queue = new ArrayDeque<>();
+  @GuardedBy("this") private final Queue<Change> queue = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private boolean isClosed;
+  @GuardedBy("this") private boolean isClosed;
 
   RowChanges(int tableId, Semaphore freeBytes, Consumer<RowChanges> onClose) {
     this.tableId = tableId;

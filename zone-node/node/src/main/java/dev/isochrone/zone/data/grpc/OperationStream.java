@@ -67,30 +67,23 @@ final class OperationStream {
   private volatile StreamHeader header = StreamHeader.EMPTY; // Written by the event loop only.
   private volatile boolean asksForColumns; // The same.
 
-  @GuardedBy("lock")
-  private AnswerBatch batch = new AnswerBatch();
+  @GuardedBy("lock") private AnswerBatch batch = new AnswerBatch();
 
   /**
    * The statistics of the collected answers, including those for callers that have disconnected.
    */
-  @GuardedBy("lock")
-  private final MessageStats stats;
+  @GuardedBy("lock") private final MessageStats stats;
 
-  @GuardedBy("lock")
-  private final SlowOperationBuffer slowOperations;
+  @GuardedBy("lock") private final SlowOperationBuffer slowOperations;
 
-  @GuardedBy("lock")
-  private int unanswered;
+  @GuardedBy("lock") private int unanswered;
 
   /** Whether the next message has not been requested yet. */
-  @GuardedBy("lock")
-  private boolean isPaused;
+  @GuardedBy("lock") private boolean isPaused;
 
-  @GuardedBy("lock")
-  private boolean isClosing;
+  @GuardedBy("lock") private boolean isClosing;
 
-  @GuardedBy("lock")
-  private boolean isEnded;
+  @GuardedBy("lock") private boolean isEnded;
 
   OperationStream(
       OperationStreams.Context context,
@@ -394,8 +387,7 @@ final class OperationStream {
    * Sends answers. This may run on an apply thread, so an error of one call must not propagate and
    * stop the replica.
    */
-  @GuardedBy("lock")
-  private void send(OperationAnswers answers) {
+  @GuardedBy("lock") private void send(OperationAnswers answers) {
     try {
       caller.onNext(answers);
     } catch (RuntimeException e) {

@@ -44,11 +44,9 @@ public final class GossipFeature implements NodeFeature {
   private final NodeParts node;
   private final NodeId self;
 
-  @GuardedBy("this")
-  private final FailureDetector detector;
+  @GuardedBy("this") private final FailureDetector detector;
 
-  @GuardedBy("this")
-  private long directoryVersion;
+  @GuardedBy("this") private long directoryVersion;
 
   private volatile Map<NodeId, NodeEntry> members = Map.of();
   private volatile List<NodeId> suspected = List.of();

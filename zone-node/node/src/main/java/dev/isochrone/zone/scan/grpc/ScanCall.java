@@ -36,18 +36,14 @@ public final class ScanCall {
   private final Optional<ScanForwarder> forwarder;
   private final ScanPages pages;
 
-  @GuardedBy("this")
-  private @Nullable Scan scan;
+  @GuardedBy("this") private @Nullable Scan scan;
 
-  @GuardedBy("this")
-  private boolean isReading;
+  @GuardedBy("this") private boolean isReading;
 
-  @GuardedBy("this")
-  private boolean isEnded;
+  @GuardedBy("this") private boolean isEnded;
 
   /** The refusal that ends the stream after the page that is being read. */
-  @GuardedBy("this")
-  private @Nullable Refusal pendingRefusal;
+  @GuardedBy("this") private @Nullable Refusal pendingRefusal;
 
   private ScanCall(ScanManager scans, Optional<ScanForwarder> forwarder, ScanPages pages) {
     this.scans = scans;

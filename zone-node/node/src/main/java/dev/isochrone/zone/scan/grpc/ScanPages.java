@@ -41,17 +41,13 @@ final class ScanPages {
   private final AtomicBoolean isEnded = new AtomicBoolean();
   private volatile Runnable onReady = () -> {};
 
-  @GuardedBy("this")
-  private boolean hasPages;
+  @GuardedBy("this") private boolean hasPages;
 
-  @GuardedBy("this")
-  private long rows;
+  @GuardedBy("this") private long rows;
 
-  @GuardedBy("this")
-  private Optional<ResumeToken> resume;
+  @GuardedBy("this") private Optional<ResumeToken> resume;
 
-  @GuardedBy("this")
-  private ByteString sessionToken = ByteString.EMPTY;
+  @GuardedBy("this") private ByteString sessionToken = ByteString.EMPTY;
 
   /** Must be called while gRPC starts the call. */
   ScanPages(

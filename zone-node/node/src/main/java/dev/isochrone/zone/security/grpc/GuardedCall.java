@@ -125,11 +125,9 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private final class RequestListener extends ServerCall.Listener<Q> {
     private final ServerCall.Listener<Q> service;
 
-    @GuardedBy("this")
-    private @Nullable Q request;
+    @GuardedBy("this") private @Nullable Q request;
 
-    @GuardedBy("this")
-    private boolean isEnded;
+    @GuardedBy("this") private boolean isEnded;
 
     RequestListener(ServerCall.Listener<Q> service) {
       this.service = service;
@@ -195,8 +193,7 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
       service.onHalfClose();
     }
 
-    @GuardedBy("this")
-    private void end(Refusal refusal) {
+    @GuardedBy("this") private void end(Refusal refusal) {
       if (!isEnded) {
         isEnded = true;
         refuse(GuardedCall.this, refusal);

@@ -30,12 +30,10 @@ final class StatementStream implements StreamObserver<TransactionRequest> {
   private final ServerCallStreamObserver<TransactionAnswer> caller;
   private final Consumer<StatementStream> onEnd;
 
-  @GuardedBy("this")
-  private State state = State.WRITING;
+  @GuardedBy("this") private State state = State.WRITING;
 
   /** How to end the call once the running request is answered; null while the stream goes on. */
-  @GuardedBy("this")
-  private @Nullable Runnable closing;
+  @GuardedBy("this") private @Nullable Runnable closing;
 
   private enum State {
     /** Waits until the client takes more answers. */

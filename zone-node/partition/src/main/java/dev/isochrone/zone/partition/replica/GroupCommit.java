@@ -81,24 +81,18 @@ final class GroupCommit {
   private final Function<ProposalBatch, CompletableFuture<ProposeOutcome>> propose;
   private final Supplier<Optional<Command>> first;
 
-  @GuardedBy("this")
-  private final Queue<ProposalBatch.Pending> queue = new ArrayDeque<>();
+  @GuardedBy("this") private final Queue<ProposalBatch.Pending> queue = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private long queuedBytes;
+  @GuardedBy("this") private long queuedBytes;
 
-  @GuardedBy("this")
-  private int inFlight;
+  @GuardedBy("this") private int inFlight;
 
   /** Of those in flight, the entries that are {@linkplain ProposalBatch#isAnnounced announced}. */
-  @GuardedBy("this")
-  private int announcedInFlight;
+  @GuardedBy("this") private int announcedInFlight;
 
-  @GuardedBy("this")
-  private int lastEntryCommands;
+  @GuardedBy("this") private int lastEntryCommands;
 
-  @GuardedBy("this")
-  private boolean closeRequested;
+  @GuardedBy("this") private boolean closeRequested;
 
   private final AtomicInteger pumpRequests = new AtomicInteger();
   private final ResponseBatch responseBatch;

@@ -107,8 +107,7 @@ final class JointChecks {
 
   private final Queue<Appended> unapplied = new ConcurrentLinkedQueue<>();
 
-  @GuardedBy("this")
-  private final Set<Check> open = new HashSet<>();
+  @GuardedBy("this") private final Set<Check> open = new HashSet<>();
 
   /** Call it before reading the state. */
   synchronized Check begin(SessionSequence session, List<Mutation> share) {

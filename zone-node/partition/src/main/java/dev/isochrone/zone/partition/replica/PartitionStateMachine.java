@@ -63,11 +63,9 @@ final class PartitionStateMachine implements ReplicatedStateMachine<ProposalBatc
 
   private volatile TimeGaps timeGaps;
 
-  @GuardedBy("this")
-  private PartitionReplica.@Nullable Listener listener;
+  @GuardedBy("this") private PartitionReplica.@Nullable Listener listener;
 
-  @GuardedBy("this")
-  private boolean isLeader;
+  @GuardedBy("this") private boolean isLeader;
 
   PartitionStateMachine(PartitionStore store, PartitionReplica.Context context) {
     this.store = store;

@@ -43,16 +43,13 @@ public final class LockKeeper implements LockPeer {
   /** The tables with a strong claim. A table enters before any vote reads the weak locks. */
   private final Set<LockName> contended = ConcurrentHashMap.newKeySet();
 
-  @GuardedBy("this")
-  private final Map<LockName, LockClaims> locks = new HashMap<>();
+  @GuardedBy("this") private final Map<LockName, LockClaims> locks = new HashMap<>();
 
   /** In the order of expiry. */
-  @GuardedBy("this")
-  private final Map<Id, Received> received = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<Id, Received> received = new LinkedHashMap<>();
 
   /** Those that are only queued, in the order of their earlier expiry. */
-  @GuardedBy("this")
-  private final Map<Id, Received> queued = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<Id, Received> queued = new LinkedHashMap<>();
 
   private final Guests guests = new Guests();
 
@@ -64,11 +61,9 @@ public final class LockKeeper implements LockPeer {
   private volatile TimeLimit forgottenExpiry;
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
-  @GuardedBy("this")
-  private AdvisoryHomes homes;
+  @GuardedBy("this") private AdvisoryHomes homes;
 
-  @GuardedBy("this")
-  private TimeLimit formerHomeExpiry;
+  @GuardedBy("this") private TimeLimit formerHomeExpiry;
 
   /** The collection is a live view of the weak locks of all owners at this node. */
   public LockKeeper(LockEnvironment cluster, Collection<WeakLocks> weakLocks) {

@@ -62,8 +62,7 @@ public final class XodusEngine implements FileEngine {
   private final CountDownLatch drained = new CountDownLatch(1);
 
   /** Whether the engine is read-only, or a write or sync is running or has failed. */
-  @GuardedBy("this")
-  private boolean refusesWrites;
+  @GuardedBy("this") private boolean refusesWrites;
 
   private XodusEngine(
       EnvironmentImpl environment, Map<ColumnFamily, Store> stores, boolean refusesWrites) {
