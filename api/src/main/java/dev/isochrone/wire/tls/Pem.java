@@ -89,6 +89,13 @@ public final class Pem {
                 + " or EC PRIVATE KEY");
   }
 
+  /** Whether a file ends within a block. */
+  static boolean isCutOff(byte[] content) {
+    String text = new String(content, StandardCharsets.ISO_8859_1);
+    int last = text.lastIndexOf("-----BEGIN ");
+    return last >= 0 && !BLOCK.matcher(text).find(last);
+  }
+
   /** Converts a certificate to text. */
   public static String encode(X509Certificate certificate) {
     try {

@@ -2,9 +2,8 @@ package dev.isochrone.wire.tls;
 
 import dev.isochrone.hlc.Ticker;
 import dev.isochrone.wire.file.ReloadedFiles;
-import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -80,11 +79,15 @@ public final class Revocations {
 
   /** Reads the lists of a file in PEM or DER; at least one. */
   public static List<X509CRL> read(Path file) throws TlsFileException {
-    try (InputStream in = Files.newInputStream(file)) {
+    try {
       if (Files.size(file) <= FILE_BYTES_MAX) {
+        byte[] bytes = Files.readAllBytes(file);
+        if (Pem.isCutOff(bytes)) { // The JDK would return the earlier lists as if they were all.
+          throw new CRLException("the last list is incomplete");
+        }
         List<X509CRL> lists =
             CertificateFactory.getInstance("X.509")
-                .generateCRLs(new BufferedInputStream(in))
+                .generateCRLs(new ByteArrayInputStream(bytes))
                 .stream()
                 .map(X509CRL.class::cast)
                 .toList();

@@ -58,7 +58,8 @@ class PostgresComparisonTest {
    * moment.
    */
   private static final Pattern NOT_CALLED =
-      Pattern.compile("current_.*|localtime.*|statement_timestamp|.*_record(set)?|isochrone_.*");
+      Pattern.compile(
+          "current_.*|localtime.*|statement_timestamp|.*_record(set)?|isochrone_.*|uuid_extract_.*");
 
   /** The C library and the JDK may round the last bit of these differently. */
   private static final Pattern INEXACT =
