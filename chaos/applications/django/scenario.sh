@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 setup() {
-  from_pip django==5.2.20 'psycopg[binary]==3.3.11'
+  from_pip django==6.1.4 'psycopg[binary]==3.3.11'
 }
 
 manage() {

@@ -87,7 +87,8 @@ public record AggregateCall(
       boolean isAdded =
           arguments.length == 0
               ? accumulator.tryAdd(0, 0)
-              : arguments[0].isSmall(row)
+              : arguments.length == 1
+                  && arguments[0].isSmall(row)
                   && accumulator.tryAdd(arguments[0].number(row), arguments[0].scale(row));
       if (!isAdded) {
         accumulate(Vector.row(arguments, row));

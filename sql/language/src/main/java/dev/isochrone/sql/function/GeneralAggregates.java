@@ -25,6 +25,7 @@ final class GeneralAggregates {
   static void define(Overloads o) {
     o.aggregate("count() int8", (types, environment) -> new Count());
     o.aggregate("count(any) int8", (types, environment) -> new Count());
+    o.aggregate("regr_count(float8, float8) int8", (types, environment) -> new Count());
     for (String type : (ORDERED_TYPES + " citext").split(" ", -1)) {
       o.aggregate(
           "min(" + type + ") " + type,

@@ -24,9 +24,7 @@ final class Regression implements Accumulator.Mergeable {
   }
 
   static void define(Overloads o) {
-    o.aggregate(
-        "regr_count(float8, float8) int8",
-        (types, environment) -> new Regression(r -> (long) r.count));
+
     define(o, "regr_sxx", r -> r.xx);
     define(o, "regr_syy", r -> r.yy);
     define(o, "regr_sxy", r -> r.xy);
