@@ -16,7 +16,8 @@ SELECT has_title(1);
 CREATE FUNCTION changed(OUT before text, prefix text, note record, OUT after text) LANGUAGE plpgsql AS $$ BEGIN note.id := 9; before := prefix || to_jsonb(note); SELECT '5' AS a INTO note; after := note.id; END $$;
 --> CREATE FUNCTION
 SELECT changed.* FROM notes, changed('>', notes) WHERE id = 1;
---> ERROR 22P02
+--> before text | after text
+--> >{"id": 9, "team": 7, "title": "tea", "number": 1} | 5
 CREATE FUNCTION check_title() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN ASSERT has_title(NEW); RETURN NEW; END';
 --> CREATE FUNCTION
 CREATE TRIGGER check_title BEFORE UPDATE ON notes FOR EACH ROW EXECUTE FUNCTION check_title();

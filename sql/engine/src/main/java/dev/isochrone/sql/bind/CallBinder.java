@@ -36,6 +36,10 @@ record CallBinder(ExprBinder exprs) {
 
   private static final Pattern REGRESSION = Pattern.compile("corr|covar_.*|regr_.*");
 
+  /** Only queries of monitoring can name these, because they never reach the call. */
+  private static final Set<String> OF_WAL =
+      Set.of("pg_current_wal_lsn", "pg_lsn", "pg_wal_lsn_diff");
+
   private static final Set<String> SCHEMAS = Set.of("pg_catalog", "information_schema");
   private static final Map<String, Form> CHOICES =
       Map.of("coalesce", Form.COALESCE, "greatest", Form.GREATEST, "least", Form.LEAST);
@@ -89,7 +93,11 @@ record CallBinder(ExprBinder exprs) {
         || REGRESSION.matcher(name).matches()) {
       exprs.binding().resolver().requireMoreExtensions("the function " + name);
     }
-    if (!call.name().schema().stream().allMatch(SCHEMAS::contains)) {
+    if (OF_WAL.contains(name)
+        && !exprs.binding().resolver().context().variables().equals(Variables.NONE)) {
+      throw SqlException.notSupported(
+          "the function " + name); // So the check of a migration sees it.
+    } else if (!call.name().schema().stream().allMatch(SCHEMAS::contains)) {
       throw SqlState.UNDEFINED_FUNCTION.error("function %s does not exist", call.name());
     } else if (call.over().isPresent()) {
       require(Kind.WINDOW);

@@ -417,22 +417,30 @@ public final class Arrivals {
                 && !computesOtherEntries(object, name))) {
           continue;
         }
-        if (name.kind() == Dependency.Kind.DEFAULT) {
-          SqlColumn column = body.column(name.number()).orElseThrow();
-          next =
-              next.with(column.withDefault(Optional.empty()).withIdentity(SqlColumn.Identity.NONE));
-          noteLoss(object, "the default of " + column.name());
-        } else if (name.kind() == Dependency.Kind.TRIGGER) {
-          Part part = body.part(name.number()).orElseThrow();
-          next = next.without(part);
-          noteLoss(object, "the trigger " + part.name());
-        } else if (name.kind() == Dependency.Kind.CHECK || name.kind() == Dependency.Kind.INDEX) {
-          Part part = body.part(name.number()).orElseThrow();
-          // Without a restrictive policy, the others would show more rows.
-          next =
-              part instanceof Part.Policy policy ? next.with(policy.closed()) : next.without(part);
-          noteLoss(
-              object, (part instanceof Part.Check ? "the check " : "the index ") + part.name());
+        switch (name.kind()) {
+          case DEFAULT -> {
+            SqlColumn column = body.column(name.number()).orElseThrow();
+            next =
+                next.with(
+                    column.withDefault(Optional.empty()).withIdentity(SqlColumn.Identity.NONE));
+            noteLoss(object, "the default of " + column.name());
+          }
+          case TRIGGER -> {
+            Part part = body.part(name.number()).orElseThrow();
+            next = next.without(part);
+            noteLoss(object, "the trigger " + part.name());
+          }
+          case CHECK, INDEX -> {
+            Part part = body.part(name.number()).orElseThrow();
+            // Without a restrictive policy, the others would show more rows.
+            next =
+                part instanceof Part.Policy policy
+                    ? next.with(policy.closed())
+                    : next.without(part);
+            noteLoss(
+                object, (part instanceof Part.Check ? "the check " : "the index ") + part.name());
+          }
+          default -> {}
         }
       }
       return next.respelled(mention ->

@@ -9,6 +9,7 @@ import dev.isochrone.model.table.TableName;
 import dev.isochrone.model.table.TableSpec;
 import dev.isochrone.sql.type.Collation;
 import dev.isochrone.sql.type.Type;
+import dev.isochrone.sql.type.Types;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -401,11 +402,11 @@ public record ObjectDefinition(
   }
 
   private boolean hasNewKeys(IndexShape shape) {
-    return !shape.method().isInverted()
-        && columns().stream()
-            .anyMatch(column ->
-                KeyValues.needsMoreExtensions(column.type())
-                    && shape.plainKeys().contains(column.number()));
+    return columns().stream()
+        .filter(column -> shape.plainKeys().contains(column.number()))
+        .map(SqlColumn::type)
+        .filter(type -> !shape.method().isInverted() || !type.is(Types.TSVECTOR))
+        .anyMatch(KeyValues::needsMoreExtensions);
   }
 
   /** The id of the table with which this object is dropped. */

@@ -93,8 +93,7 @@ public final class OperatorClasses {
         : !wanted.equals(standard)) {
       throw SqlState.DATATYPE_MISMATCH.error(
           "operator class \"%s\" does not accept data type %s", name.orElseThrow(), type);
-    } else if (type.element().isPresent()
-        && (!KeyValues.isContainer(type) || KeyValues.needsMoreExtensions(type))) {
+    } else if (type.element().isPresent() && !KeyValues.isContainer(type)) {
       throw SqlException.notSupported("indexes on columns of type " + type);
     }
     return isOfTrigrams ? Optional.of(Extension.PG_TRGM) : Optional.empty();

@@ -50,35 +50,26 @@ public final class StoredValues {
   }
 
   public static Value encode(@Nullable Object value) {
-    if (value == null) {
-      return Value.Null.NULL;
-    } else if (value instanceof Long number) {
-      return new Value.Int64(number);
-    } else if (value instanceof String text) {
-      return new Value.Text(text);
-    } else if (value instanceof Boolean bool) {
-      return new Value.Bool(bool);
-    } else if (value instanceof BigDecimal number) {
-      return decimal(number);
-    } else if (value instanceof Number number) {
-      return new Value.Float64(number.doubleValue());
-    } else if (value instanceof Bytes bytes) {
-      return new Value.Binary(bytes);
-    } else if (value instanceof UUID uuid) {
-      return new Value.Uuid(uuid);
-    } else if (value instanceof TextValue other) {
-      return new Value.Text(other.text());
-    } else if (value instanceof Json json) {
-      return new Value.Text(json.format());
-    } else if (value instanceof List<?> fields) {
-      return new Value.Listing(fields.stream().map(StoredValues::encode).toList());
-    } else if (value instanceof SqlArray array) {
-      if (array.size() > 0 && array.lowerBound() != 1) {
-        throw SqlException.notSupported("storing arrays whose first subscript is not 1");
+    return switch (value) {
+      case Long number -> new Value.Int64(number);
+      case String text -> new Value.Text(text);
+      case Boolean bool -> new Value.Bool(bool);
+      case BigDecimal number -> decimal(number);
+      case Number number -> new Value.Float64(number.doubleValue());
+      case Bytes bytes -> new Value.Binary(bytes);
+      case UUID uuid -> new Value.Uuid(uuid);
+      case TextValue other -> new Value.Text(other.text());
+      case Json json -> new Value.Text(json.format());
+      case List<?> fields -> new Value.Listing(fields.stream().map(StoredValues::encode).toList());
+      case SqlArray array -> {
+        if (array.size() > 0 && array.lowerBound() != 1) {
+          throw SqlException.notSupported("storing arrays whose first subscript is not 1");
+        }
+        yield new Value.Listing(array.elements().stream().map(StoredValues::encode).toList());
       }
-      return new Value.Listing(array.elements().stream().map(StoredValues::encode).toList());
-    }
-    return encodeTime(value);
+      case null -> Value.Null.NULL;
+      default -> encodeTime(value);
+    };
   }
 
   static Value decimal(BigDecimal number) {

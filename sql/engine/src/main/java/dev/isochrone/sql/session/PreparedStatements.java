@@ -230,7 +230,7 @@ final class PreparedStatements {
         }
         yield prepared.columns();
       }
-      default -> Optional.empty();
+      case null, default -> Optional.empty();
     };
   }
 

@@ -102,38 +102,27 @@ public final class ValueCodec {
 
   @CanIgnoreReturnValue
   public static ByteWriter write(ByteWriter out, @Nullable Object value) {
-    if (value == null) {
-      return out.u8(NULL);
-    } else if (value instanceof Long number) {
-      return number >= 0 ? out.u8(NATURAL).varint(number) : out.u8(NEGATIVE).varint(~number);
-    } else if (value instanceof String text) {
-      return out.u8(TEXT).string(text);
-    } else if (value instanceof BigDecimal number) {
-      return writeDecimal(out, number);
-    } else if (value instanceof Boolean bool) {
-      return out.u8(bool ? TRUE : FALSE);
-    } else if (value instanceof Float number) {
-      return out.u8(FLOAT).u32(Float.floatToIntBits(number));
-    } else if (value instanceof Double number) {
-      return out.u8(DOUBLE).u64(Double.doubleToLongBits(number));
-    } else if (value instanceof Bytes bytes) {
-      return out.u8(BYTES).bytes(bytes);
-    } else if (value instanceof UUID uuid) {
-      return out.u8(UUID_TAG)
-          .u64(uuid.getMostSignificantBits())
-          .u64(uuid.getLeastSignificantBits());
-    } else if (value instanceof Json json) {
-      return out.u8(JSON).string(json.format());
-    } else if (value instanceof SqlArray array) {
-      return writeList(out.u8(ARRAY), array.elements()).u32(array.lowerBound());
-    } else if (value instanceof TextValue other) {
-      return out.u8(TEXT_VALUE).u32(other.type().oid()).string(other.text());
-    } else if (value instanceof Key key) {
-      return out.u8(KEY).bytes(KeyTuple.encode(key));
-    }
-    return value instanceof List<?> fields
-        ? writeList(out.u8(RECORD), fields)
-        : writeTime(out, value);
+    return switch (value) {
+      case Long number ->
+          number >= 0 ? out.u8(NATURAL).varint(number) : out.u8(NEGATIVE).varint(~number);
+      case String text -> out.u8(TEXT).string(text);
+      case BigDecimal number -> writeDecimal(out, number);
+      case Boolean bool -> out.u8(bool ? TRUE : FALSE);
+      case Float number -> out.u8(FLOAT).u32(Float.floatToIntBits(number));
+      case Double number -> out.u8(DOUBLE).u64(Double.doubleToLongBits(number));
+      case Bytes bytes -> out.u8(BYTES).bytes(bytes);
+      case UUID uuid ->
+          out.u8(UUID_TAG).u64(uuid.getMostSignificantBits()).u64(uuid.getLeastSignificantBits());
+      case Json json -> out.u8(JSON).string(json.format());
+      case SqlArray array -> writeList(out.u8(ARRAY), array.elements()).u32(array.lowerBound());
+      case TextValue other -> out.u8(TEXT_VALUE).u32(other.type().oid()).string(other.text());
+      case Key key -> out.u8(KEY).bytes(KeyTuple.encode(key));
+      case null -> out.u8(NULL);
+      default ->
+          value instanceof List<?> fields
+              ? writeList(out.u8(RECORD), fields)
+              : writeTime(out, value);
+    };
   }
 
   private static ByteWriter writeDecimal(ByteWriter out, BigDecimal number) {
