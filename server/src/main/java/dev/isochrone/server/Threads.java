@@ -34,20 +34,23 @@ public final class Threads {
 
   /** The same for a thread without which the server can't work. If it dies, the process ends. */
   public static Thread vital(String name, Runnable task) {
-    Thread thread = new Vital(task, name);
-    thread.setDaemon(true);
+    Thread thread = daemon(name, task);
+    thread.setUncaughtExceptionHandler(new Vital());
     return thread;
   }
 
-  private static final class Vital extends Thread {
-    Vital(Runnable task, String name) {
-      super(task, name);
+  /** Only marks a thread. The handler of the process still gets its fault. */
+  private record Vital() implements Thread.UncaughtExceptionHandler {
+    @Override
+    public void uncaughtException(Thread thread, Throwable fault) {
+      thread.getThreadGroup().uncaughtException(thread, fault);
     }
   }
 
   /** Whether a server should exit after a thread has died of this, so that its peers take over. */
   public static boolean isFatal(Thread thread, Throwable fault) {
-    return thread instanceof Vital || fault instanceof OutOfMemoryError;
+    return thread.getUncaughtExceptionHandler() instanceof Vital
+        || fault instanceof OutOfMemoryError;
   }
 
   /**

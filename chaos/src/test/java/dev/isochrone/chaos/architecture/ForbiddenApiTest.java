@@ -42,6 +42,8 @@ class ForbiddenApiTest {
           "dev.isochrone.cli.server.DevUser -> java.security.SecureRandom.<init>",
           // Jitter of retries. RetryState receives it as an argument.
           "dev.isochrone.client.Dispatcher -> java.util.concurrent.ThreadLocalRandom.current",
+          // A server that has lost its heap or a vital thread can't stop in order.
+          "dev.isochrone.cli.Main -> java.lang.Runtime.halt",
           "dev.isochrone.cli.Main -> java.lang.System.exit");
 
   private static final Set<String> TIME =

@@ -116,8 +116,11 @@ class LauncherTest extends LauncherFixture {
       options.add(NodeCommandLine.HUGE_PAGES);
     }
 
+    options.add("-XX:+ExitOnOutOfMemoryError");
+
     assertThat(isochrone(Map.of(), "node").out())
-        .contains("<-XX:-UsePerfData>\n<%s>\n<-cp>".formatted(String.join(">\n<", options)));
+        .contains(
+            "<-XX:+UseCompactObjectHeaders>\n<%s>\n<-cp>".formatted(String.join(">\n<", options)));
   }
 
   /** With an ASCII locale, Java silently replaces all other characters. */

@@ -113,7 +113,7 @@ public record LoadsFeature(NodeParts node, Supplier<List<PartitionReplica>> repl
    * ordinary timer would add half a second to each fence, while writers wait for it.
    */
   private static void closeTimestampsUntil(Future<?> end, List<PartitionReplica> leaders) {
-    CompletableFuture.delayedExecutor(CLOSE_PAUSE.toMillis(), TimeUnit.MILLISECONDS)
+    CompletableFuture.delayedExecutor(CLOSE_PAUSE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
         .execute(() -> {
           PartitionReplica.closeTimestamps(leaders);
           if (!end.isDone()) {
