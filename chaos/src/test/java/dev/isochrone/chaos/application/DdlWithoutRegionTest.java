@@ -67,6 +67,9 @@ class DdlWithoutRegionTest {
   @Test
   @Tag("ci")
   void ddl_regionIsDown_worksOnOtherHomes_andOnAllAfterItsFailoverAndARestart() throws Exception {
+    eu.run(
+        "CREATE TABLE products (id int PRIMARY KEY, code int) WITH (locality = 'global')",
+        "INSERT INTO products VALUES (1, 1), (2, 2)");
     cluster.servers().kill(third);
     try (Sql far = cluster.connectSql(standby)) {
       patiently().until(() -> far.state(MIGRATIONS.get(0)), "00000"::equals);
@@ -77,6 +80,17 @@ class DdlWithoutRegionTest {
 
       far.run("CREATE INDEX ON visits (page)");
       assertThat(far.rows("SELECT count(*) FROM orders WHERE item = 'tea'")).containsExactly("100");
+    }
+    // The heir has two replicas of each global row, and must read only one.
+    for (Region region : List.of(EU, standby)) {
+      try (Sql sql = cluster.connectSql(region)) {
+        sql.run(
+            "CREATE UNIQUE INDEX ON products (code)",
+            "ALTER TABLE products ALTER code TYPE int USING code + 1");
+      }
+    }
+    try (Sql sql = cluster.connectSql(EU)) {
+      assertThat(sql.rows("SELECT code FROM products ORDER BY id")).containsExactly("3", "4");
     }
   }
 

@@ -24,6 +24,14 @@ public record ScanRange(Optional<Key> prefix, Optional<Key> from, Optional<Key> 
     return new ScanRange(Optional.of(prefix), Optional.empty(), Optional.empty());
   }
 
+  /** Whether a row with this key belongs to the range. */
+  public boolean contains(Key key) {
+    Bytes tuple = KeyTuple.encode(key);
+    return prefix.map(KeyTuple::encode).map(tuple::startsWith).orElse(true)
+        && from.map(bound -> tuple.compareTo(KeyTuple.encode(bound)) >= 0).orElse(true)
+        && to.map(bound -> tuple.compareTo(KeyTuple.encode(bound)) < 0).orElse(true);
+  }
+
   /** The keys of this range in all slots of a table, ordered by tuple. */
   public StoredKeyRange byTuple(int tableId) {
     StoredKeyRange keys =

@@ -140,12 +140,7 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
     boolean isOrderCheap =
         table.attributes().isTransactional()
             && FormatFeature.ORDERED_READS.isOn(owner.context.node().formatLevel())
-            && ranges.stream()
-                .allMatch(range ->
-                    range
-                        .prefix()
-                        .filter(key -> key.parts().size() >= table.partitionKeyColumns())
-                        .isPresent());
+            && ranges.stream().allMatch(this::isInPartitionKey);
     return isOrderCheap
         ? scan(
             RowScan.of(
@@ -173,9 +168,21 @@ abstract sealed class NodeTable implements StoreTable permits TransactionalTable
 
   private Iterator<Row> scanAtOnce(List<ScanRange> ranges, Guard guard) {
     var all = new Computation(table, ranges, List.of(), Fragment.ALL_ROWS, Long.MAX_VALUE);
-    return Iterators.transform(
-        Outputs.read(compute(all, guard), 2),
-        row -> decode((Bytes) requireNonNull(row[0]), (Bytes) requireNonNull(row[1])));
+    Iterator<Row> rows =
+        Iterators.transform(
+            Outputs.read(compute(all, guard), 2),
+            row -> decode((Bytes) requireNonNull(row[0]), (Bytes) requireNonNull(row[1])));
+    // A range that spans partition keys only selects regions, and an heir has the rows of others.
+    return ranges.contains(ScanRange.ALL) || ranges.stream().allMatch(this::isInPartitionKey)
+        ? rows
+        : Iterators.filter(rows, row -> ranges.stream().anyMatch(each -> each.contains(row.key())));
+  }
+
+  private boolean isInPartitionKey(ScanRange range) {
+    return range
+        .prefix()
+        .filter(key -> key.parts().size() >= table.partitionKeyColumns())
+        .isPresent();
   }
 
   private static Row decode(Bytes key, Bytes document) {
