@@ -129,3 +129,15 @@ SELECT tuple_count > 0 FROM pgstattuple('pg_class');
 --> ?column? bool
 --> t
 --! ERROR 0A000
+SELECT count(*), min(buffers_alloc) >= 0 AND min(stats_reset) < now() FROM pg_stat_bgwriter;
+--> count int8 | ?column? bool
+--> 1 | t
+SELECT name, vartype, short_desc IS NULL FROM pg_settings WHERE name IN ('max_connections', 'row_security', 'search_path') ORDER BY name;
+--> name text | vartype text | ?column? bool
+--> max_connections | integer | f
+--> row_security | bool | f
+--> search_path | string | f
+SELECT name, utc_offset, is_dst FROM pg_timezone_names WHERE name IN ('Asia/Kolkata', 'UTC', 'Mars/Olympus') ORDER BY name;
+--> name text | utc_offset interval | is_dst bool
+--> Asia/Kolkata | 05:30:00 | f
+--> UTC | 00:00:00 | f

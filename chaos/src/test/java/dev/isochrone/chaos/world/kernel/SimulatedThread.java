@@ -85,15 +85,25 @@ public final class SimulatedThread extends Thread {
       awaitTurn();
       super.run();
     } catch (RuntimeException | Error e) {
-      if (process.isAlive()) {
-        scheduler.fail(new AssertionError(this + " has died", e));
-      }
+      onFault(e);
     } finally {
       hasEnded = true;
       joiners.forEach(SimulatedThread::wake);
       process.remove(this);
       scheduler.onEnded();
       scheduler.passTurn();
+    }
+  }
+
+  /** A periodic task reports its errors here, and the thread goes on. */
+  @Override
+  public UncaughtExceptionHandler getUncaughtExceptionHandler() {
+    return (_, fault) -> onFault(fault);
+  }
+
+  private void onFault(Throwable fault) {
+    if (process.isAlive()) {
+      scheduler.fail(new AssertionError(this + " has died", fault));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.isochrone.sql.plan.SystemTable;
 import dev.isochrone.sql.schema.Index;
 import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.type.Type;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -29,6 +30,7 @@ public final class Catalog {
           .put("pg_stat_all_indexes", StatisticRows::indexes)
           .put("pg_stat_user_indexes", StatisticRows::indexes)
           .put("pg_stat_database", StatisticRows::databases)
+          .put("pg_stat_bgwriter", (_, rows) -> rows.add().set("stats_reset", Instant.EPOCH))
           .put("pg_depend", DependencyRows::dependencies)
           .put("pg_rewrite", DependencyRows::rules)
           .put("check_constraints", StandardConstraintRows::checks)
@@ -62,7 +64,8 @@ public final class Catalog {
           .put("column_privileges", RoleRows::columnPrivileges)
           .put("role_column_grants", RoleRows::columnPrivileges)
           .put("role_table_grants", RoleRows::tablePrivileges)
-          .put("pg_settings", DatabaseRows::settings)
+          .put("pg_settings", SettingRows::settings)
+          .put("pg_timezone_names", SettingRows::timeZones)
           .put("pg_locks", LockRows::rows)
           .put("pg_stat_activity", ActivityRows::sessions)
           .put("pg_stat_statements", ActivityRows::statements)

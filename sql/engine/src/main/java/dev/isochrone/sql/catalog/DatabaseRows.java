@@ -6,7 +6,7 @@ import dev.isochrone.sql.type.SqlArray;
 import java.util.List;
 import java.util.Optional;
 
-/** The rows about databases, schemas and settings. */
+/** The rows about databases and schemas. */
 final class DatabaseRows {
 
   private DatabaseRows() {}
@@ -50,12 +50,5 @@ final class DatabaseRows {
 
   static void namespaces(Visible visible, Rows rows) {
     visible.namespaces().forEach((name, oid) -> rows.add().set("oid", oid).set("nspname", name));
-  }
-
-  static void settings(Visible visible, Rows rows) {
-    visible
-        .context()
-        .settings()
-        .forEach((name, value) -> rows.add().set("name", name).set("setting", value));
   }
 }

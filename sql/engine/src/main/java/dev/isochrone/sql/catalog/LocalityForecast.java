@@ -8,6 +8,7 @@ import dev.isochrone.sql.advice.CostModel;
 import dev.isochrone.sql.advice.CostModel.Need;
 import dev.isochrone.sql.advice.LayoutSearch;
 import dev.isochrone.sql.advice.Workload;
+import dev.isochrone.sql.schema.Table;
 import dev.isochrone.sql.syntax.Names;
 import java.util.List;
 import java.util.Map;
@@ -78,12 +79,7 @@ final class LocalityForecast {
   private String reasonOf(Need need) {
     String table = Names.quote(model.table(need.table()).name());
     return switch (need.cause()) {
-      case READ_ONE_HOME, WRITE_ONE_HOME ->
-          table
-              + " stays in one home"
-              + (LocalityModel.hasPartitions(model.table(need.table()))
-                  ? ", because only a table without PARTITION BY can have a locality"
-                  : "");
+      case READ_ONE_HOME, WRITE_ONE_HOME -> oneHomeOf(model.table(need.table()));
       case READ_ALL_HOMES -> "no condition names the home of " + table;
       case WRITE_GLOBAL -> "writes the global table " + table;
       case SHARED_ROWS, DOUBT -> "users of all regions share the rows of " + table;
@@ -91,6 +87,13 @@ final class LocalityForecast {
       case UNIQUE_VALUE -> "uniqueness of " + need.constraint();
       case PARENT, CHILDREN -> "foreign key " + need.constraint();
     };
+  }
+
+  private String oneHomeOf(Table table) {
+    return LocalityModel.hasPartitions(table)
+        ? "%s stays in one home, because of PARTITION BY; make it one ordinary table, and ask again"
+            .formatted(Names.quote(table.partitionParent().orElse(table).name()))
+        : Names.quote(table.name()) + " stays in one home";
   }
 
   /** The changes on which some local calls of the changed schema rely. */

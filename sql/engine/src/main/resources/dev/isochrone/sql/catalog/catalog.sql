@@ -129,10 +129,14 @@ CREATE TABLE pg_catalog.pg_user (
 ) WITH (oid = 12014, view);
 
 CREATE TABLE pg_catalog.pg_settings (
-  name text, setting text, unit text, category text, short_desc text, extra_desc text, context text,
+  name text, setting text, unit text, category text, short_desc text DEFAULT '', extra_desc text, context text,
   vartype text, source text, min_val text, max_val text, enumvals text[], boot_val text,
   reset_val text, sourcefile text, sourceline int4, pending_restart bool DEFAULT false
 ) WITH (oid = 12104, view);
+
+CREATE TABLE pg_catalog.pg_timezone_names (
+  name text, utc_offset interval, is_dst bool
+) WITH (oid = 12122, view);
 
 CREATE TABLE pg_catalog.pg_tables (
   schemaname name, tablename name, tableowner name DEFAULT 'isochrone', tablespace name,
