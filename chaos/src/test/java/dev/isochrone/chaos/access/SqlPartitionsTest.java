@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tables with {@code PARTITION BY} beside the other operations of a cluster with two regions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("full")
+@Tag("ci")
 class SqlPartitionsTest {
   private static final String PASSWORD = "battery-staple";
 
@@ -93,6 +93,7 @@ class SqlPartitionsTest {
   void otherInterfaces_refuseTheParent_andKeepTheBound() throws Exception {
     create("items");
     assertThat(refusalOf("scan items")).contains("is partitioned");
+    assertThat(refusalOf("watch items")).contains("is partitioned");
     assertThat(refusalOf("get items 1")).contains("is partitioned");
     assertThat(refusalOf("put items_near 7 {\"n\":1}")).contains("partition constraint");
     assertThat(root.state("SELECT * FROM erase('items', 1)")).isEqualTo("0A000");

@@ -180,7 +180,11 @@ public record Feeds(
       Directory directory = gateway.directory();
       TableSpec named =
           TableLookup.find(
-                  directory, gateway.localRegion(), request.table(), request.header().routedBy())
+                  directory,
+                  gateway.localRegion(),
+                  request.table(),
+                  request.header().routedBy(),
+                  /* isAsStored= */ !follows)
               .orThrow();
       if (follows && named.isSealed()) {
         throw FeedRows.SEALED.asException(); // No page may pass the time that a load will get.

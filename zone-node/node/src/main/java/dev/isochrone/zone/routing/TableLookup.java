@@ -32,6 +32,23 @@ public final class TableLookup {
     return findAny(directory, self, name, routedBy).flatMap(TableLookup::requireOwnRows);
   }
 
+  /**
+   * The same for a scan or feed.
+   *
+   * @param isAsStored whether the caller reads documents as they are stored. A backup does so with
+   *     all tables, and needs the empty parent of partitions, too
+   */
+  public static Outcome<TableSpec> find(
+      Directory directory,
+      Region self,
+      TableName name,
+      Optional<RequestHeader.RoutedBy> routedBy,
+      boolean isAsStored) {
+    return isAsStored
+        ? findAny(directory, self, name, routedBy)
+        : find(directory, self, name, routedBy);
+  }
+
   /** A partitioned table would seem to be empty. */
   private static Outcome<TableSpec> requireOwnRows(TableSpec table) {
     return SqlTables.isPartitioned(table)

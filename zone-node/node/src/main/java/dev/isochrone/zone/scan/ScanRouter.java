@@ -60,7 +60,12 @@ final class ScanRouter {
    */
   Outcome<LocatedScan> locate(ScanRequest request) {
     Directory directory = context.gateway().directory();
-    return TableLookup.find(directory, localRegion(), request.table(), request.header().routedBy())
+    return TableLookup.find(
+            directory,
+            localRegion(),
+            request.table(),
+            request.header().routedBy(),
+            /* isAsStored= */ request.hasChunks())
         .map(named -> new Predecessors(directory, named).at(request.moment()))
         .fold(table -> locate(directory, table, request), Outcome::<LocatedScan>refused);
   }
