@@ -94,6 +94,8 @@ class SqlPartitionsTest {
     create("items");
     assertThat(refusalOf("scan items")).contains("is partitioned");
     assertThat(refusalOf("watch items")).contains("is partitioned");
+    root.run("CREATE INDEX ON items (n)");
+    assertThat(cluster.administer("verify --table items")).contains("items_near", "items_far");
     assertThat(refusalOf("get items 1")).contains("is partitioned");
     assertThat(refusalOf("put items_near 7 {\"n\":1}")).contains("partition constraint");
     assertThat(root.state("SELECT * FROM erase('items', 1)")).isEqualTo("0A000");

@@ -66,20 +66,29 @@ public final class TableChecks {
             new StoredTables(directory.version(), directory.sqlTables().inUseById().values()));
   }
 
-  /** The tables with these names of SQL. An empty name stands for all. */
+  /**
+   * The tables with these names of SQL. An empty name stands for all, and a parent for its
+   * partitions.
+   */
   public List<Table> select(String database, String name) throws InputException {
     List<Table> tables =
         schema.databases().stream()
             .filter(each -> database.isEmpty() || each.name().equals(database))
             .flatMap(each -> schema.in(each).tables().stream())
+            .filter(table -> !table.isPartitioned())
             .filter(table ->
-                List.of("", nameOf(table), table.schema() + "." + table.name()).contains(name))
+                hasName(table, name)
+                    || table.partitionParent().filter(parent -> hasName(parent, name)).isPresent())
             .toList();
     if (tables.isEmpty() && !(database + name).isEmpty()) {
       throw new InputException(
           "no table matches --table and --database; give the names that SQL shows");
     }
     return tables;
+  }
+
+  private static boolean hasName(Table table, String name) {
+    return List.of("", nameOf(table), table.schema() + "." + table.name()).contains(name);
   }
 
   public void checkIndexes(List<Table> tables, boolean repairs) {
