@@ -30,7 +30,7 @@ public final class AccessCodec {
   private static final int REMOVE_GRANT = 7;
   private static final int SET_ENABLED = 8;
 
-  /** A flag in the passes of a key. */
+  /** Set in the byte with a key's number of passes if a SCRAM verifier follows. */
   private static final int WITH_SCRAM = 0x80;
 
   private AccessCodec() {}
@@ -141,7 +141,10 @@ public final class AccessCodec {
     };
   }
 
-  /** Rejects bytes at the end, other orders, other spellings and invalid flags. */
+  /**
+   * Requires the input to equal its encoding. That rejects trailing bytes, unsorted entries, other
+   * spellings and invalid flags.
+   */
   private static void requireCanonical(Bytes given, Bytes encoded, String form)
       throws FormatException {
     if (!given.equals(encoded)) {

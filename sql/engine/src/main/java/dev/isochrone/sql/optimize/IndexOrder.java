@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
-/** Finds the index that gives a scan the most of an order. */
+/** Chooses an index that returns the rows of a scan in the wanted order, or by its first keys. */
 final class IndexOrder {
-  /** A bound comes first, because it skips the earlier pages. */
+  /** A bound on the keys counts most, because a paginated query then skips its earlier pages. */
   private static final Comparator<OrderedRead> WORTH =
       Comparator.<OrderedRead, Boolean>comparing(each -> each.path().boundedSides() > 0)
           .thenComparingLong(each -> IndexChoice.selectiveEqualities(each.path()))
@@ -93,7 +93,7 @@ final class IndexOrder {
         : Optional.empty();
   }
 
-  /** Entries with equal values follow the table's key, unless one of them may be provisional. */
+  /** Entries with equal values are sorted by the primary key, except in a deferrable index. */
   private static List<SortKey> storedOrder(TableScan scan, Index index) {
     List<SortKey> own =
         Streams.zip(

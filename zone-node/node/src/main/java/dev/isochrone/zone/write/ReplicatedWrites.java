@@ -140,9 +140,10 @@ public final class ReplicatedWrites {
   }
 
   /**
-   * The concern {@code all} means the regions that count. An index is filled without the others at
-   * any format level, because its publication raises the home version, which they must have. It is
-   * also filled without the regions that DDL skips.
+   * The concern {@code all} waits for the regions that {@link HomeVersions#counts}. The entries of
+   * an index leave out the other regions at every format level: publishing the index raises the
+   * home version, and those regions must reach that version first. Entries also leave out the
+   * regions that DDL skips.
    */
   private boolean isAwaited(
       Region peer, PartitionReplica replica, LocatedRow row, WriteConcern concern) {
@@ -160,7 +161,8 @@ public final class ReplicatedWrites {
   }
 
   /**
-   * The standbys of all transactional tables share one cut, also those without a copy of this row.
+   * A failover cuts all transactional tables at one moment. So a write also waits for standbys that
+   * have no copy of its row.
    */
   private CompletableFuture<Outcome<Version>> awaitStandbys(
       PartitionReplica replica,
@@ -177,7 +179,10 @@ public final class ReplicatedWrites {
     return awaitPeers(replica, row, standbys, standbys.size(), version, answerBy);
   }
 
-  /** An heir acknowledges late writes too, although it only puts them into the conflict log. */
+  /**
+   * The region that takes over in a failover also acknowledges late writes, but only puts them into
+   * the conflict log. So an acknowledgement does not prove that the row has changed.
+   */
   private CompletableFuture<Outcome<Version>> checkNotFailedOver(LocatedRow row, Version version) {
     HomeVersions versions = directory.get().overrides().versions();
     // After a cut, the wait can have lasted until the end of the failover.
