@@ -209,7 +209,7 @@
 
   <profiles>
     <profile>
-      <!-- A release: a tarball with its own Java runtime, and a container image (docs/operating/install.md). -->
+      <!-- A release: a tarball with its own Java runtime, and a container image (docs/setup/install.md). -->
       <id>dist</id>
       <build>
         <plugins>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures the time and the peak memory of an import, a backup and a restore of the same rows, in a local region of one node
-# (docs/performance.md). Backup and restore get a heap of 256 MiB. Needs GNU time.
+# (docs/measurements/performance.md). Backup and restore get a heap of 256 MiB. Needs GNU time.
 #
 #   measure-backup.sh DIR ROWS   DIR must not exist
 #

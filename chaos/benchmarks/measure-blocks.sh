@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures work on many rows, on three nodes and on PostgreSQL with two synchronous standbys (docs/performance.md).
+# Measures work on many rows, on three nodes and on PostgreSQL with two synchronous standbys (docs/measurements/performance.md).
 #
 #   measure-blocks.sh DIR [CUSTOMERS]   by default 50000, which gives 950,000 rows. DIR must not exist; as root, the user nobody must
 #                                       be able to reach it

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures scans from memory and from the store, and an import beside the rate of puts (docs/performance.md).
+# Measures scans from memory and from the store, and an import beside the rate of puts (docs/measurements/performance.md).
 #
 #   measure-bulk.sh DIR NODES   DIR must not exist; NODES is 1 or 3
 #

@@ -188,7 +188,7 @@ is_spread() {
 }
 
 measure_nodes() {
-  found_for_puts 6 # two for each node of a zone, as docs/operating/sizing.md advises
+  found_for_puts 6 # two for each node of a zone, as docs/setup/sizing.md advises
   sample_under_puts $((warm / 2)) >three
   start_nodes 1 4 9
   await is_spread

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures an import beside COPY on a local cluster of three nodes (docs/import-export.md).
+# Measures an import beside COPY on a local cluster of three nodes (docs/developing/import-export.md).
 # Each fills its own table, which has one row, a serial id, two indexes and a foreign key.
 #
 #   measure-import.sh DIR [ROWS]   DIR must not exist; by default 100000 rows

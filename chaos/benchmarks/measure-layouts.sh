@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compares the rates of measure-shop.sh in one partition with those in four partitions, and with localities (docs/performance.md).
+# Compares the rates of measure-shop.sh in one partition with those in four partitions, and with localities (docs/measurements/performance.md).
 # The three shops take turns. Each ratio is the median of seven rounds.
 #
 #   measure-layouts.sh DIR [CUSTOMERS]   see measure-shop.sh, also for ISOCHRONE

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures a schema as an ORM makes it, before and after its conversion (docs/tenants.md).
+# Measures a schema as an ORM makes it, before and after its conversion (docs/developing/tenants.md).
 #
 #   measure-locality.sh DIR rate   local transactions on both forms in turn, at a follower in a region of three nodes
 #   measure-locality.sh DIR size   converts ORDERS=1000000 rows, and moves tenants, from the second of two regions

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Maintains an ORM's shop in three regions, from the second one, while each region places orders (docs/performance.md). For each step
+# Maintains an ORM's shop in three regions, from the second one, while each region places orders (docs/measurements/performance.md). For each step
 # it prints the duration, the orders meanwhile, their longest wait, and their failures. Then it restores a moment of each step
 # into a new cluster. It fails if an order fails, a sum is wrong, or a restore is not exact.
 #

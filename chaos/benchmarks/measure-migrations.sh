@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures loads, migrations and large transactions on three nodes with heaps of 1 GB, beside PostgreSQL with two synchronous standbys
-# (docs/performance.md).
+# (docs/measurements/performance.md).
 #
 #   measure-migrations.sh DIR [PART...]   DIR must not exist; as root, the user nobody must be able to reach it
 #

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures an ORM's shop alone, and beside 32 endless reports of another role, on three nodes and on PostgreSQL with two synchronous
-# standbys (docs/performance.md). It fails if the leader changes.
+# standbys (docs/measurements/performance.md). It fails if the leader changes.
 #
 #   measure-neighbours.sh DIR [CUSTOMERS]   by default 50000, which gives 950,000 rows. DIR is as for measure-shop.sh
 #

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures reads in order, and the poll of a queue, on three nodes with four partitions and on PostgreSQL (docs/performance.md).
+# Measures reads in order, and the poll of a queue, on three nodes with four partitions and on PostgreSQL (docs/measurements/performance.md).
 # It fails if an answer differs from PostgreSQL's.
 #
 #   measure-order.sh DIR [SMALL_ROWS LARGE_ROWS DELETED_JOBS]   by default 160000 1600000 1000000; each at least 1000

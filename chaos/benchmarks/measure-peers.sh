@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures Isochrone beside etcd, NATS and PostgreSQL, and writes DIR/goals.md and DIR/goals.svg. docs/performance.md has one run.
+# Measures Isochrone beside etcd, NATS and PostgreSQL, and writes DIR/goals.md and DIR/goals.svg. docs/measurements/performance.md has one run.
 #
 #   measure-peers.sh DIR [PART...]
 #

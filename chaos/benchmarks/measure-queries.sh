@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures queries on a local cluster (docs/performance.md). It fails if an answer differs from PostgreSQL's.
+# Measures queries on a local cluster (docs/measurements/performance.md). It fails if an answer differs from PostgreSQL's.
 #
 #   measure-queries.sh DIR times SCALE    TPC-H in one region of three nodes, beside PostgreSQL
 #   measure-queries.sh DIR puts SCALE     the latency of puts there, alone and beside TPC-H

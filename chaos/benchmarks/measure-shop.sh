@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures an ORM's page of four selects, its order, and small DDL, on three nodes and on PostgreSQL with two synchronous standbys
-# (docs/performance.md). Statements are sent as text. Each rate is the median of three turns, with 16 clients.
+# (docs/measurements/performance.md). Statements are sent as text. Each rate is the median of three turns, with 16 clients.
 #
 #   measure-shop.sh DIR [CUSTOMERS]   by default 50000, which gives 950,000 rows. DIR must not exist; as root, the user nobody must
 #                                     be able to reach it

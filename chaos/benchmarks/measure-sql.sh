@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs pgbench against a local region of three nodes, and against PostgreSQL with two synchronous standbys (docs/performance.md).
+# Runs pgbench against a local region of three nodes, and against PostgreSQL with two synchronous standbys (docs/measurements/performance.md).
 # In both, a commit waits until two of three servers have synced it. Each line has a rate, and the processor time that all
 # three servers take for a transaction. "isochrone" is a connection to the leader, "follower" one to another node.
 #

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures one node with many rows: puts, gets, scans, its size on disk, and its start after kill -9 (docs/performance.md).
+# Measures one node with many rows: puts, gets, scans, its size on disk, and its start after kill -9 (docs/measurements/performance.md).
 #
 #   measure-store.sh DIR ROWS VALUE_BYTES   DIR must not exist; it keeps the node's data and log
 #

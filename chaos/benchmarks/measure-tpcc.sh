@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs TPC-C, as go-tpc implements it, beside PostgreSQL with two synchronous standbys (docs/performance.md). It leaves out
+# Runs TPC-C, as go-tpc implements it, beside PostgreSQL with two synchronous standbys (docs/measurements/performance.md). It leaves out
 # the standard's keying and thinking times, so its figures are no official results. It fails if a transaction or a consistency check fails.
 #
 #   measure-tpcc.sh DIR local     the rate of 2 warehouses with 4 terminals each, in one region of three nodes
@@ -61,7 +61,7 @@ prepare() {
   done
 }
 
-# The statements of docs/locality.md. PostgreSQL needs no foreign keys, and gets none.
+# The statements of docs/developing/locality.md. PostgreSQL needs no foreign keys, and gets none.
 localize() {
   local table
   echo "ALTER TABLE item SET (locality = 'global'); ALTER TABLE warehouse SET (locality = 'by-row');"

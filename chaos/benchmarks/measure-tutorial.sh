@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Times the tutorial's steps for a large shop (docs/performance.md). The cluster is the tutorial's: three regions of one node, with the
+# Times the tutorial's steps for a large shop (docs/measurements/performance.md). The cluster is the tutorial's: three regions of one node, with the
 # small heaps of "local up" and emulated distances.
 #
 #   measure-tutorial.sh DIR [CUSTOMERS]   by default 50000, which gives 950,000 rows. DIR must not exist; as root, the user nobody must

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Moves a PostgreSQL to three nodes while pgbench writes to it (docs/from-postgresql.md). "isochrone migrate" has a small heap, and is
+# Moves a PostgreSQL to three nodes while pgbench writes to it (docs/developing/from-postgresql.md). "isochrone migrate" has a small heap, and is
 # killed during the copy and while it follows. Fails unless psql finds all rows equal, and writes pause for less than 10 s.
 #
 #   move-pgbench.sh DIR   DIR must not exist; as root, the user nobody must be able to reach it

@@ -26,7 +26,7 @@ disk: # usage limits of the data directory's disk
   warn: 85% # logs a warning from here on
   refuse: 92% # refuses writes with DISK_FULL from here on; the rest of the disk is for writes that were already accepted
   resume: 90% # accepts writes again below this
-# tls: # without TLS, all ports must be on the loopback interface; see docs/tls.md
+# tls: # without TLS, all ports must be on the loopback interface; see docs/setup/tls.md
 #   ca: ca.crt
 #   cert: eu-west-a.crt
 #   key: eu-west-a.key

@@ -1,4 +1,4 @@
-# Prometheus rules for Isochrone. docs/metrics.md explains each alert and what to do, and how to set the labels `job` and `region` of
+# Prometheus rules for Isochrone. docs/operating/metrics.md explains each alert and what to do, and how to set the labels `job` and `region` of
 # targets.
 groups:
   - name: isochrone-rows

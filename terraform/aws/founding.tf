@@ -45,7 +45,7 @@ resource "terraform_data" "region" {
     # The number of nodes may change: it only matters when the region is created.
     postcondition {
       condition     = jsonencode(merge(self.input.settings, { nodes = 0 })) == jsonencode(merge(local.wanted.regions[each.key], { nodes = 0 }))
-      error_message = "${each.key} was created with other partitions, replicas, controllers, addresses, location, 'witness' or 'joined_later', which can't change: ${jsonencode(self.input.settings)}. The section 'Change regions' of terraform/aws/README.md says what you can do."
+      error_message = "${each.key} was created with other partitions, replicas, controllers, addresses, location, 'witness' or 'joined_later', which can't change: ${jsonencode(self.input.settings)}. The section 'Change regions' of docs/setup/aws.md says what you can do."
     }
 
     # The advice knows which nodes are drained. The postcondition above covers the controllers.

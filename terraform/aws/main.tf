@@ -46,7 +46,7 @@ locals {
 check "partitions" {
   assert {
     condition     = length(module.topology.short_of_partitions) == 0
-    error_message = "Some nodes of ${join(", ", module.topology.short_of_partitions)} may get no rows: a region needs two partitions for each node of a zone. Later, only 'isochrone partition split' adds partitions. See docs/operating/sizing.md."
+    error_message = "Some nodes of ${join(", ", module.topology.short_of_partitions)} may get no rows: a region needs two partitions for each node of a zone. Later, only 'isochrone partition split' adds partitions. See docs/setup/sizing.md."
   }
 }
 

@@ -16,7 +16,7 @@ variable "regions" {
     cidr: the region's private network, /16 to /23. It must not overlap with networks that the cluster is connected to.
     zones: letters of availability zones. Addresses depend on their order, so add new zones at the end.
     instance_type, volume: instance type (x86_64) and data volume of nodes.
-    heap: Java heap of a node, in the format of -Xmx; see docs/operating/sizing.md.
+    heap: Java heap of a node, in the format of -Xmx; see docs/setup/sizing.md.
     clients: networks that may call nodes (7400, and 7404 for SQL), none by default. Include clients in other regions: they call a row's home directly.
     monitors: networks that may read metrics (7403), none by default.
   EOT
@@ -178,7 +178,7 @@ variable "backups" {
 }
 
 variable "node_settings" {
-  description = "Additional settings for the file of every storage server, see docs/configuration.md: { store = { memtable = \"128MiB\" } }."
+  description = "Additional settings for the file of every storage server, see docs/reference/configuration.md: { store = { memtable = \"128MiB\" } }."
   type        = any
   default     = {}
 }
@@ -191,14 +191,14 @@ variable "scale" {
 }
 
 variable "controller_settings" {
-  description = "Additional settings for the file of every controller, see docs/configuration.md: { scale = { max-nodes = 4 } }."
+  description = "Additional settings for the file of every controller, see docs/reference/configuration.md: { scale = { max-nodes = 4 } }."
   type        = any
   default     = {}
   nullable    = false
 }
 
 variable "failover" {
-  description = "automatic: the controllers fail a lost region over, see docs/operating/failover.md. manual: an operator does. Null: the cluster keeps its setting, which is manual at first."
+  description = "automatic: the controllers fail a lost region over, see docs/recovery/failover.md. manual: an operator does. Null: the cluster keeps its setting, which is manual at first."
   type        = string
   default     = null
 }

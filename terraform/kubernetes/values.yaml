@@ -4,11 +4,11 @@ cluster: isochrone
 regions: {} # {eu-west: {zones: [a, b, c], partitions: 16}}; without partitions, a region spreads over more nodes only after splits
 residency_domains: {}
 
-# automatic: the controllers fail a lost region over (docs/operating/failover.md). manual: an operator does. Each install and upgrade
+# automatic: the controllers fail a lost region over (docs/recovery/failover.md). manual: an operator does. Each install and upgrade
 # sets it. Null: the cluster keeps its setting, which is manual at first.
 failover: null
 
-# Additional settings for the file of every storage server, see docs/configuration.md: {store: {memtable: 128MiB}}.
+# Additional settings for the file of every storage server, see docs/reference/configuration.md: {store: {memtable: 128MiB}}.
 node_settings: {}
 controller_settings: {} # the same for controllers: {scale: {max-nodes: 4}}
 
@@ -40,7 +40,7 @@ certificates:
   key: node.key
   ca: ca.crt
   client_ca: client-ca.crt
-  # The names by which servers recognise each other's certificates (docs/tls.md). Empty: if `ca` and `client_ca` are the same key,
+  # The names by which servers recognise each other's certificates (docs/setup/tls.md). Empty: if `ca` and `client_ca` are the same key,
   # `host` with * for {server}, {region} and {zone}. No client may get a certificate with such a name.
   server_names: []
   # An existing ConfigMap with the key revoked.crl, which has lists of revoked certificates. Null: none.
@@ -54,7 +54,7 @@ node_service_account:
   name: null # without annotations: an existing account
   annotations: {} # the chart creates an account with them: {eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/isochrone"}
 
-# The backups that run in this region, by name (docs/operating/backup.md). Each has:
+# The backups that run in this region, by name (docs/setup/backup.md). Each has:
 #   options: those of `isochrone backup run`: [--to, "s3://acme/all?region=eu-west-1", --key, "file:/etc/isochrone-secrets/wrapping.key"]
 #   secret: an existing Secret whose keys become files in /etc/isochrone-secrets: ca.crt, backup.crt and backup.key of
 #     `isochrone cert client --name backup`, and if needed a wrapping key and AWS's file `credentials`
@@ -71,7 +71,7 @@ access:
   metrics: [] # port 7403; a namespace: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
   services: [] # what servers and backups may call, on any port: S3, Vault, AWS KMS and STS, an OpenID provider: [{ipBlock: {cidr: 10.9.0.7/32}}]
 
-# See docs/operating/sizing.md. A server's heap is 1 GB unless ISOCHRONE_JAVA_OPTS sets another size.
+# See docs/setup/sizing.md. A server's heap is 1 GB unless ISOCHRONE_JAVA_OPTS sets another size.
 node:
   storage: 100Gi
   resources:

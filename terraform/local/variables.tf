@@ -54,7 +54,7 @@ variable "memory" {
 }
 
 variable "node_settings" {
-  description = "Additional settings for the file of every storage server, see docs/configuration.md. The default limits memory, because many servers share this machine."
+  description = "Additional settings for the file of every storage server, see docs/reference/configuration.md. The default limits memory, because many servers share this machine."
   type        = any
   default     = { store = { memtable = "16MiB", memory = "48MiB", row-cache = "16MiB" } }
 }
@@ -86,14 +86,14 @@ variable "scale" {
 }
 
 variable "controller_settings" {
-  description = "Additional settings for the file of every controller, see docs/configuration.md: { scale = { max-nodes = 4 } }."
+  description = "Additional settings for the file of every controller, see docs/reference/configuration.md: { scale = { max-nodes = 4 } }."
   type        = any
   default     = {}
   nullable    = false
 }
 
 variable "failover" {
-  description = "automatic: the controllers fail a lost region over, see docs/operating/failover.md. manual: an operator does. Null: the cluster keeps its setting, which is manual at first."
+  description = "automatic: the controllers fail a lost region over, see docs/recovery/failover.md. manual: an operator does. Null: the cluster keeps its setting, which is manual at first."
   type        = string
   default     = null
 }

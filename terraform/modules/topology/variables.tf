@@ -157,7 +157,7 @@ variable "tls" {
     key          = string
     client-ca    = optional(string)
     crl          = optional(string)
-    server-names = optional(list(string)) # not paths; see docs/tls.md
+    server-names = optional(list(string)) # not paths; see docs/setup/tls.md
   })
   default = null
 
@@ -182,7 +182,7 @@ variable "founding_file" {
 }
 
 variable "node_settings" {
-  description = "Additional settings for the file of every storage server, see docs/configuration.md: { store = { memtable = \"128MiB\" } }."
+  description = "Additional settings for the file of every storage server, see docs/reference/configuration.md: { store = { memtable = \"128MiB\" } }."
   type        = any
   default     = {}
   nullable    = false
@@ -215,14 +215,14 @@ variable "scale" {
 }
 
 variable "controller_settings" {
-  description = "Additional settings for the file of every controller, see docs/configuration.md: { scale = { max-nodes = 4 } }."
+  description = "Additional settings for the file of every controller, see docs/reference/configuration.md: { scale = { max-nodes = 4 } }."
   type        = any
   default     = {}
   nullable    = false
 }
 
 variable "failover" {
-  description = "automatic: the controllers fail a lost region over, see docs/operating/failover.md. manual: an operator does. Null: the cluster keeps its setting, which is manual at first."
+  description = "automatic: the controllers fail a lost region over, see docs/recovery/failover.md. manual: an operator does. Null: the cluster keeps its setting, which is manual at first."
   type        = string
   default     = null
 

@@ -34,7 +34,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * Manages users, roles and grants; see docs/security.md. Calls block. When a change returns it is
+ * Manages users, roles and grants; see docs/setup/security.md. Calls block. When a change returns it is
  * committed, and nodes obey it shortly afterwards: see {@link #awaitNodes}. Thread-safe.
  */
 public final class Access {

@@ -55,7 +55,7 @@ import java.util.stream.Collectors;
 
 /**
  * Gives the rows of a region that does not answer to other regions, and back; for operators. See
- * docs/operating/failover.md. Thread-safe.
+ * docs/recovery/failover.md. Thread-safe.
  *
  * <pre>{@code
  * FailoverPreview preview = client.failovers().preview(region, Optional.empty());

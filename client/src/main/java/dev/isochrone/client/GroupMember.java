@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Consumes its share of a group's shards: docs/feeds.md.
+ * Consumes its share of a group's shards: docs/developing/feeds.md.
  *
  * <pre>{@code
  * try (GroupMember member = client.feedGroups().join("mailer")) {

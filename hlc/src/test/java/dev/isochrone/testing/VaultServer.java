@@ -125,12 +125,12 @@ public final class VaultServer implements AutoCloseable {
 
   /**
    * Replaces the content of {@link #tokenFile} by a token that has only the policy of
-   * docs/operating/encryption.md, for this key.
+   * docs/setup/encryption.md, for this key.
    */
   public void useDocumentedPolicy(String key) throws IOException, InterruptedException {
     String page =
         Files.readString(
-            InstalledTools.above("docs/operating/encryption.md")
+            InstalledTools.above("docs/setup/encryption.md")
                 .filter(Files::exists)
                 .findFirst()
                 .orElseThrow());

@@ -134,7 +134,7 @@ final class ControllerReconciler {
       log(
           "Join",
           "waits until the region's other controllers accept this disk. If most of them are lost,"
-              + " see 'The majority is lost' in docs/operating/failures.md");
+              + " see 'The majority is lost' in docs/recovery/failures.md");
     }
     if (confirming.isDone()) {
       confirming = confirmNewestVersion();

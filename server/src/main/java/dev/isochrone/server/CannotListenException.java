@@ -20,7 +20,7 @@ public final class CannotListenException extends IOException {
     return new CannotListenException(
         config.host()
             + " is reachable from other machines, but TLS is not configured: add tls (isochrone"
-            + " cert creates the certificates, see docs/tls.md), or listen on 127.0.0.1",
+            + " cert creates the certificates, see docs/setup/tls.md), or listen on 127.0.0.1",
         /* cause= */ null);
   }
 

@@ -95,6 +95,6 @@ final class ServerRecognition {
         certificate.getSubjectX500Principal()
             + " does not count as a server: "
             + reason
-            + " (docs/tls.md)");
+            + " (docs/setup/tls.md)");
   }
 }

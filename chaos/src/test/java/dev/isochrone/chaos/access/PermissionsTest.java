@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Makes every call and runs every command with every role, and compares the result with
- * docs/permissions.md. The page is the expectation: review each change of it.
+ * docs/reference/permissions.md. The page is the expectation: review each change of it.
  */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -140,7 +140,7 @@ class PermissionsTest {
             + table("commands", commands);
 
     Path root = Pages.repository();
-    String page = Files.readString(root.resolve("docs/permissions.md"));
+    String page = Files.readString(root.resolve("docs/reference/permissions.md"));
     Path observed =
         Files.writeString(
             root.resolve("chaos/target/permissions.md"),
@@ -148,7 +148,7 @@ class PermissionsTest {
     softly.assertAll();
     assertThat(observed)
         .as("if the difference is intended, copy chaos/target/permissions.md to docs")
-        .hasSameTextualContentAs(root.resolve("docs/permissions.md"));
+        .hasSameTextualContentAs(root.resolve("docs/reference/permissions.md"));
   }
 
   @Test

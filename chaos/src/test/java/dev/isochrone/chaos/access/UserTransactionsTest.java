@@ -332,7 +332,7 @@ class UserTransactionsTest {
         assertThat(cluster.runAs("clerk", put).output()).contains("NOT_PERMITTED");
       }
 
-      JavaSnippets.run("docs/loads.md", classes, clerk);
+      JavaSnippets.run("docs/developing/loads.md", classes, clerk);
     }
 
     assertThat(cluster.administer("scan taxes --region us-east")).contains("19", "1 row");
@@ -344,7 +344,7 @@ class UserTransactionsTest {
 
   @Test
   void page_javaRuns(@TempDir Path classes) throws Exception {
-    JavaSnippets.run("docs/transactions.md", classes, client);
+    JavaSnippets.run("docs/guarantees/transactions.md", classes, client);
 
     assertThat(accounts.list(ScanRange.ALL, STRONG))
         .containsExactlyInAnyOrder(ADA.plus(-30), BOB.plus(30), EVE);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.isochrone.chaos.access.Sql;
 import dev.isochrone.hlc.HlcTimestamp;
 
-/** The rows of docs/features.md. Each trial uses a feature, and checks its effect. */
+/** The rows of docs/sql/features.md. Each trial uses a feature, and checks its effect. */
 enum Feature {
   INDEX(
       "`CREATE INDEX`",

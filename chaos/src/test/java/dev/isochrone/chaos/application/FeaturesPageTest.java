@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tries each cell of docs/features.md. {@code -Dcells=REGEX} tries some, such as {@code feed_.*}.
+ * Tries each cell of docs/sql/features.md. {@code -Dcells=REGEX} tries some, such as {@code feed_.*}.
  */
 @Tag("full")
 class FeaturesPageTest {
@@ -48,8 +48,8 @@ class FeaturesPageTest {
 
     assertThat(failures).isEmpty();
     assumeTrue(CELLS.equals(".*"), "only some cells were tried");
-    assertThat(Files.readString(root.resolve("docs/features.md")))
-        .as("copy chaos/target/features.md into docs/features.md")
+    assertThat(Files.readString(root.resolve("docs/sql/features.md")))
+        .as("copy chaos/target/features.md into docs/sql/features.md")
         .contains(text);
   }
 

@@ -1,6 +1,6 @@
 package dev.isochrone.chaos.application;
 
-/** The columns of docs/features.md. */
+/** The columns of docs/sql/features.md. */
 enum TableKind {
   ONE_HOME("one home", "home = 'eu-west'", "1"),
   BY_ROW("homes by row", "locality = 'by-row'", "us-east/1"),

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The tables of {@code docs/configuration.md}. */
+/** The tables of {@code docs/reference/configuration.md}. */
 record ConfigurationPage(String markdown) {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 

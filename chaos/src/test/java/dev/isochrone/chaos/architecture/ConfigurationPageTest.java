@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Compares docs/configuration.md with the records of the configuration files. The page must list
+ * Compares docs/reference/configuration.md with the records of the configuration files. The page must list
  * each key with its default, and the environment variable that the page's rule gives must have the
  * same effect as the key.
  */
@@ -270,7 +270,7 @@ class ConfigurationPageTest {
   }
 
   private static ConfigurationPage page() throws IOException {
-    Path page = Repository.ofThisBuild().root().resolve("docs/configuration.md");
+    Path page = Repository.ofThisBuild().root().resolve("docs/reference/configuration.md");
     return new ConfigurationPage(Files.readString(page));
   }
 

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Generates {@code docs/errors.md} from the refusal codes. */
+/** Generates {@code docs/reference/errors.md} from the refusal codes. */
 final class ErrorsPage {
   private ErrorsPage() {}
 

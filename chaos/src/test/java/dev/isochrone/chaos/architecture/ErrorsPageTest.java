@@ -14,8 +14,8 @@ class ErrorsPageTest {
     Path asItShouldBe = root.resolve("chaos/target/errors.md");
     Files.writeString(asItShouldBe, ErrorsPage.text());
 
-    assertThat(root.resolve("docs/errors.md"))
-        .as("docs/errors.md; the page as it should be is chaos/target/errors.md: copy it")
+    assertThat(root.resolve("docs/reference/errors.md"))
+        .as("docs/reference/errors.md; the page as it should be is chaos/target/errors.md: copy it")
         .hasSameTextualContentAs(asItShouldBe);
   }
 }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The metrics that docs/metrics.md lists. Other tests compare this page with the servers' metrics.
+ * The metrics that docs/operating/metrics.md lists. Other tests compare this page with the servers' metrics.
  *
  * @param labels the labels of each Isochrone metric
  * @param text the whole page, which also names JVM metrics, and errors.md, which contains the
@@ -22,11 +22,11 @@ record MetricsPage(Map<String, Set<String>> labels, String text) {
       Pattern.compile("(?m)^\\| `(isochrone_\\w+)` \\| (\\w+) \\|([^|]*)\\|");
   private static final Pattern SUFFIX = Pattern.compile("_(bucket|sum|count|max)$");
 
-  /** Labels that Prometheus adds with the configuration in docs/metrics.md. */
+  /** Labels that Prometheus adds with the configuration in docs/operating/metrics.md. */
   private static final Set<String> TARGET_LABELS = Set.of("instance", "job", "region");
 
   static MetricsPage read() throws IOException {
-    String page = Files.readString(Sources.root().resolve("docs/metrics.md"));
+    String page = Files.readString(Sources.root().resolve("docs/operating/metrics.md"));
     Map<String, Set<String>> labels = new TreeMap<>();
     ROW.matcher(page)
         .results()
@@ -46,7 +46,7 @@ record MetricsPage(Map<String, Set<String>> labels, String text) {
           }
         });
     return new MetricsPage(
-        labels, page + Files.readString(Sources.root().resolve("docs/errors.md")));
+        labels, page + Files.readString(Sources.root().resolve("docs/reference/errors.md")));
   }
 
   boolean has(String metric) {

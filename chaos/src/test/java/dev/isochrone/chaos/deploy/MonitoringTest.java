@@ -66,7 +66,7 @@ class MonitoringTest {
 
   @Test
   void alerts_haveADocumentationSection() throws IOException {
-    String page = Files.readString(Sources.root().resolve("docs/metrics.md"));
+    String page = Files.readString(Sources.root().resolve("docs/operating/metrics.md"));
 
     assertThat(SECTION.matcher(page).results().map(section -> section.group(1)).toList())
         .containsExactlyElementsOf(

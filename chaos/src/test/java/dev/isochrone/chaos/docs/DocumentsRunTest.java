@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code output} must match the output.
  *
  * <p>All pages share one cluster; the first page that needs it starts it. Only {@code -Pfull} runs
- * all pages; {@code -Ddocs.pages=docs/cli.md} selects them with a regular expression. With {@code
+ * all pages; {@code -Ddocs.pages=docs/reference/cli.md} selects them with a regular expression. With {@code
  * -Ddocs.tmp=DIR} the cluster remains in this directory for another run.
  */
 @Tag("ci")
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DocumentsRunTest {
   /** These pages run last, because they stop the cluster, or change its nodes or regions. */
   private static final List<String> LAST =
-      List.of("docs/first-hour.md", "docs/operating/failures.md", "docs/operating/regions.md");
+      List.of("docs/tutorials/first-hour.md", "docs/recovery/failures.md", "docs/operating/regions.md");
 
   private SampleCheckout checkout;
 

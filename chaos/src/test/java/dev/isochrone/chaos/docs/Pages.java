@@ -21,7 +21,7 @@ public final class Pages {
     Path root = repository();
     List<Path> files =
         new ArrayList<>(
-            List.of(root.resolve("README.md"), root.resolve("examples/shop/README.md")));
+            List.of(root.resolve("README.md"), root.resolve("docs/tutorials/shop.md")));
     try (Stream<Path> docs = Files.list(root.resolve("docs"));
         Stream<Path> operating = Files.list(root.resolve("docs/operating"))) {
       Stream.concat(docs, operating)

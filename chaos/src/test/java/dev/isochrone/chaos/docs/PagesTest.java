@@ -55,7 +55,7 @@ class PagesTest {
   void exitCodes_onPage_matchHelp() throws IOException {
     Map<Integer, String> onPage = new TreeMap<>();
     EXIT_CODE
-        .matcher(Files.readString(Pages.repository().resolve("docs/cli.md")))
+        .matcher(Files.readString(Pages.repository().resolve("docs/reference/cli.md")))
         .results()
         .forEach(row -> onPage.put(Integer.parseInt(row.group(1)), row.group(2)));
     Map<Integer, String> inHelp = new TreeMap<>();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("processes")
 @Timeout(1200)
 class TutorialTest {
-  static final String PAGE = "docs/tutorial.md";
+  static final String PAGE = "docs/tutorials/django.md";
 
   @Test
   void commands_matchThePage(@TempDir Path scratch) throws Exception {

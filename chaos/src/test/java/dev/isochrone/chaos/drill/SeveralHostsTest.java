@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** libpq, pgJDBC and HikariCP with the URLs of docs/operating/failover.md lose their first host. */
+/** libpq, pgJDBC and HikariCP with the URLs of docs/recovery/failover.md lose their first host. */
 @Tag("full")
 @Tag("processes")
 class SeveralHostsTest {

@@ -233,7 +233,7 @@ abstract class CallerRegionCases {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "client/README.md"})
+  @ValueSource(strings = {"README.md", "docs/key-value/java.md"})
   void javaOfReadme_runs(String page, @TempDir Path classes) throws Exception {
     String endpoint = cluster.nodes(EU_WEST).get(0).client().address();
 

@@ -93,7 +93,7 @@ final class CodeChecks {
                         table.isEmpty()
                             ? "The function is copied, but its calls can fail."
                             : "Writes of " + table + " could fail."),
-                "Rewrite it at the source: see docs/sql-functions.md."));
+                "Rewrite it at the source: see docs/sql/functions.md."));
       }
     }
   }
@@ -184,7 +184,7 @@ final class CodeChecks {
                 Finding.warning(
                     "statement \"" + Ascii.truncate(shown, SHOWN_CHARACTERS_MAX, "...") + "\"",
                     SchemaRestore.describe(answer),
-                    "If the application sends it, rewrite it there: see docs/sql-differences.md.")));
+                    "If the application sends it, rewrite it there: see docs/sql/differences.md.")));
     return true;
   }
 

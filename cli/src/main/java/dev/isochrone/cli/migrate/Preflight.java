@@ -42,7 +42,7 @@ final class Preflight {
           Finding.error(
               "the source",
               "It is older than PostgreSQL " + VERSION_MIN + ".",
-              "Upgrade it, or move it with a dump: see docs/sql-dumps.md."));
+              "Upgrade it, or move it with a dump: see docs/developing/dumps.md."));
     }
     return new Preflight(source, target).findAll(libpq, leftOut);
   }
@@ -117,7 +117,7 @@ final class Preflight {
               "Isochrone sorts "
                   + ours
                   + " by its own version of ICU, so punctuation can sort differently.",
-              "Check the queries that depend on it: see docs/sql-text.md."));
+              "Check the queries that depend on it: see docs/sql/text.md."));
     }
   }
 
@@ -132,7 +132,7 @@ final class Preflight {
             .isPresent();
     target.rollback();
     return isUnknown
-        ? "Isochrone lacks that locale. Create the database with a similar one: see docs/sql-text.md."
+        ? "Isochrone lacks that locale. Create the database with a similar one: see docs/sql/text.md."
         : "To keep them, migrate into a database made by CREATE DATABASE name TEMPLATE template0 LOCALE_PROVIDER %s LOCALE %s."
             .formatted(provider, literal);
   }

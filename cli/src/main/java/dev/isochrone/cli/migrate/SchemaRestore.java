@@ -116,11 +116,11 @@ final class SchemaRestore {
         step.subject(),
         describe(answer),
         switch (String.valueOf(answer.getSQLState())) {
-          case "42501" -> "Give the user this right in Isochrone: see docs/sql-roles.md.";
+          case "42501" -> "Give the user this right in Isochrone: see docs/sql/roles.md.";
           case "42P01" -> "Resolve the error about that relation first.";
           case "42P06", "42P07", "42710", "42723" -> "Migrate into a new database of Isochrone.";
           default ->
-              "Change or drop it at the source. docs/sql-differences.md lists what is not supported.";
+              "Change or drop it at the source. docs/sql/differences.md lists what is not supported.";
         });
   }
 

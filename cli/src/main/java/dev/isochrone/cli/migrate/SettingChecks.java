@@ -48,7 +48,7 @@ final class SettingChecks {
               : Finding.warning(
                   subject,
                   "Isochrone refuses this setting, or its value.",
-                  "Check that the application works without it: see docs/sql-differences.md."));
+                  "Check that the application works without it: see docs/sql/differences.md."));
     }
     return findings;
   }

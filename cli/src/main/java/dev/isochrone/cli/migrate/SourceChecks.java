@@ -139,7 +139,7 @@ final class SourceChecks {
     warning(
         "SELECT 'publication ' || pubname FROM pg_publication WHERE pubname !~ '^isochrone_'",
         "It is left out, because Isochrone has no logical replication.",
-        "Give its subscribers a feed: see docs/feeds.md.");
+        "Give its subscribers a feed: see docs/developing/feeds.md.");
   }
 
   private void checkSettings() throws SQLException {
@@ -150,7 +150,7 @@ final class SourceChecks {
     warning(
         "SELECT 'database ' || datname FROM pg_database WHERE datname = current_database() AND datacl IS NOT NULL",
         "The privileges on the database itself are not copied.",
-        "Grant them again: see docs/sql-roles.md.");
+        "Grant them again: see docs/sql/roles.md.");
   }
 
   private void error(String subjectsQuery, String problem, String nextStep) throws SQLException {

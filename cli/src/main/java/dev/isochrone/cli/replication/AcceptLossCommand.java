@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
     name = "accept-loss",
     description = {
       "Accepts that a region lost changes which another region still has, and resumes replication.",
-      "Rarely needed, because a region takes back its lost rows by itself. Read docs/operating/lost-changes.md first."
+      "Rarely needed, because a region takes back its lost rows by itself. Read docs/recovery/lost-changes.md first."
     },
     footer = "  isochrone replication accept-loss --from eu-west")
 final class AcceptLossCommand extends ClientCommand {

@@ -170,7 +170,7 @@ public final class ImportCommand extends ClientCommand {
             .detections()
             .add(
                 "serial_key",
-                "call setval before you insert rows: docs/import-export.md#generated-ids");
+                "call setval before you insert rows: docs/developing/import-export.md#generated-ids");
       }
       try (Reporting reporting = reporting(input);
           Load load = replaces ? client.load(table) : null) {

@@ -72,7 +72,7 @@ class SqlCommandTest {
     }
   }
 
-  /** The recipe of docs/import-export.md. */
+  /** The recipe of docs/developing/import-export.md. */
   @Test
   void sql_copyThroughATemporaryTable_replacesRows(@TempDir Path dir) throws IOException {
     String script =

@@ -279,7 +279,7 @@ public final class Diagnosis {
                 "controllers",
                 refusal.message(),
                 Optional.empty(),
-                "follow 'An older directory' in docs/operating/failures.md"));
+                "follow 'An older directory' in docs/recovery/failures.md"));
   }
 
   private void checkPartition(RegionEntry region, PartitionEntry partition) {
@@ -293,7 +293,7 @@ public final class Diagnosis {
           leaderlessSince(region, partition),
           missing(region, partition, Optional.empty()).isEmpty()
               ? "isochrone debug collect, if this lasts for more than a few seconds. If the nodes"
-                  + " log a torn or damaged file, see 'A damaged replica' in docs/operating/failures.md"
+                  + " log a torn or damaged file, see 'A damaged replica' in docs/recovery/failures.md"
               : START_NODE);
     } else {
       reportMissingReplicas(region, partition, leader.get());
@@ -325,9 +325,9 @@ public final class Diagnosis {
         Optional.empty(),
         switch (refusal.code()) {
           case CHANGES_LOST, HOME_UNREACHABLE ->
-              "start the servers of all regions, and wait. For one that is lost for good: isochrone region forget REGION --lost. Otherwise follow docs/operating/lost-changes.md";
+              "start the servers of all regions, and wait. For one that is lost for good: isochrone region forget REGION --lost. Otherwise follow docs/recovery/lost-changes.md";
           case NOT_CONFIRMED ->
-              "let it reach a majority of the voting controllers; see docs/operating/failover.md";
+              "let it reach a majority of the voting controllers; see docs/recovery/failover.md";
           default ->
               "wait until it accepts writes again; isochrone debug collect, if that takes longer"
                   + " than stated, or than a minute";

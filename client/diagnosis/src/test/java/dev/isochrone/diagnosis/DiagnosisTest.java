@@ -116,7 +116,7 @@ class DiagnosisTest {
 
     assertThat(problem.kind()).isEqualTo(Kind.DIRECTORY_REVERTED);
     assertThat(problem.says()).isEqualTo("version 3, not 4");
-    assertThat(problem.next()).contains("docs/operating/failures.md");
+    assertThat(problem.next()).contains("docs/recovery/failures.md");
   }
 
   @Test

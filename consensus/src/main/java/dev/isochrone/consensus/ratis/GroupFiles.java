@@ -182,7 +182,7 @@ record GroupFiles(Path directory, GroupId id) {
 
   private IOException diverged() {
     return new IOException(
-        "%s has writes that the other replicas have given up, as after 'isochrone node accept-damage --without'. Start this server with an empty disk; see 'A lost disk' in docs/operating/failures.md"
+        "%s has writes that the other replicas have given up, as after 'isochrone node accept-damage --without'. Start this server with an empty disk; see 'A lost disk' in docs/recovery/failures.md"
             .formatted(log()));
   }
 

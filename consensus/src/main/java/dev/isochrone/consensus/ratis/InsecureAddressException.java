@@ -16,7 +16,7 @@ public final class InsecureAddressException extends IOException {
         "Raft can't listen on "
             + listen.host()
             + " without TLS, because other machines can reach this address: configure tls"
-            + " (isochrone cert creates the certificates, see docs/tls.md), or listen on"
+            + " (isochrone cert creates the certificates, see docs/setup/tls.md), or listen on"
             + " 127.0.0.1");
   }
 

@@ -32,7 +32,7 @@ record LogRepair(Path log) {
   /** The prefix of the segments that a cut has set aside. */
   private static final String ASIDE = "damaged_";
 
-  private static final String ADVICE = "see 'A damaged replica' in docs/operating/failures.md";
+  private static final String ADVICE = "see 'A damaged replica' in docs/recovery/failures.md";
 
   /**
    * What keeps a log from being used.

@@ -1,4 +1,4 @@
-/** The requests, pages and tokens of feeds: docs/feeds.md. */
+/** The requests, pages and tokens of feeds: docs/developing/feeds.md. */
 @NullMarked
 package dev.isochrone.model.feed;
 

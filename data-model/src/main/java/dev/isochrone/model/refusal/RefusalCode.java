@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * The reasons for which a request can be refused. The numbers are those of {@code
- * isochrone.v1.RefusalCode} and are never reused. {@code docs/errors.md} is generated from these
+ * isochrone.v1.RefusalCode} and are never reused. {@code docs/reference/errors.md} is generated from these
  * constants.
  */
 public enum RefusalCode {
@@ -40,7 +40,7 @@ public enum RefusalCode {
       104,
       ELSEWHERE,
       "One side does not trust the other's certificate, or only one side uses TLS.",
-      "Fix the problem named in the message; docs/tls.md lists the checks."),
+      "Fix the problem named in the message; docs/setup/tls.md lists the checks."),
   NOT_CAUGHT_UP(
       105,
       ELSEWHERE,
@@ -115,14 +115,14 @@ public enum RefusalCode {
       "The partition lost changes that another region has, so it serves neither writes nor strong"
           + " reads.",
       "Read with consistency eventual, in another region if possible. It takes them back once all regions answer:"
-          + " docs/operating/lost-changes.md."),
+          + " docs/recovery/lost-changes.md."),
   DIRECTORY_REVERTED(
       212,
       LATER,
       "The controllers' directory is older than that of another server, so they refuse changes of"
           + " tables, domains and regions.",
       "Read and write rows as before. An operator must follow 'An older directory' in"
-          + " docs/operating/failures.md."),
+          + " docs/recovery/failures.md."),
   REGIONS_UNREACHABLE(
       213,
       LATER,
@@ -265,7 +265,7 @@ public enum RefusalCode {
       421,
       NEVER,
       "The table's history does not reach back to the time of the read.",
-      "Read as of a later time; the message names the earliest. A feed must begin anew: docs/feeds.md. `isochrone table alter --history` sets the window."),
+      "Read as of a later time; the message names the earliest. A feed must begin anew: docs/developing/feeds.md. `isochrone table alter --history` sets the window."),
   TRANSACTION_ENDED(
       430,
       NEVER,

@@ -116,7 +116,7 @@ public final class ControlPlane {
                   + " belongs to cluster "
                   + lost.get().cluster()
                   + ". If this controller lost that cluster's directory, see 'A lost disk' in"
-                  + " docs/operating/failures.md. Otherwise stop the node, and restart this"
+                  + " docs/recovery/failures.md. Otherwise stop the node, and restart this"
                   + " controller",
               RETRY_DELAY));
     }

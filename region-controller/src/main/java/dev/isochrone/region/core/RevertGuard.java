@@ -110,7 +110,7 @@ public final class RevertGuard {
         : Outcome.refused(
             Refusal.later(
                 RefusalCode.DIRECTORY_REVERTED,
-                "the controllers' directory ends at %s, but another server knows %s: a controller has started with an older copy of its disk. The controllers refuse all changes of tables, domains and regions; rows are served as before. Follow 'An older directory' in docs/operating/failures.md"
+                "the controllers' directory ends at %s, but another server knows %s: a controller has started with an older copy of its disk. The controllers refuse all changes of tables, domains and regions; rows are served as before. Follow 'An older directory' in docs/recovery/failures.md"
                     .formatted(reached, required),
                 RETRY_DELAY));
   }

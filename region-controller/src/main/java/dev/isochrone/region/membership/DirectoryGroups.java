@@ -106,7 +106,7 @@ public record DirectoryGroups(
   void requireVotes(String name, Generation generation) throws IOException {
     if (!RatisNode.hasVotes(disk.raft(), groupId(name, generation))) {
       throw new IOException(
-          "the Raft log of the directory '%s' is missing in %s. Without it controller %s has lost its votes and must not start. Put the files back as they were when it stopped, never an older copy. If they are lost, see 'A lost disk' in docs/operating/failures.md."
+          "the Raft log of the directory '%s' is missing in %s. Without it controller %s has lost its votes and must not start. Put the files back as they were when it stopped, never an older copy. If they are lost, see 'A lost disk' in docs/recovery/failures.md."
               .formatted(name, disk.raft(), config.controller()));
     }
   }
@@ -194,7 +194,7 @@ public record DirectoryGroups(
             .toList();
     if (others.isEmpty()) {
       throw new IOException(
-          "%s is missing or damaged, the log before entry %s is purged, and no other controller has this directory. Restore only this file from a backup that reaches the entry before; without one, start the controller with an empty disk (docs/operating/failures.md)."
+          "%s is missing or damaged, the log before entry %s is purged, and no other controller has this directory. Restore only this file from a backup that reaches the entry before; without one, start the controller with an empty disk (docs/recovery/failures.md)."
               .formatted(file, logStart));
     }
     SortedMap<String, String> lastAnswers = new TreeMap<>();

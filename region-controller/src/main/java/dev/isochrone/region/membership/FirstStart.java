@@ -247,7 +247,7 @@ public record FirstStart(
   private static String explain(NodeId self, RefusedException refused) {
     String message = refused.refusal().message();
     return refused.refusal().code() == RefusalCode.WRONG_CLUSTER
-        ? "controller %s joins no directory: %s. If its disk was replaced, start it with the old one; if that is lost, see 'A lost disk' in docs/operating/failures.md"
+        ? "controller %s joins no directory: %s. If its disk was replaced, start it with the old one; if that is lost, see 'A lost disk' in docs/recovery/failures.md"
             .formatted(self, message)
         : message;
   }

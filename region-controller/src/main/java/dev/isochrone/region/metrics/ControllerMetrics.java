@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The metrics of a controller; see docs/metrics.md. Values are read when the page is rendered.
+ * The metrics of a controller; see docs/operating/metrics.md. Values are read when the page is rendered.
  * Thread-safe: rendering is synchronized.
  */
 public final class ControllerMetrics {

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ControllerMetricsTest {
-  private static final Path TABLE = Path.of("../docs/metrics.md");
+  private static final Path TABLE = Path.of("../docs/operating/metrics.md");
   private static final Pattern DOCUMENTED =
       Pattern.compile("^\\| `(isochrone_controller_[a-z_]+)` \\| ([a-z]+) \\|", Pattern.MULTILINE);
   private static final Pattern TOLD = Pattern.compile("^# TYPE (\\S+) (\\S+)$", Pattern.MULTILINE);

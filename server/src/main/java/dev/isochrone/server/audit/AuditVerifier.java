@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /**
  * Checks audit records from any number of sources, each by itself and all against each other.
- * docs/operating/audit.md says what that proves. Not thread-safe.
+ * docs/setup/audit.md says what that proves. Not thread-safe.
  */
 public final class AuditVerifier {
   private static final int PROBLEMS_MAX = 100;

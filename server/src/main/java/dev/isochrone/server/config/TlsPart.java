@@ -80,7 +80,7 @@ public record TlsPart(
             file,
             host
                 + " is reachable from other machines, but TLS is not configured: add tls: {ca,"
-                + " cert, key, client-ca} (isochrone cert creates the files, see docs/tls.md), or"
+                + " cert, key, client-ca} (isochrone cert creates the files, see docs/setup/tls.md), or"
                 + " listen on 127.0.0.1");
       }
     } catch (UnknownHostException e) {

@@ -212,7 +212,7 @@ public final class DirectoryCache implements AutoCloseable {
 
   private void reportLostKeys(Region region) {
     String message =
-        "the controllers of region %s lack encryption keys that some of its nodes have. These nodes keep their directory, and take only changes of access. If the region's directory was restored without them, stop each, move the file 'directory' out of its data directory, and start it. Otherwise a controller has probably started with an older copy of its disk: follow 'An older directory' in docs/operating/failures.md"
+        "the controllers of region %s lack encryption keys that some of its nodes have. These nodes keep their directory, and take only changes of access. If the region's directory was restored without them, stop each, move the file 'directory' out of its data directory, and start it. Otherwise a controller has probably started with an older copy of its disk: follow 'An older directory' in docs/recovery/failures.md"
             .formatted(region);
     if (lostKeys.isEmpty()) {
       LOG.error("{}", message);

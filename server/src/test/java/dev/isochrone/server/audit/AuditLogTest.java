@@ -327,7 +327,7 @@ class AuditLogTest {
     assertThat(metrics.get("isochrone_audit_records").functionCounter().count()).isEqualTo(2);
     assertThat(
             Pattern.compile("(?m)^\\| `(isochrone_audit_\\w+)_total` \\| counter")
-                .matcher(Files.readString(Path.of("../docs/metrics.md")))
+                .matcher(Files.readString(Path.of("../docs/operating/metrics.md")))
                 .results()
                 .map(row -> row.group(1)))
         .containsExactlyInAnyOrderElementsOf(

@@ -118,7 +118,7 @@ public final class Lists implements Workload {
 
   /**
    * Others can read a commit before it is acknowledged, and so before it survives. An heir also
-   * does not know the reads of commits that are under way (docs/transactions.md).
+   * does not know the reads of commits that are under way (docs/guarantees/transactions.md).
    */
   private ListTransaction withoutReadsInFailovers(ListTransaction each) {
     long end =

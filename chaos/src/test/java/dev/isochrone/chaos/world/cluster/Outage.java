@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The loss or removal of a region, and the steps that docs/operating/failover.md gives for it. */
+/** The loss or removal of a region, and the steps that docs/recovery/failover.md gives for it. */
 public final class Outage {
   private final Failovers failovers;
   private final Servers servers;

@@ -216,7 +216,7 @@ public final class TabularRowReader implements RowReader {
               + columns
               + "; use --key to select them, or --columns to name the file's columns"
               + (mapping.hasGeneratedKey()
-                  ? ". To let the database generate the keys, use SQL's COPY: docs/import-export.md#generated-ids"
+                  ? ". To let the database generate the keys, use SQL's COPY: docs/developing/import-export.md#generated-ids"
                   : ""));
     }
     return places;

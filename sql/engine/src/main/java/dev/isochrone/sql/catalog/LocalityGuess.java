@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Guesses localities from foreign keys and names, by the rules in docs/locality.md. */
+/** Guesses localities from foreign keys and names, by the rules in docs/developing/locality.md. */
 final class LocalityGuess {
   /** Tenants often have these names. An earlier one tends to own a later one. */
   private static final List<String> TENANTS =

@@ -158,7 +158,7 @@ public final class Memory {
     if (total > BYTES_MAX + 2 * Math.min(rowBytes, ROW_BYTES_MAX)) {
       throw tooMuch("keep its rows")
           .withHint(
-              "Read fewer rows or columns, or add a LIMIT. docs/queries.md lists what can't spill.");
+              "Read fewer rows or columns, or add a LIMIT. docs/developing/queries.md lists what can't spill.");
     }
     take();
   }

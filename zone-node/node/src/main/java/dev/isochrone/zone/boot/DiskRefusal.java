@@ -11,7 +11,7 @@ final class DiskRefusal {
   static Refusal withAdvice(NodeId node, Refusal refusal) {
     return Refusal.of(
         refusal.code(),
-        "node %s joins no partition: %s. If its disk was replaced, start it with the old one, not with a copy; if that is lost, see 'A lost disk' in docs/operating/failures.md"
+        "node %s joins no partition: %s. If its disk was replaced, start it with the old one, not with a copy; if that is lost, see 'A lost disk' in docs/recovery/failures.md"
             .formatted(node, refusal.message()));
   }
 }

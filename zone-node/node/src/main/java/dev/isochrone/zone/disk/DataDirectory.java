@@ -56,7 +56,7 @@ public final class DataDirectory {
     DataDirectory data = new DataDirectory(root, identity);
     if (identity.hasLogs() && !data.hasLogs()) {
       throw new IOException(
-          "the Raft logs of node %s are missing in %s. Without them it has lost its votes and must not start. Put the files back as they were when it stopped, never an older copy. If they are lost, see 'A lost disk' in docs/operating/failures.md."
+          "the Raft logs of node %s are missing in %s. Without them it has lost its votes and must not start. Put the files back as they were when it stopped, never an older copy. If they are lost, see 'A lost disk' in docs/recovery/failures.md."
               .formatted(node, data.raft()));
     }
     Files.createDirectories(root.resolve("clock"));

@@ -39,7 +39,7 @@ final class OrphanRecovery {
   boolean tryFetch(int log, List<Integer> orphans, Group<?> group) throws IOException {
     if (group.isLeader() && group.members().size() == 1) {
       throw new IOException(
-          "the only replica of partition %s has lost its files; see 'The only replica is lost' in docs/operating/failures.md"
+          "the only replica of partition %s has lost its files; see 'The only replica is lost' in docs/recovery/failures.md"
               .formatted(orphans.get(0)));
     }
     TimeLimit pause = pauses.get(log);

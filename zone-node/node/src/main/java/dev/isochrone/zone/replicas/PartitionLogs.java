@@ -342,7 +342,7 @@ final class PartitionLogs {
                   ? ". Start this node with an empty disk; see 'A lost disk'"
                   : ". It was the only replica: stop the region's servers, and run 'isochrone region forget %s --lost'; see 'The only replica is lost'"
                       .formatted(currentRegion.get().region()))
-              + " in docs/operating/failures.md",
+              + " in docs/recovery/failures.md",
           e);
     }
   }

@@ -76,7 +76,7 @@ public final class StoreMonitor implements NodeFeature {
       node.stalls().clear(work);
     } else {
       String next =
-          "make room on that disk, or see 'A damaged replica' in docs/operating/failures.md";
+          "make room on that disk, or see 'A damaged replica' in docs/recovery/failures.md";
       node.stalls().onFailure(work, new Stalls.Cause(obstacle.get(), next, /* isFailure= */ true));
     }
   }

@@ -48,7 +48,7 @@ class AdviceTest {
 
   @Test
   void of_lostChanges_acceptsTheLossOnlyDuringAnUpgrade() {
-    String next = "start the servers, and wait. Otherwise follow docs/operating/lost-changes.md";
+    String next = "start the servers, and wait. Otherwise follow docs/recovery/lost-changes.md";
 
     assertThat(Advice.of("east/1", next, Set.of(), /* isUpgradeFinal= */ false).commands())
         .containsExactly("replication accept-loss --from east");

@@ -34,7 +34,7 @@ import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 
 /**
- * The metrics of a node; docs/metrics.md lists them. Values are computed when a page is requested,
+ * The metrics of a node; docs/operating/metrics.md lists them. Values are computed when a page is requested,
  * so that requests of clients pay nothing for naming, tagging or lookups. Thread-safe: pages are
  * produced one at a time.
  */

@@ -48,7 +48,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class NodeMetricsTest {
-  private static final Path TABLE = Path.of("../../docs/metrics.md");
+  private static final Path TABLE = Path.of("../../docs/operating/metrics.md");
   private static final Pattern DOCUMENTED =
       Pattern.compile(
           "^\\| `(isochrone_(?!controller_|certificate_|confirmations|crl_|connections|audit_|backup_|erasures_|expired_|feed_|history_|sql_|store_|transactions_)[a-z_]+)` \\| ([a-z]+) \\|",

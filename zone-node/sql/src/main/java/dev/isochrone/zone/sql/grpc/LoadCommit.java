@@ -39,7 +39,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * A staged commit until an upgrade is finalized: one load (docs/loads.md), which replaces every
+ * A staged commit until an upgrade is finalized: one load (docs/developing/loads.md), which replaces every
  * table that it closes. A timer renews it.
  */
 final class LoadCommit implements DirectoryChanges.Commit {
