@@ -30,7 +30,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The part of a {@link FailoverSurvey} that concerns transactional tables: docs/adr/0077. Pure. */
+/**
+ * The part of a {@link FailoverSurvey} that concerns transactional tables. Their heirs return to
+ * the cut, the last time up to which they have all transactions whole. Pure.
+ */
 final class CutSurvey {
   private final FailoverSurvey survey;
   private final Region failed;

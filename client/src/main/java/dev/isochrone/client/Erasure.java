@@ -41,9 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Erases the rows of a prefix in one home region after the other: docs/adr/0087. Not thread-safe.
- */
+/** Erases the rows of a prefix in one home region after the other. Not thread-safe. */
 final class Erasure {
   private static final long RETRY_MILLIS = 100;
 

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When readers see the versions that staged commits write into a table: docs/adr/0145. Pure.
+ * Decides when readers see a patch: the versions that a staged commit writes into a table. Writing
+ * a patch can take minutes, but all of it must appear at one moment. Pure.
  *
  * <pre>
  *   ------ from ------------------- sealedAt ---------- to ------

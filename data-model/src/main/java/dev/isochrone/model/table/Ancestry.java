@@ -9,7 +9,8 @@ import java.util.TreeMap;
 
 /**
  * Where the rows of a table come from, so that an erasure finds their earlier forms in backups and
- * dropped tables: docs/adr/0114.
+ * dropped tables. Names can't tell that because they are reused, nor ids, because a restore gives
+ * new ones.
  *
  * @param root the table from which restores have derived this one, as {@link #nameOf} gives it;
  *     empty if the table was not restored

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The return of a failed region's heirs to a time at which they have its transactions whole:
- * docs/adr/0077.
+ * The return of a failed region's heirs to a time at which they have all its transactions whole.
+ * Partitions replicate independently, so the heirs may have only parts of later transactions.
  *
  * <pre>
  *   at       endedAt   the inherited rows of transactional tables

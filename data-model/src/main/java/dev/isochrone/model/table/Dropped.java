@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The drop of a table that is kept for its window of history: docs/adr/0086.
+ * The drop of a table that is kept for its window of history, so that it can be undropped, and a
+ * backup can read its last changes.
  *
  * @param name the name that the table had
  */

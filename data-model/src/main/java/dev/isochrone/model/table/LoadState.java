@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What loads and staged commits have made of a table. Both close tables, fill hidden ones, and
- * publish those in one change of the directory (docs/adr/0078 and 0142).
+ * What loads and staged commits have made of a table. Both close tables to other writers, fill
+ * hidden tables, and publish these in one change of the directory.
  *
  * @param firstId the id that the table had before its first load, or that SQL reserved for it; 0 if
  *     that is its present id

@@ -6,14 +6,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The regions that inherit a region's rows only if no other can: docs/adr/0159. The sets are
- * sorted.
+ * The regions that a failover of one region avoids as heirs, because they are away or behind. Such
+ * a region inherits rows only if no other can. The sets are sorted.
+ *
+ * <p>The choice changes in two steps, so that the default heirs have all commits at every moment.
  *
  * @param avoided those that a failover avoids now
  * @param next those that it will avoid. If they differ, commits need the standbys of both sets
  * @param since the home version from which on they do
  * @param barred the avoided ones that must not inherit at all, because they may lack what DDL has
- *     written without them: docs/adr/0204
+ *     written without them
  */
 public record StandbyChoice(Set<Region> avoided, Set<Region> next, int since, Set<Region> barred) {
   public static final StandbyChoice NONE = avoiding(Set.of());

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The table of which operation may begin during which other one. docs/operating/overlaps.md shows
- * it. Pure.
+ * The table of which operation may begin during which other one. A test compares it with the table
+ * in the manual. Pure.
  *
  * <p>Directories ask the table while they apply a command, so two requests can't pass each other.
  * Older controllers and old logs must give the same results: a new refusal needs a format level.

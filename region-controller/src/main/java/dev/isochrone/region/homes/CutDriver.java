@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes open cuts through their stages while this controller leads the global directory:
- * docs/adr/0077. Thread-safe; never blocks.
+ * Takes the open cuts of failovers through their stages, while this controller leads the global
+ * directory. It records the least resolved timestamp of the heirs' partitions as the cut, and
+ * records the end once all their leaders have reverted. Thread-safe; never blocks.
  */
 final class CutDriver extends OperationDriver<AdvanceCut> {
   private static final Logger LOG = LoggerFactory.getLogger(CutDriver.class);

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces standbys that are away or behind while this controller leads the global directory:
- * docs/adr/0159. Thread-safe; never blocks.
+ * Replaces standbys that are away or behind, while this controller leads the global directory.
+ * Commits over regions wait for the standbys, so they fail until then. Thread-safe; never blocks.
  */
 public final class StandbyDriver extends OperationDriver<ChooseStandbys> {
   /** Longer than an election or the restart of a link. */

@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Chooses the standbys of one region from surveys of the nodes: docs/adr/0159. Not thread-safe.
+ * Chooses the standbys of one region from surveys of the nodes. During a change, commits use both
+ * the present and the next standbys. Not thread-safe.
  *
  * <pre>
  *   choice    if                                                then
@@ -33,7 +34,8 @@ import java.util.Set;
  *   stable    DDL needs a region that is away, and no heir      stable, and bars it
  * </pre>
  *
- * <p>A barred region returns like a next standby, even if it will be none: docs/adr/0204.
+ * <p>DDL does not wait for a barred region, so that region may lack rows and must not inherit. It
+ * returns in the same two steps as a next standby, even if it will be no standby.
  */
 final class StandbyPolicy {
 

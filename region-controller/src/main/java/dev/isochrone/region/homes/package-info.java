@@ -5,10 +5,10 @@
  *
  * <p>Partitions replicate independently, so the heirs of a failed region may have half of a
  * transaction. The <b>cut</b> is a time up to which they have all its transactions whole. They
- * revert what the failed region wrote later (docs/adr/0077). A transaction that also wrote in a
- * surviving region must not be reverted, because others may have built on it there. Such a
- * transaction leaves each region's writes with that region's standby as an <b>intent</b>, from
- * which the heir completes it.
+ * revert what the failed region wrote later. A transaction that also wrote in a surviving region
+ * must not be reverted, because others may have built on it there. Such a transaction leaves each
+ * region's writes as an <b>intent</b> with that region's <b>standby</b>, its default heir. The heir
+ * completes the transaction from the intent.
  *
  * <ol>
  *   <li>A failover that takes rows of transactional tables opens a {@code Cut} in the directory

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The metrics of a controller; see docs/operating/metrics.md. Values are read when the page is rendered.
- * Thread-safe: rendering is synchronized.
+ * The metrics of a controller. Values are read when the page is rendered. A test checks that the
+ * manual lists each metric. Thread-safe: rendering is synchronized.
  */
 public final class ControllerMetrics {
   private final Supplier<ControllerStatus> status;

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A controller's data directory. It is bound to the controller, and to the cluster once that is
- * known; see docs/formats.md, section 19.6. Thread-safe.
+ * A controller's data directory. Its identity file binds it to the controller, and to the cluster
+ * once that is known. Thread-safe.
  *
  * <p>In an identity of 0.1.0, {@code cluster.id} implies {@code accepted} and {@code has.logs}.
  * {@code generation.global} and {@code generation.region} name a Raft group that the disk has

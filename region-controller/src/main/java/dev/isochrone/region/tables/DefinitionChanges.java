@@ -27,7 +27,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Applies a DDL statement (docs/adr/0092). Pure functions.
+ * Applies a DDL statement to the global directory. Pure functions.
  *
  * <p>A change of a table with rows raises the home version. A partition that has frozen it refuses
  * what an older directory routed, and a node with the newer one commits no transaction that used

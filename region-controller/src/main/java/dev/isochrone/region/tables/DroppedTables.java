@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps dropped and replaced tables for their window of history: docs/adr/0086 and 0111. Pure
- * functions.
+ * Keeps dropped and replaced tables under reserved names for their window of history, so that they
+ * can be undropped, and backups can read their last changes. Pure functions.
  *
  * <p>All tables of one statement or load have the same time, which is after all earlier drops. A
  * <b>group</b> is a table with the indexes and sequences of its drop. It is purged as a whole.

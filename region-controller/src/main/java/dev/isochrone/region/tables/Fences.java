@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
  * have routed, and have each other's earlier writes. The result is a time after all those writes.
  *
  * <p>A fence goes on without a region that is no home of its tables, and that all their homes
- * {@linkplain StandbyChoice#skips skip}. That region takes no writes of these tables, and inherits
- * none of their rows until it has caught up: docs/adr/0204.
+ * {@linkplain StandbyChoice#skips skip}. That is safe because the region takes no writes of these
+ * tables, and inherits none of their rows until it has caught up.
  */
 record Fences(FreezeSurvey survey, GlobalDirectoryState state) {
 

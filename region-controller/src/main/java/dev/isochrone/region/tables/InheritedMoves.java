@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The moves that a hidden table of a staged commit takes over from its closed table: docs/adr/0145
- * and 0152. Pure functions.
+ * The moved homes that a hidden table of a staged commit takes over from its closed table. The
+ * token of a move depends on the table's id, so the hidden table needs new tokens. Pure functions.
  */
 record InheritedMoves(GlobalDirectoryState state, TableSpec old, TableSpec hidden) {
 

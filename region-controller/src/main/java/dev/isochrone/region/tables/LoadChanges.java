@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Applies a step of a load (docs/adr/0078): a staged commit that only replaces tables. Its calls
- * can name any of its tables, so each table has the whole state. Pure functions.
+ * Applies a step of a load: a staged commit that only replaces tables. A call can name any of the
+ * load's tables, so each table has the whole state. Pure functions.
  *
  * <pre>
  *   after      old table               hidden table

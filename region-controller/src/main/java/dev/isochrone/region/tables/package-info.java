@@ -27,7 +27,8 @@
  * <p>Nodes learn of a step at different times, so the gateway awaits a <b>fence</b> ({@code
  * Fences}). The directory raises the home version, and each partition logs a freeze, after which it
  * refuses writes that an older directory has routed. The fence ends when the regions that hold the
- * tables have each other's freezes, and so all earlier writes.
+ * tables have each other's freezes, and so all earlier writes. It can go on without a region that
+ * is away and no home of the tables. That region then can't inherit until it has caught up.
  *
  * <h2>Steps</h2>
  *
@@ -108,9 +109,6 @@
  * lost its connection, and does not know the outcome. If the gateway dies before the decision, the
  * controllers roll the commit back after the same 15 seconds. A failover, too, rolls back an
  * undecided commit. It returns a decided one to step 5, because the heir may lack applied rows.
- *
- * <p>The alternatives to this design are in docs/adr/0142, 0145 and 0153. A fence can go on without
- * a region that is away and no home of its tables: docs/adr/0204.
  */
 @NullMarked
 package dev.isochrone.region.tables;

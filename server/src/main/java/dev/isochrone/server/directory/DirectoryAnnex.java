@@ -17,8 +17,9 @@ import dev.isochrone.wire.cluster.DirectoryWire;
 import java.util.SortedMap;
 
 /**
- * The parts of a directory, besides its tables, that can be large and seldom change. Servers
- * encode, send and store them only when they do: docs/adr/0150.
+ * The parts of a directory, besides its tables, that can be large and seldom change: moved homes,
+ * the access policy and subjects. Servers encode, send and store them only when they change, so
+ * that DDL does not pay for them.
  *
  * @param state the same as controllers store it; empty before format level 4
  */

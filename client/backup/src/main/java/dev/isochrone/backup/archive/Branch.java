@@ -9,8 +9,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The changes of a table's other homes while its chain waits for regions that are away:
- * docs/adr/0203.
+ * The changes of a table's other homes, while the table's chain waits for regions that are away.
+ * Without a branch, the outage of one home would keep the later rows of all homes out of the
+ * backup.
  *
  * @param chain has no base, but continues the table's chain from the moment {@link Chain#from}
  */

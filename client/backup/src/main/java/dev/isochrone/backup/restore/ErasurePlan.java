@@ -38,10 +38,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What erasures change in a restore: docs/adr/0114. Erased rows and their index entries stay away,
- * and materialized views of their tables come without rows. An erasure that has followed foreign
- * keys also takes the children that were deleted before it. Other children are detached if their
- * foreign key says so; otherwise they stop the restore. Used by one thread.
+ * What erasures change in a restore. The restore leaves out erased rows and their index entries,
+ * and brings the materialized views of their tables without rows. An erasure that has followed
+ * foreign keys also takes the children that were deleted before it. Other children are detached if
+ * their foreign key says so; otherwise they stop the restore. Used by one thread.
  */
 final class ErasurePlan {
   private final Erasures erasures;

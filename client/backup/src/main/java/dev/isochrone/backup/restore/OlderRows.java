@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The rows that a restore takes from an earlier moment than the others, because their home was
- * away: docs/adr/0203. Immutable.
+ * The rows that a restore takes from an earlier moment than the others, because their home was away
+ * and the backup lacks their later changes. Immutable.
  *
  * @param moment the last one with whole transactions; that of the restore if no rows are older
  * @param directory the first saved one after that moment

@@ -65,7 +65,8 @@ final class ChainReader {
   }
 
   /**
-   * The moments of this round at which the feed may lack versions of a lost region: docs/adr/0166.
+   * The moments of this round at which the feed may lack versions of a lost region. The survivors
+   * relay only the newest version of each row to each other, so earlier ones can be missing.
    */
   Optional<SavedHistory.Doubt> findDoubt(Departure departure) {
     HlcTimestamp certain = departure.sharedUpTo().max(savedUpTo);

@@ -1,4 +1,7 @@
-/** Takes a continuous backup: docs/adr/0085. */
+/**
+ * Takes a continuous backup. For each table it scans the rows as of one moment, and follows the
+ * feed from there. Both together are a <b>chain</b>. Start with {@code BackupWriter}.
+ */
 @NullMarked
 package dev.isochrone.backup.run;
 

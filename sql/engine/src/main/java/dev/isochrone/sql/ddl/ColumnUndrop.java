@@ -37,7 +37,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes back a {@code DROP COLUMN}: docs/adr/0120.
+ * Takes back a {@code DROP COLUMN}.
  *
  * <p>It adds a <b>successor</b> under a temporary name, so that no application uses a column that
  * is half filled. The successor takes over the stored field, which the rows keep until they are

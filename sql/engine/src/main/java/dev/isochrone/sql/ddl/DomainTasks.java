@@ -28,7 +28,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Turns the work of DDL on rows into tasks, and runs these in another residency domain (ADR 0169).
+ * Turns the work of DDL on rows into tasks, and runs such tasks in another residency domain. No
+ * node may read the rows of all domains, so each domain does the work on its own rows.
  */
 public final class DomainTasks {
   /** The settings on which the values of expressions depend. */

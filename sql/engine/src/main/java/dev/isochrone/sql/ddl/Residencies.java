@@ -34,9 +34,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives existing tables a residency, and keeps their indexes and foreign keys within it (ADR 0169).
- */
+/** Gives existing tables a residency, and keeps their indexes and foreign keys within it. */
 final class Residencies {
   private Residencies() {}
 

@@ -48,8 +48,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the rows of a lost transaction again, as one statement: docs/adr/0172. It changes no other
- * rows, because the effects of the transaction's cascades are among its own.
+ * Writes the rows of a transaction that a failover has lost again, as one statement. It changes no
+ * other rows, because the lost rows already include the effects of the transaction's cascades.
  */
 public final class RowReplay {
 

@@ -43,8 +43,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes back a {@code TRUNCATE}: inserts the rows that a table had at a moment, and lacks now
- * (docs/adr/0120). It changes no present row, so it can be repeated after a failure.
+ * Takes back a {@code TRUNCATE}: inserts the rows that a table had at a moment, and lacks now. It
+ * changes no present row, so it can be repeated after a failure.
  *
  * <p>A first pass only reads, and refuses rows that can't return. Rows then arrive in any order, so
  * foreign keys are not valid until a check at the end. A row with {@code home_of} goes to the

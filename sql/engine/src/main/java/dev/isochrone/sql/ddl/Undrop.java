@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 
 /**
  * Brings a dropped object back, with what it needs and with the views and foreign keys that its
- * drop has taken: docs/adr/0111.
+ * drop has taken. The engine does this, because the controllers can't read definitions.
  *
  * <p>{@link #run} is one change of the directory. A foreign key between tables that have changed
  * independently is enforced from then on, and valid after {@link #validate}.

@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The graph of what the objects of a schema need: docs/adr/0110. Drops, renames, undrops, restores
- * and the {@link Links} of the servers all follow it. Thread-safe; it is computed on demand.
+ * The graph of what the objects of a schema need. Drops, renames, undrops, restores and the
+ * {@link Links} of the servers all follow it. Thread-safe; it is computed on demand.
  *
  * <p>Definitions refer to types, parents and owners by id. Their texts have names, so a definition
  * also stores {@linkplain ObjectDefinition#namedIds the id of each name}. Renames change only the

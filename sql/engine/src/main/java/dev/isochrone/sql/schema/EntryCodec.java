@@ -237,9 +237,12 @@ public final class EntryCodec {
   }
 
   /**
-   * The key that a repair deletes when it removes a wrong entry of a row. No entry has this key, so
-   * only an erasure sees the deletion, and only within the window of history: docs/adr/0210. Rows
-   * with equal home columns share it.
+   * The key that a repair deletes as a mark, when it removes a wrong entry of a row. No entry has
+   * this key, and rows with equal home columns share it.
+   *
+   * <p>An erasure computes a row's entries from the row's versions, and would miss the wrong entry
+   * in history. So it looks for the deletion of this key, and scans the index if it finds one. The
+   * mark lasts for the window of history, as the wrong entry does.
    */
   public Key repairMark(TableSpec table, Key row) {
     List<String> names = Lists.transform(table.key(), KeyColumn::name);

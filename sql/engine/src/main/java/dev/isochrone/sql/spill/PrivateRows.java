@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The puts and deletions of one table that only their session sees, sorted by key. Not thread-safe.
  *
- * <p>This is a log-structured merge tree: docs/adr/0146. Each write has a number. A read ignores
- * the numbers above its mark, and those that were rolled back.
+ * <p>This is a log-structured merge tree in temporary files. Each write has a number. A read
+ * ignores the numbers above its mark, and those that were rolled back.
  */
 public final class PrivateRows {
   /** A run is merged with the newer ones when they are so many times as large. */

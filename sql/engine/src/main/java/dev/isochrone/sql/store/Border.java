@@ -6,7 +6,10 @@ import dev.isochrone.model.table.TableSpec;
 import java.util.List;
 import java.util.Optional;
 
-/** The border of this node's residency domain. SQL sees only the rows inside it (ADR 0169). */
+/**
+ * The border of this node's residency domain. SQL sees only the rows inside it, so unique values
+ * and foreign keys hold within each domain.
+ */
 public interface Border {
   /** For work without a node: everything is inside. */
   Border NONE = (table, key) -> Side.INSIDE;

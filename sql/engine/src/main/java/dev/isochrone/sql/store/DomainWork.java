@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What each other residency domain must do to its own rows for a transaction (ADR 0169).
+ * What each other residency domain must do to its own rows for a transaction with DDL, because the
+ * gateway may not read those rows.
  *
  * @param domains those of the tables, perhaps with that of this node
  */

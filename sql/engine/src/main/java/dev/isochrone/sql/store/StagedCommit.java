@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Commits definitions together with any number of rows: docs/adr/0142. Not thread-safe. Calls
- * block, and throw {@code SqlException}.
+ * Commits definitions together with any number of rows. The rows go to hidden tables, and one
+ * change of the directory decides. Not thread-safe. Calls block, and throw {@code SqlException}.
  *
  * <p>Tables are given as the transaction sees them. They have the ids of their stored forms, and
  * new ones a provisional id.

@@ -34,7 +34,9 @@
  * </pre>
  *
  * <p>The {@code WriteBuffer} keeps each key on the heap beside its lock, and spills only documents.
- * The workspace's {@code PrivateRows} have no locks, and spill whole (docs/adr/0206).
+ * The workspace's {@code PrivateRows} have no locks, and spill whole. Neither can replace the
+ * other: millions of keys don't fit the heap, and the coordinator looks keys up on threads that
+ * must not wait for a file.
  *
  * <p>Instead of passing the store's limits, a transaction of READ COMMITTED <b>stores its locks</b>
  * in a staged commit. Each table that it writes from then on is <b>patched</b>: the store still

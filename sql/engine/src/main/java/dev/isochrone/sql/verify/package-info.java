@@ -1,4 +1,7 @@
-/** Checks indexes and foreign keys against their rows, and repairs indexes: docs/adr/0171. */
+/**
+ * Checks indexes and foreign keys against their rows, and repairs indexes. They can differ after a
+ * failover has torn a transaction. The rows count as the truth, so a repair never changes one.
+ */
 @NullMarked
 package dev.isochrone.sql.verify;
 

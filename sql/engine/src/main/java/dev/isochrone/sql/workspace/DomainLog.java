@@ -21,9 +21,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The edits and tasks of a transaction, which other residency domains repeat at its commit (ADR
- * 0169). It has the tasks of all tables, because a later statement may give them a residency. Not
- * thread-safe.
+ * The edits and tasks of a transaction, which other residency domains repeat at its commit. It has
+ * the tasks of all tables, because a later statement may give them a residency. Not thread-safe.
  */
 public final class DomainLog {
   /** A step, with the domains that divide its table at that time. */

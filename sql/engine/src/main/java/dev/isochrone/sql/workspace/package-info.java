@@ -1,4 +1,7 @@
-/** The definitions and rows that a transaction keeps at its gateway: docs/adr/0142. */
+/**
+ * The definitions and rows that a transaction keeps at its gateway until its staged commit. No
+ * other transaction sees them. Start with {@code Workspace}.
+ */
 @NullMarked
 package dev.isochrone.sql.workspace;
 

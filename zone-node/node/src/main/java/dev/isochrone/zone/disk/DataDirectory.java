@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A node's data directory. Its identity file binds it to the node and, once known, to the cluster:
- * docs/formats.md, section 12. Thread-safe.
+ * A node's data directory. Its identity file binds it to the node and, once known, to the cluster.
+ * Thread-safe.
  */
 public final class DataDirectory {
   private static final String RAFT = "raft";

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records when the watchdog ended this node, in a readable file: docs/formats.md, section 12. After
- * too many exits within a short time the node refuses to start for a while, because every restart
- * costs an election. It never refuses for good: its partitions may need it. Not thread-safe.
+ * Records when the watchdog ended this node, in a text file with a line for each exit. After too
+ * many exits within a short time the node refuses to start for a while, because every restart costs
+ * an election. It never refuses for good: its partitions may need it. Not thread-safe.
  */
 public final class WatchdogExits {
   private static final Logger LOG = LoggerFactory.getLogger(WatchdogExits.class);

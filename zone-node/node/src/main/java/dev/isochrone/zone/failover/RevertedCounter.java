@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Counts the writes that a partition of an heir has, but that a cut would revert: docs/adr/0077.
- * Reads the disk.
+ * Counts the writes that a partition of an heir has, but that a failover would revert, because they
+ * are later than its cut. Reads the disk.
  *
  * @param failed the region of the query's cut
  * @param limit the count ends then, and is incomplete

@@ -47,8 +47,9 @@ final class FeedTokens {
   }
 
   /**
-   * The token after a page. A region is safe until the consumer gets one of its changes, and again
-   * once its failover or loss has turned out harmless: docs/adr/0166.
+   * The token after a page. A region is <b>safe</b> if its loss would take away nothing that the
+   * consumer has read. It is safe until the consumer gets one of its changes, and again once its
+   * failover or loss has turned out harmless.
    */
   static FeedToken advance(FeedToken token, FeedRows rows, FeedMerge page) throws RefusedException {
     if (rows.isMultiMaster()) {

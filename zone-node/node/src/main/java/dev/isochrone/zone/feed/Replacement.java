@@ -41,8 +41,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The changes that lead from the rows of a replaced table to the first rows of its successor:
- * docs/adr/0152. A key has the same slot in both tables, so a page walks both in one partition.
+ * The changes that lead from the rows of a replaced table to the first rows of its successor. They
+ * let a feed continue past a truncation or rewrite. A key has the same slot in both tables, so a
+ * page walks both in one partition.
  *
  * @param from the first row of the page
  */

@@ -61,9 +61,9 @@
  * <p>Regions replicate asynchronously, so a failover can lose the end of a region's logs. The
  * regions that inherit its rows, the heirs, return to the <b>cut</b>: a time up to which they have
  * all its transactions whole. That must not undo one half of a commit whose other half is in a
- * healthy region. So a commit over regions takes three more steps, unless its caller waives them. A
- * region's <b>standby</b> is its default heir. The controllers replace one that is away
- * (docs/adr/0159).
+ * healthy region. So a commit over regions takes three more steps, unless its caller waives them.
+ * These involve each region's <b>standby</b>, its default heir. The controllers replace a standby
+ * that is away.
  *
  * <ul>
  *   <li>Before its PREPARE, each participant waits until its region's standbys have everything that
@@ -131,8 +131,6 @@
  * failed over. If the COMMIT has reached Q, Bob has the credit, and Europe's heir asks Q and writes
  * Ann's debit from the intent. If it has not, the directory rules an abort, and the heir drops the
  * intent. P can't have shown the debit to any reader (invariant 7).
- *
- * <p>The alternatives to this design are in docs/adr/0076, 0077 and 0200.
  */
 @NullMarked
 package dev.isochrone.zone.transaction;

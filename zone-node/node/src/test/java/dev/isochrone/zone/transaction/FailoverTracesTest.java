@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Europe fails, and Asia inherits its accounts: docs/adr/0077. */
+/** Europe fails, and Asia inherits its accounts. Each transfer must be whole or gone. */
 @Tag("ci")
 class FailoverTracesTest extends BankFixture {
   @Test

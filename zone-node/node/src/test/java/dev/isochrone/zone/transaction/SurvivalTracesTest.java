@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The accounts have {@code survive = 'region'}: docs/adr/0201. */
+/** The accounts have {@code survive = 'region'}, so no failover may lose an acknowledged commit. */
 class SurvivalTracesTest extends BankFixture {
   @BeforeEach
   void surviveRegions() {

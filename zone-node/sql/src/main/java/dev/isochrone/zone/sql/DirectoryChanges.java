@@ -27,8 +27,8 @@ public interface DirectoryChanges {
   }
 
   /**
-   * The directory's side of a staged commit (docs/adr/0142). It is renewed until it ends, or until
-   * its connection has been idle for five minutes. Not thread-safe.
+   * The directory's side of a staged commit. It is renewed until it ends, or until its connection
+   * has been idle for five minutes. Not thread-safe.
    *
    * <p>A call returns once this node knows its result. If another commit is in the way, it fails at
    * once with {@code LOCKED}, and may be repeated. Only a decided commit never waits for others.

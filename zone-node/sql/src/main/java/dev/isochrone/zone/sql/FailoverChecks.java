@@ -51,7 +51,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies and repairs tables after each event that may have torn transactions: docs/adr/0171.
+ * Verifies and repairs tables after each event that may have torn transactions. Every failover
+ * counts, because the directory does not know whether the heir was the standby of every commit.
  * Thread-safe; never blocks.
  *
  * <p>Each node keeps a file with the last events and the tables that it has not found clean since.

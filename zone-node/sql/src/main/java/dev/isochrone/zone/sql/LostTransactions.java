@@ -70,8 +70,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Groups conflict records into the transactions that wrote them, and settles these whole:
- * docs/adr/0172. It serves one request. Calls block, and throw {@code SqlException}.
+ * Groups conflict records into the transactions that wrote them, and replays or drops each
+ * transaction whole. Settling single records would tear transactions, and bypass constraints. An
+ * instance serves one request. Calls block, and throw {@code SqlException}.
  */
 public final class LostTransactions {
   private static final Logger LOG = LoggerFactory.getLogger(LostTransactions.class);

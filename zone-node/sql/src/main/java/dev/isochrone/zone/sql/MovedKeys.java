@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Carries the moves of single keys and values from a closed table to its replacement:
- * docs/adr/0152. The directory has only their tokens, which depend on the id of the table. So the
- * gateway finds the keys among the rows, and computes the new tokens. Not thread-safe.
+ * Carries the moves of single keys and values from a closed table to its replacement. The directory
+ * has only their tokens, which depend on the id of the table. So the gateway finds the keys among
+ * the rows, and computes the new tokens. Not thread-safe.
  */
 final class MovedKeys {
   private final StoreContext context;

@@ -50,9 +50,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A staged commit at its gateway: docs/adr/0142. It checks grants and moves the rows, and {@link
- * DirectoryChanges.Commit} takes the steps. Whatever could refuse a patch is checked before the
- * decision. Not thread-safe.
+ * A staged commit at its gateway. It checks grants and moves the rows, and
+ * {@link DirectoryChanges.Commit} takes the steps. A decided commit can't be rolled back, so
+ * whatever could refuse a patch is checked before the decision. Not thread-safe.
  */
 final class NodeCommit implements StagedCommit {
   /** The rows of one check of grants, and of its audit record, have about this size at most. */

@@ -34,9 +34,9 @@ import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 
 /**
- * The metrics of a node; docs/operating/metrics.md lists them. Values are computed when a page is requested,
- * so that requests of clients pay nothing for naming, tagging or lookups. Thread-safe: pages are
- * produced one at a time.
+ * The metrics of a node. Values are computed when a page is requested, so that requests of clients
+ * pay nothing for naming, tagging or lookups. A test checks that the manual lists each metric.
+ * Thread-safe: pages are produced one at a time.
  */
 public final class NodeMetrics {
   /** The refusals that redirect a client to another server or region. */

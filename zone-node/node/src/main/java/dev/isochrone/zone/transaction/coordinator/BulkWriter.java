@@ -45,8 +45,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes any number of rows into the hidden tables of a staged commit or load, or into the tables
- * that the commit patches: docs/adr/0143. Each key may be written only once. After a refusal, any
- * of the rows may be written. Not thread-safe; blocks while too many rows are unanswered.
+ * that the commit patches. It sends them as sorted blocks, without locks or validation. Each key
+ * may be written only once. After a refusal, any of the rows may be written. Not thread-safe;
+ * blocks while too many rows are unanswered.
  *
  * <p>No other writer reaches these tables, so a block can be repeated without a session. Each
  * attempt carries the home version of a directory in which its table takes this commit's rows. The

@@ -28,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a staged commit needs of the transaction whose writes it takes over: docs/adr/0142. The
- * rules of {@link Transaction} for threads apply.
+ * What a staged commit needs of the transaction whose writes it takes over. The rules of
+ * {@link Transaction} for threads apply.
  */
 public final class Staging {
   private final Transaction transaction;

@@ -28,7 +28,10 @@ import java.util.function.Supplier;
 
 /**
  * Keeps the promise of {@code survive = 'region'}: a commit that writes such a table is
- * acknowledged only when no failover would lose it. See docs/adr/0201. Never blocks.
+ * acknowledged only when no failover would lose it. Never blocks.
+ *
+ * <p>A commit without intents waits until its region's standbys have resolved its time. It waits
+ * after it has applied, because a prepare would hold back that very time.
  *
  * @param limit gives the end of a wait that begins now
  * @param mayRepeat false once the caller has given up

@@ -59,8 +59,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists and erases deleted rows of transactional tables at their leader: docs/adr/0167. A row
- * counts as deleted, too, if it has only conflict records. Thread-safe; never blocks.
+ * Lists and erases deleted rows of transactional tables at their leader. An erasure needs them
+ * because history still has their content. A row counts as deleted, too, if it has only conflict
+ * records. Thread-safe; never blocks.
  *
  * @param examinedRows counts the stored rows that lists read
  */

@@ -48,9 +48,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Takes the inherited rows of one partition back to a cut, and then completes the transactions over
- * regions for which it has intents: docs/adr/0077. It may be interrupted and repeated at any point.
- * Never blocks.
+ * Takes the inherited rows of one partition back to the cut of a failover, and then completes the
+ * transactions over regions for which the partition has intents. It may be interrupted and repeated
+ * at any point. Never blocks.
  */
 record CutRevert(
     PartitionReplica leader,

@@ -29,8 +29,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Answers the controllers about the open cuts of which this region is an heir: docs/adr/0077.
- * Thread-safe; never blocks.
+ * Answers the controllers about the open cuts of which this region is an heir: first how far its
+ * partitions have the failed region's transactions, and then whether they have reverted the later
+ * ones. Thread-safe; never blocks.
  */
 public final class Cuts {
   /** Below the controller's timeout. */

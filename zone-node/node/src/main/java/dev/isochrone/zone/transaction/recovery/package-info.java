@@ -45,8 +45,8 @@
  * us-east returns. Its deputy is lost, so it proposes to commit, and learns of the abort.
  *
  * <p>Two kinds of commits can't appeal, and stay in doubt until the silent region returns or is
- * failed over. Those that waive the standbys have no deputy. In those from before format level 5,
- * primary or deputy decides alone once the other one is failed over (docs/adr/0077).
+ * failed over. Commits that waive the standbys have no deputy. In commits that began below format
+ * level 5, the primary or the deputy decides alone once the other one is failed over.
  */
 @NullMarked
 package dev.isochrone.zone.transaction.recovery;

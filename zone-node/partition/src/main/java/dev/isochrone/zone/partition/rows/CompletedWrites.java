@@ -16,8 +16,9 @@ import dev.isochrone.zone.store.record.StoredRow;
 import java.util.List;
 
 /**
- * Remembers the writes of a failed region that its heir has completed from intents, so that the
- * region's own versions of them don't count as lost: docs/adr/0199.
+ * Remembers the writes of a failed region that its heir has completed from intents. The region's
+ * own versions of these writes arrive later, and must not count as lost: replaying them could
+ * destroy newer writes.
  *
  * <p>The heir stores a <b>receipt</b> for each such write. A receipt is a withdrawn conflict record
  * of a version without content, whose stamp is the commit time. So it follows its row through

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A version that an heir writes for a cut (docs/adr/0077), or over a late write (docs/adr/0119).
- * Its mutation has the condition that the row has not changed since the leader read it.
+ * A version that an heir writes for the cut of a failover, or to correct a late write that another
+ * region has applied. Its mutation has the condition that the row has not changed since the leader
+ * read it.
  */
 public record Rewrite(Mutation mutation, RowVersion.CauseOf cause) {
   /**

@@ -439,10 +439,14 @@ public record RowApplier(
   }
 
   /**
-   * A copy brings only a row's newest version. If that is news here, earlier ones may be too. A new
-   * holder can have got it as a change already, but none before it. The history of a multi-master
-   * table is that of this copy, so it only must not show a copy that was incomplete. A relay ends
-   * no history: docs/adr/0166.
+   * Ends the history of a table where a copy of rows may have skipped versions. A copy brings only
+   * a row's newest version. If this replica lacked that version, it may lack earlier ones too. A
+   * region that is new to a relocated row can have got the newest version as a change, but none
+   * before it. The history of a multi-master table is that of this region's copy, so it only must
+   * not show the time when that copy was incomplete.
+   *
+   * <p>A version that a survivor relays for a lost region ends no history. Some partition of each
+   * survivor is behind after such a loss, so that would end all feeds.
    */
   private static void noteSkippedVersions(
       RowChangeSet changes,

@@ -319,7 +319,8 @@ public sealed interface TransactionCommand extends Command {
   }
 
   /**
-   * Writes inherited rows for a cut (docs/adr/0077), or over late writes (docs/adr/0119).
+   * Writes inherited rows for the cut of a failover, or to correct late writes that another region
+   * has applied.
    *
    * @param lost versions that get conflict records. This command or an earlier one rewrites their
    *     rows

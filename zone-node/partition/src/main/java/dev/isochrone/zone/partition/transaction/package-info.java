@@ -1,6 +1,6 @@
 /**
- * The part of two-phase commit that is in a partition's log: prepares with their locks, and
- * verdicts (docs/adr/0076).
+ * The part of two-phase commit that is in a partition's log, and so survives elections: prepares
+ * with their locks, and verdicts. {@code TransactionCommand} has the table of states.
  */
 @NullMarked
 package dev.isochrone.zone.partition.transaction;

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Decides whether the past of an index matches the past of its table, so that an erasure can find
- * each by the other: docs/adr/0210. In doubt it says no, and the erasure scans.
+ * Decides whether the past of an index matches the past of its table. An erasure can then find
+ * deleted rows by their entries, and entries by their rows. In doubt the answer is no, and the
+ * erasure scans.
  */
 final class IndexTrust {
   private final ErasureCalls calls;

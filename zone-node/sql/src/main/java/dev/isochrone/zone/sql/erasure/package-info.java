@@ -1,4 +1,7 @@
-/** Erases rows with all that depends on them: docs/adr/0167. */
+/**
+ * Erases rows together with their children, their index entries and their shares of materialized
+ * views. Start with {@code Cascade}, which has the steps.
+ */
 @NullMarked
 package dev.isochrone.zone.sql.erasure;
 

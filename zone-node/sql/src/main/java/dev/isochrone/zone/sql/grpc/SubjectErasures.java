@@ -39,8 +39,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Creates subjects for SQL, and erases what depends on a subject's rows: docs/adr/0168. It checks
- * no grants.
+ * Creates subjects for SQL, and erases what depends on a subject's rows. That must precede the
+ * removal of the subject's key, because children and index entries are found by the rows' values.
+ * It checks no grants.
  */
 record SubjectErasures(
     NodeParts node, SubjectsService service, DirectorySpread spread, NodeErasures erasures) {

@@ -2,7 +2,8 @@
  * Table and advisory locks, which live in the memory of nodes.
  *
  * <p>A <b>claim</b> says which modes of a lock an owner holds, and which one it wants. Only the
- * owner's gateway changes the claim, and sends each version to the lock's <b>keepers</b>:
+ * owner's gateway, the node of its connection, changes the claim. It sends each version to the
+ * lock's <b>keepers</b>, the nodes that store claims and vote on requests:
  *
  * <pre>
  *   lock                  keepers                 granted if no conflict is known to
@@ -14,7 +15,7 @@
  * </pre>
  *
  * <p>A <b>guest</b> is a node outside a table's homes that uses the table. Before its first lock it
- * visits a majority of one home, which names it in later votes.
+ * visits a majority of the nodes of one home, and these name the guest in their later votes.
  *
  * <p>A request begins as a <b>bid</b>. A keeper stores the bid before it looks for conflicts, and
  * two bids share a keeper, so at most one succeeds. A failed bid waits in the queue, where it holds
@@ -26,10 +27,11 @@
  * gateway pauses before the check, the check fails. If it pauses afterwards, the next holder's
  * reads wait for the prepared rows, and the primary aborts them.
  *
- * <p>A strong claim names the nodes that it has <b>skipped</b> for their silence. Every leader is a
- * keeper too, and refuses their writes to the table. Keepers relay the claim to the skipped nodes
- * of their region. New leaders collect these <b>fences</b> from a majority, and so do those that a
- * holder asks before its commit whether the table was written.
+ * <p>A strong claim names the nodes that it has <b>skipped</b> for their silence. Such a claim is a
+ * <b>fence</b>: every leader is a keeper too, and refuses the skipped nodes' writes to the table.
+ * Keepers relay the claim to the skipped nodes of their region. Before its commit, the holder asks
+ * the leaders whether the table was written. A leader collects the fences from a majority when it
+ * is elected, and before it answers that question.
  */
 @NullMarked
 package dev.isochrone.zone.sql.lock;

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tells which versions in a view of history are erased: docs/adr/0087. It reads only blocks that
- * have both an erasure and the row, each once. Not thread-safe.
+ * Tells which versions in a view of history are hidden by a later erasure of their row. It reads
+ * only blocks that have both an erasure and the row, each once. Not thread-safe.
  */
 final class Erasures {
   private final Segments segments;
