@@ -34,8 +34,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * Manages users, roles and grants; see docs/setup/security.md. Calls block. When a change returns it is
- * committed, and nodes obey it shortly afterwards: see {@link #awaitNodes}. Thread-safe.
+ * Manages users, roles and grants. Calls block. When a change returns it is committed, and nodes
+ * obey it shortly afterwards: see {@link #awaitNodes}. Thread-safe.
  */
 public final class Access {
   private static final Set<RefusalCode> DENIALS =

@@ -54,8 +54,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Gives the rows of a region that does not answer to other regions, and back; for operators. See
- * docs/recovery/failover.md. Thread-safe.
+ * Gives the rows of a region that does not answer to other regions, and back; for operators.
+ * Thread-safe.
  *
  * <pre>{@code
  * FailoverPreview preview = client.failovers().preview(region, Optional.empty());

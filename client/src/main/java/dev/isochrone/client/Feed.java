@@ -32,8 +32,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The changes of a table, page by page: docs/developing/feeds.md. It holds nothing at any server, so it needs
- * no closing. It follows its table through renames. Not thread-safe.
+ * The changes of a table, page by page. It holds nothing at any server, so it needs no closing. It
+ * follows its table through renames. Not thread-safe.
  */
 public final class Feed {
   private static final long RETRY_MILLIS = 100;

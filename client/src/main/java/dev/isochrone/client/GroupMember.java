@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Consumes its share of a group's shards: docs/developing/feeds.md.
+ * A member of a consumer group, which reads its share of the shards of the group's feed.
  *
  * <pre>{@code
  * try (GroupMember member = client.feedGroups().join("mailer")) {

@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Creates and erases subjects: docs/operating/subjects.md. Each call but an erasure blocks for at
- * most about the client's timeout. Thread-safe.
+ * Creates and erases subjects: sets of rows with their own encryption key, whose destruction erases
+ * them. Each call but an erasure blocks for at most about the client's timeout. Thread-safe.
  */
 public final class SubjectAdmin {
   private static final long POLL_MILLIS = 200;

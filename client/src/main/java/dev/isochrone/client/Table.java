@@ -685,8 +685,8 @@ public final class Table {
 
   /**
    * Deletes the rows whose keys begin with a prefix, and the rows that refer to them, with their
-   * conflict records. It hides their history, and keeps restores from bringing them back:
-   * docs/operating/erasure.md. Stop writing these rows first.
+   * conflict records. It hides their history, and keeps restores from bringing them back. Stop
+   * writing these rows first.
    *
    * @throws RefusedException some rows may be erased; call it again. It needs all regions that hold
    *     the rows

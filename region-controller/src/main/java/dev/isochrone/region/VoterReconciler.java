@@ -57,8 +57,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the Raft groups of both directories alive. The group alone says who votes, and a restore
- * founds a new group (docs/adr/0057). This class surveys the other controllers, follows restored
- * directories, gives out votes while it leads, and restores a directory that has lost its majority.
+ * founds a new group, so that the lost voters can never win an election in it. This class surveys
+ * the other controllers, follows restored directories, gives out votes while it leads, and restores
+ * a directory that has lost its majority.
  *
  * <p>{@link #reconcile} runs on one thread, which it may block for seconds. The other methods are
  * thread-safe and never block.

@@ -13,8 +13,8 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The long work of a node, for {@code isochrone status}: docs/adr/0215. A {@link Task} counts its
- * progress, and gives way to requests between its steps. Thread-safe.
+ * The long work of a node, for {@code isochrone status}. A {@link Task} counts its progress, and
+ * gives way to requests between its steps. Thread-safe.
  *
  * <p>Work that one thread runs to its end {@linkplain #begin begins} a task, and closes it. Work
  * that advances in turns or calls {@linkplain #resume resumes} its task by name. Such a task ends

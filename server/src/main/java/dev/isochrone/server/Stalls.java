@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The work of a server that does not advance, for {@code isochrone status}: docs/adr/0116.
- * Thread-safe; never blocks.
+ * The work of a server that does not advance, for {@code isochrone status}. Thread-safe; never
+ * blocks.
  *
  * <p>Work that is repeated reports its attempts under a name such as "relocation 3". It has stalled
  * once they have failed for {@link #PATIENCE}. The stall ends with a success, or when the attempts

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 
 /**
  * Finds nodes that still apply a backlog. A restarted node answers long before it is done, but
- * can't lead until then (docs/adr/0109). Pure.
+ * does not stand for election until then, because a leader must apply its log before it serves.
+ * Pure.
  */
 public final class Backlogs {
   /** Under load a follower is always a little behind, and nodes answer at different times. */

@@ -64,7 +64,7 @@ final class LossSurvey {
   RegionLoss loss() {
     List<TableSpec> tables =
         inherited.stream().filter(table -> !table.attributes().links().isInternal()).toList();
-    // A second failover can lose what the first heir has just acknowledged: docs/guarantees/transactions.md.
+    // A second failover can lose what the first heir has just acknowledged.
     int surviving =
         otherFailover().isPresent()
             ? 0

@@ -10,8 +10,9 @@ import java.util.function.LongUnaryOperator;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 
 /**
- * How recent the members are that a leader has announced to this follower: docs/adr/0108. A state
- * does not name the members, so it may be installed only once they are as recent as the state.
+ * Tracks how recent the list of members is that a leader has announced to this follower. A state
+ * does not name the members, so the follower may install it only once that list is as recent as the
+ * state. With an older list it could become the leader, and undo a committed change of members.
  *
  * <p>A leader repeats its request during an install. Each request announces the members, and says
  * how many committed entries they <i>cover</i>: they include every change in those entries. That

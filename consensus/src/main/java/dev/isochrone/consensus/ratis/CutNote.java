@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * Says that a member's log was cut, so that it may lack entries that it acknowledged. Raft relies
- * on such a member to refuse a candidate that lacks them: docs/adr/0054.
+ * on each member to refuse a candidate that lacks such entries. This member can no longer tell from
+ * its own log, so {@link #admits} decides for which candidates it may vote.
  *
  * @param term the member's term at the cut; no lost entry has a later one
  * @param without members that an operator has declared lost for good

@@ -48,8 +48,8 @@ record ElectionGuard(RaftServer server, GrpcServicesImpl transport, CutLogGuard 
   }
 
   /**
-   * A leader serves only after it has applied its log, so another member may serve sooner:
-   * docs/adr/0109. A member whose apply is stuck stands, because it may have the only complete log.
+   * A leader serves only after it has applied its log, so another member may serve sooner. A member
+   * whose apply is stuck stands, because it may have the only complete log.
    */
   private boolean isCatchingUp(RequestVoteRequestProto vote) throws IOException {
     RaftServer.Division self = candidate(vote);

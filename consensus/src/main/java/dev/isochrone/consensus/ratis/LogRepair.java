@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds where a log that Ratis does not use is torn or damaged, and cuts it there: docs/adr/0054.
- * The member keeps its votes, and gets the entries or a state from a leader.
+ * Finds where a log is torn or damaged, and cuts it there, before Ratis opens it. The member keeps
+ * its votes, and gets the entries or a state from a leader.
  *
  * <p>A cut that is interrupted is completed at the next start, because it writes its {@link
  * CutNote} first, and removes segments from the end.

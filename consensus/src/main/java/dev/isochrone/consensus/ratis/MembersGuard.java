@@ -23,8 +23,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Keeps a follower from going back to former members: docs/adr/0107. If it were elected, it would
- * undo committed changes. Ratis 3.3.1 forgets:
+ * Keeps a follower from going back to a former list of members. If it were elected with that list,
+ * it would undo committed changes. Ratis 3.3.1 keeps the members in a map beside the log, and that
+ * map forgets:
  *
  * <ul>
  *   <li>the changes in a request that also replaces entries of a former leader;

@@ -25,7 +25,7 @@ import org.apache.ratis.util.LifeCycle;
  * including heartbeats, but not from requests that do not match its log. The leader learns a
  * follower's commit index from each successful answer, and its responsiveness from any answer.
  * Therefore only the leader can see that a follower permanently rejects its entries, because its
- * log differs where the leader takes it for equal (docs/adr/0007).
+ * log differs where the leader takes it for equal.
  *
  * @param recentWindow members that were last heard longer ago count as unresponsive
  */

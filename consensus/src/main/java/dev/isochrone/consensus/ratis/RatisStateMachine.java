@@ -350,7 +350,11 @@ final class RatisStateMachine<P extends Proposal> extends BaseStateMachine {
         });
   }
 
-  /** Makes the members and the log fit a state, before it is installed: docs/adr/0108. */
+  /**
+   * Prepares the install of a state. It truncates a log that contradicts the state, whose entries
+   * would otherwise count as committed. It also waits for a list of members that is as recent as
+   * the state.
+   */
   private void prepareFor(StateSource source) throws IOException {
     RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
     for (LogPosition position : source.positions()) {

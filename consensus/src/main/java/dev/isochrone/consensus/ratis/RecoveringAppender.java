@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a leader's entries to one follower, and continues after an error: docs/adr/0121. Errors are
- * normal, because a purge can remove the entries that this thread is reading.
+ * Sends a leader's entries to one follower, and continues after an error. Errors are normal,
+ * because a purge can remove the entries that this thread is reading.
  *
  * <p>Ratis 3.3.1 would replace the appender together with its record of the follower, and take the
  * follower for a joining member. A change of members could then hang while this member leads.

@@ -28,8 +28,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Makes the vote of a member count that was away while its group began or changed: docs/adr/0053.
- * Raft needs these votes, but Ratis 3.3.1 withholds them:
+ * Lets a member vote that was away while its group began or changed. Without that vote, a majority
+ * with one complete log might elect no leader. Raft allows these votes, but Ratis 3.3.1 withholds
+ * them:
  *
  * <ul>
  *   <li>A candidate ignores a vote from an empty log, which it takes for a lost disk. So the answer
@@ -41,7 +42,8 @@ import org.apache.ratis.util.LifeCycle;
  * </ul>
  *
  * <p>A member that has left the group and deleted its log votes only for a log with the deleted
- * entries, and does not stand for election without them: docs/adr/0067.
+ * entries, and does not stand for election without them. Otherwise it could help to elect a leader
+ * that lacks entries which it once acknowledged.
  *
  * <p>Must run inside {@link GroupGate} and {@link CutLogGuard}. Thread-safe.
  */

@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Decodes the primitive formats of docs/formats.md. For any input, each method returns a value or
- * throws {@link FormatException}. Not thread-safe.
+ * Decodes the numbers, strings and lists that {@link ByteWriter} encodes. For any input, each
+ * method returns a value or throws {@link FormatException}. Not thread-safe.
  */
 public final class ByteReader {
   private static final VarHandle U16 = bigEndian(short[].class);

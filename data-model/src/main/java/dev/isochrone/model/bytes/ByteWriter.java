@@ -12,9 +12,9 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /**
- * Encodes the primitive formats of docs/formats.md into a growing buffer. Not thread-safe. A writer
- * produces one value: if the expected size was exact, the buffer becomes the value without a copy,
- * and the writer can't be used again.
+ * Encodes the numbers, strings and lists of all binary formats into a growing buffer. Not
+ * thread-safe. A writer produces one value: if the expected size was exact, the buffer becomes the
+ * value without a copy, and the writer can't be used again.
  */
 public final class ByteWriter {
   private static final VarHandle U16 = bigEndian(short[].class);

@@ -1,7 +1,4 @@
-/**
- * Immutable byte sequences, and the reader and writer that all binary formats of docs/formats.md
- * use.
- */
+/** Immutable byte sequences, and the reader and writer that all binary formats use. */
 @NullMarked
 package dev.isochrone.model.bytes;
 

@@ -16,7 +16,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes documents: docs/formats.md, section 7. */
+/**
+ * Encodes a document as a format byte and a list of fields, each with its name, type tag and value.
+ * The names ascend strictly, so equal documents have equal bytes.
+ */
 public final class DocumentCodec {
   /** The tag of a value that stands for a large one, which is stored in chunks. */
   public static final int REFERENCE_TAG = 128;

@@ -9,7 +9,7 @@ import java.util.UUID;
 
 /** A typed value of a document. Its {@code toString} shows user data, so it must not be logged. */
 public sealed interface Value {
-  /** The type tag: docs/formats.md, section 7. */
+  /** The number that marks the type in an encoded document. */
   int tag();
 
   /** The null value. A field with this value is present. */

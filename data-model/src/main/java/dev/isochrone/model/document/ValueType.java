@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The types of document values. The tags are those of docs/formats.md, section 7. Tags 16 to 20 are
- * reserved for mergeable types.
+ * The types of document values. Each has the tag that marks it in an encoded document. Tags 16 to
+ * 20 are reserved for mergeable types.
  */
 public enum ValueType {
   NULL(1),

@@ -1,4 +1,4 @@
-/** The requests, pages and tokens of feeds: docs/developing/feeds.md. */
+/** The requests, pages and tokens of feeds, which follow the changes of a table. */
 @NullMarked
 package dev.isochrone.model.feed;
 

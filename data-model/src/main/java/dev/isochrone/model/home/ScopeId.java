@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * A {@link HomeScope} as the directory knows it, without data of rows.
  *
- * @param token docs/formats.md, section 18
+ * @param token a keyed hash of the scope, so that the directory contains no key of a row
  * @param name the rule's region, or a value of a rule by value or by region column; else empty
  */
 public record ScopeId(Kind kind, Bytes token, Optional<String> name) {

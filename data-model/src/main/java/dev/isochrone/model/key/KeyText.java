@@ -24,7 +24,7 @@ import java.util.function.IntPredicate;
 
 /**
  * Converts keys to and from text such as {@code FR/2996944}: percent-encoded components, typed by
- * the table's key columns. See docs/formats.md, section 1.
+ * the table's key columns.
  */
 public final class KeyText {
   private static final String ESCAPES = "within a component, write / as %2F and % as %25";

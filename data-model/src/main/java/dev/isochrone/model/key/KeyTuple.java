@@ -14,7 +14,8 @@ import java.util.UUID;
 /**
  * Encodes keys so that their unsigned byte order equals the order of the tuples, and no encoded
  * component is a prefix of another. The type codes are those of FoundationDB's tuple layer; the
- * terminator differs. See docs/formats.md, section 1.
+ * terminator differs. Strings and bytes end with {@code 00 01}, because with a bare {@code 00} a
+ * string would be a prefix of the same string followed by a zero byte.
  *
  * <p>The codes 0x05 (null) and 0x21 (double) are reserved.
  */

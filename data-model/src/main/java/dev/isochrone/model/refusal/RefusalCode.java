@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /**
  * The reasons for which a request can be refused. The numbers are those of {@code
- * isochrone.v1.RefusalCode} and are never reused. {@code docs/reference/errors.md} is generated from these
- * constants.
+ * isochrone.v1.RefusalCode} and are never reused. The manual's table of errors is generated from
+ * these constants.
  */
 public enum RefusalCode {
   NOT_LEADER(

@@ -260,8 +260,7 @@ public record GlobalDirectoryState(
 
   /**
    * Whether the cluster exists, and its controllers decide who votes. Until then the configuration
-   * does. Afterwards the leader gives each region one vote, and moves that of a silent controller
-   * (docs/adr/0057).
+   * does. Afterwards the leader gives each region one vote, and moves that of a silent controller.
    */
   public boolean hasMovingVotes() {
     return cluster.isPresent() && FormatFeature.MOVING_VOTES.isOn(formatLevel);

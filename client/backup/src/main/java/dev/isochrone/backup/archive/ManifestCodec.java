@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Encodes manifests: docs/formats.md, section 27. */
+/** Encodes the manifests of backups. */
 final class ManifestCodec {
   /** By their stored numbers. */
   private static final List<Chain.Stage> STAGES =

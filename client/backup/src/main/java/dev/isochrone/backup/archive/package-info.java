@@ -1,4 +1,4 @@
-/** What a backup consists of, and its files: docs/formats.md, section 27. */
+/** What a backup consists of, and its files. */
 @NullMarked
 package dev.isochrone.backup.archive;
 

@@ -1,4 +1,7 @@
-/** How a node divides its heap: docs/adr/0055. */
+/**
+ * How a node divides its heap. Limits for single partitions would not bound their sum, so every
+ * part is a fraction of the heap.
+ */
 @NullMarked
 package dev.isochrone.zone.budget;
 

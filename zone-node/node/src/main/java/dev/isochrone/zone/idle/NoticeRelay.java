@@ -11,7 +11,8 @@ import java.util.TreeMap;
 
 /**
  * Merges the idle notices of a region on their way up its {@link NoticeTree}, and passes those of
- * all regions down: docs/adr/0101. Thread-safe; never blocks.
+ * all regions down. In a large cluster, direct notices from every leader to every node would be too
+ * many. Thread-safe; never blocks.
  *
  * <pre>
  *   message   from              to            the receiver

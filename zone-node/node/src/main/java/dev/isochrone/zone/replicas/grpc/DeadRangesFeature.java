@@ -37,8 +37,8 @@ import java.util.function.Supplier;
 
 /**
  * Lets followers learn the dead ranges of their leader, so that the first poll of a queue after an
- * election is fast: docs/adr/0216. The leader sends only the bounds, and each follower reads its
- * own tombstones there. So a hint that is lost, late or wrong hides no row.
+ * election is fast. The leader sends only the bounds, and each follower reads its own tombstones
+ * there. So a hint that is lost, late or wrong hides no row.
  */
 public final class DeadRangesFeature implements NodeFeature {
   private static final Duration PERIOD = Duration.ofSeconds(5);

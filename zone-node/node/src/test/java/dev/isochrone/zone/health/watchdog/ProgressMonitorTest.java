@@ -226,8 +226,7 @@ class ProgressMonitorTest {
   }
 
   /**
-   * The follower rejects the leader's messages, so only the leader knows that entries are missing
-   * (ADR 0007).
+   * The follower rejects the leader's messages, so only the leader knows that entries are missing.
    */
   @Test
   void check_responsiveFollowerWithoutProgress_isReportedByLeader() {

@@ -3,8 +3,9 @@ package dev.isochrone.zone.partition.replica;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Says whether a replica needs its periodic work: docs/adr/0188. An idle replica also wakes by
- * itself, so a missing {@link #wake} delays work but never stops it. Thread-safe.
+ * Says whether a replica needs its periodic work, so that a node with many idle partitions does not
+ * poll them all. An idle replica also wakes by itself, so a missing {@link #wake} delays work but
+ * never stops it. Thread-safe.
  */
 final class Activity {
   /** Two seconds, in which each of the node's polling threads sees the replica several times. */

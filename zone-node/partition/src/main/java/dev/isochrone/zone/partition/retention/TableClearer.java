@@ -22,8 +22,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
 /**
- * Removes the dropped tables of a partition as a whole, while this node leads it: docs/adr/0140. A
- * table's rule has its stage, so any leader can continue. Not thread-safe.
+ * Removes the dropped tables of a partition as a whole, while this node leads it. The partition's
+ * digest must lose the part of such a table, so the leader first makes the table immutable, and
+ * then sums it. A table's rule has its stage, so any leader can continue. Not thread-safe.
  *
  * <pre>
  *   stage      rows and conflict records            left by

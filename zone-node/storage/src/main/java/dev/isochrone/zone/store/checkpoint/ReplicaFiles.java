@@ -4,7 +4,7 @@ import dev.isochrone.zone.store.kv.EngineOpener;
 import java.nio.file.Path;
 
 /**
- * Paths of one partition replica's files: docs/formats.md, section 12.
+ * Paths of one partition replica's files.
  *
  * @param root the replica's directory
  * @param disk the file operations used in it

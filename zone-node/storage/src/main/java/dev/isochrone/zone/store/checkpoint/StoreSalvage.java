@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /**
  * Rewrites a closed replica without the rows that damaged runs have lost, and with the digest of
- * the rest: docs/adr/0144. No older version takes the place of a lost row.
+ * the rest. No older version takes the place of a lost row.
  */
 public final class StoreSalvage {
   private static final long CACHE_BYTES = 16L << 20;

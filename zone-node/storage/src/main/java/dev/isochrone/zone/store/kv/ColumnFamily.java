@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The column families of a partition's engine: docs/formats.md, section 11. Their numbers are part
- * of checksums and exports, and their names are store names on disk, so neither may be reused.
+ * The column families of a partition's engine. Their numbers are part of checksums and exports, and
+ * their names are store names on disk, so neither may be reused.
  *
  * <p>The numbers 10 and 12 are reserved. In a store with runs, the key 9 of {@code digests} has the
  * part of the metadata's digest that {@code locks} adds.

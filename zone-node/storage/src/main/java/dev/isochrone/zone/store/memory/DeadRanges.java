@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges of a store that are known to have no live row, by slot and by tuple: docs/adr/0138.
- * Readers {@linkplain #note note} them, and writes divide them. Forgetting a range is always safe.
+ * The ranges of a store that are known to have no live row, by slot and by tuple. Scans seek past
+ * them, so that a poll of a queue need not read the tombstones of all finished jobs. Readers
+ * {@linkplain #note note} them, and writes divide them. Forgetting a range is always safe.
  * Thread-safe.
  *
  * <p>No range hides a row, because each holds from its entry up to the store's last write:

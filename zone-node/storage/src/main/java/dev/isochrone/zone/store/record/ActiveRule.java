@@ -52,7 +52,8 @@ public record ActiveRule(
    */
   private static final int DROPPED = Integer.MAX_VALUE;
 
-  // The later stages of a dropped table: docs/adr/0140.
+  // The later stages of a dropped table. A detached table never changes, so the leader can sum its
+  // digest. A cleared table has left the digest, and its rows go with the next flush.
   private static final int DETACHED = DROPPED - 1;
   private static final int CLEARED = DROPPED - 2;
 

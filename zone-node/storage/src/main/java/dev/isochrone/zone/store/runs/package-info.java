@@ -1,10 +1,11 @@
 /**
  * Keeps rows and conflict records in <b>runs</b>: immutable files of sorted entries. Another
- * engine, Xodus, keeps all other records and the list of runs. Its transaction is the commit.
+ * engine, Xodus, keeps all other records and the list of runs. A run becomes part of the store when
+ * a transaction of Xodus commits a list that names it, together with the log position.
  *
  * <p>The keys are divided into ranges, and each range has a <b>stack</b> of runs. A flush puts a
- * run on each stack that it changes. A read takes the entry of the highest run. A merge replaces
- * runs of one stack, so it needs little time and space however large the store is.
+ * run on each stack that it changes. A read takes the entry of the newest run that has the key. A
+ * merge replaces runs of one stack, so it needs little time and space however large the store is.
  *
  * <pre>
  *   keys     a ........ h    h ........ p    p ........ z
@@ -24,7 +25,7 @@
  *   <li>One thread flushes and merges, in turns. Readers take no lock.
  * </ol>
  *
- * <p>{@code RunEngine} is the place to start. See also docs/adr/0133.
+ * <p>{@code RunEngine} is the place to start.
  */
 @NullMarked
 package dev.isochrone.zone.store.runs;

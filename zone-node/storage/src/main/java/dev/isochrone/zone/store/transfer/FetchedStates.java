@@ -32,7 +32,7 @@ public final class FetchedStates {
   /**
    * Opens the fetched states in a replica's directory.
    *
-   * @param directory must exist; docs/formats.md, section 12, lists the files
+   * @param directory must exist
    */
   public FetchedStates(Path directory, Keyring keys) {
     this.directory = directory;
