@@ -4,15 +4,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Finds broken links and package registries in documents. */
+/** Finds links, citations and package registries in documents. */
 final class Documents {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
   private static final Pattern CODE = Pattern.compile(BLOCK.pattern() + "|`[^`\\n]*`");
   private static final Pattern LINK = Pattern.compile("\\]\\((?:<([^>]+)>|([^)\\s]+))[^)]*\\)");
   private static final Pattern ELSEWHERE = Pattern.compile("[a-z][a-z0-9+.-]*:.*");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)");
+  private static final Pattern MANUAL_PATH =
+      Pattern.compile("(?<![\\w/-])docs/[\\w/-]+\\.(?:md|yaml|json|java)\\b(?:#[\\w-]+)?");
+
+  /** The abbreviation or the folder of decision records. The brackets keep this file free of both. */
+  private static final Pattern DECISION_RECORD = Pattern.compile("\\bA[D]Rs?\\b|\\ba[d]r/|/a[d]r\\b");
 
   /** Hosts of package registries, written so that this file does not match itself. */
   private static final Pattern REGISTRY =
@@ -27,12 +34,35 @@ final class Documents {
 
   /** Returns the relative links of a Markdown page whose file or heading does not exist. */
   static List<String> deadLinks(Path page, String markdown) {
+    return relativeLinks(markdown).filter(target -> !exists(page, markdown, target)).toList();
+  }
+
+  /** Returns the relative links of a Markdown page that lead out of a directory. */
+  static List<String> linksOutOf(Path directory, Path page, String markdown) {
+    return relativeLinks(markdown)
+        .filter(target -> !page.resolveSibling(target).normalize().startsWith(directory))
+        .toList();
+  }
+
+  /** Returns the paths into the manual that a text names, if their file or heading is missing. */
+  static List<String> deadManualPaths(Path root, String text) {
+    return MANUAL_PATH
+        .matcher(text)
+        .results()
+        .map(MatchResult::group)
+        .filter(path -> !exists(root.resolve("README.md"), "", path))
+        .toList();
+  }
+
+  static List<String> decisionRecords(String text) {
+    return DECISION_RECORD.matcher(text).results().map(MatchResult::group).toList();
+  }
+
+  private static Stream<String> relativeLinks(String markdown) {
     return LINK.matcher(CODE.matcher(markdown).replaceAll(""))
         .results()
         .map(match -> match.group(match.group(1) == null ? 2 : 1))
-        .filter(target -> !ELSEWHERE.matcher(target).matches())
-        .filter(target -> !exists(page, markdown, target))
-        .toList();
+        .filter(target -> !ELSEWHERE.matcher(target).matches());
   }
 
   private static boolean exists(Path page, String markdown, String target) {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,13 +17,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every module has a README, every package a description, every ADR a row in the index, all links
- * are valid, and no file names a package registry.
+ * Every module has a README and every package a description, all links and paths into the manual
+ * are valid, and no file cites a decision record or names a package registry.
  */
 @Tag("ci")
 class DocumentsTest {
-  private static final Pattern ADR_ROW = Pattern.compile("(?m)^\\| \\[\\d{4}]\\(([^)]+)\\)");
-
   private final Repository repository = Repository.ofThisBuild();
 
   @ParameterizedTest
@@ -56,45 +54,64 @@ class DocumentsTest {
 
   @Test
   void links_existingFilesAndHeadings() {
-    List<String> dead =
-        texts()
-            .filter(file -> file.toString().endsWith(".md"))
-            .flatMap(page ->
-                Documents.deadLinks(page, Repository.text(page)).stream()
-                    .map(target -> repository.relative(page) + " -> " + target))
-            .toList();
-
-    assertThat(dead).isEmpty();
+    assertThat(find(pages(), Documents::deadLinks)).isEmpty();
   }
 
+  /** The site is built from docs/ alone. */
   @Test
-  void adrIndex_hasOneRowForEachRecord() {
-    Path index = repository.root().resolve("docs/adr/README.md");
-    List<Path> records =
-        texts()
-            .filter(file -> file.resolveSibling("README.md").equals(index) && !file.equals(index))
-            .toList();
+  void manual_linksOnlyToItsOwnFiles() {
+    Path manual = repository.root().resolve("docs");
 
-    List<Path> rows =
-        ADR_ROW
-            .matcher(Repository.text(index))
-            .results()
-            .map(row -> index.resolveSibling(row.group(1)))
-            .toList();
+    assertThat(
+            find(
+                pages().filter(page -> page.startsWith(manual)),
+                (page, text) -> Documents.linksOutOf(manual, page, text)))
+        .isEmpty();
+  }
 
-    assertThat(rows).isNotEmpty().containsExactlyInAnyOrderElementsOf(records);
+  /** Messages, help texts and scripts send users to these paths. */
+  @Test
+  void pathsIntoManual_outsideTests_exist() {
+    assertThat(
+            find(
+                texts().filter(file -> !repository.relative(file).contains("/src/test/")),
+                (file, text) -> Documents.deadManualPaths(repository.root(), text)))
+        .isEmpty();
+  }
+
+  /** The reason for a decision stands in the comment that needs it, or in docs/design. */
+  @Test
+  void files_citeNoDecisionRecord() {
+    assertThat(find(texts(), (file, text) -> Documents.decisionRecords(text))).isEmpty();
   }
 
   @Test
   void files_containNoRegistry() {
-    List<String> named =
-        texts()
-            .flatMap(file ->
-                Documents.registries(Repository.text(file)).stream()
-                    .map(host -> repository.relative(file) + ": " + host))
-            .toList();
+    assertThat(find(texts(), (file, text) -> Documents.registries(text))).isEmpty();
+  }
 
-    assertThat(named).isEmpty();
+  @Test
+  void linksOutOf_linkAboveTheDirectory_isReported() {
+    String page = "[a](b.md) [b](../c.md#top) [c](#top) [d](../../d.md) [e](https://example.org)";
+
+    assertThat(Documents.linksOutOf(Path.of("/docs"), Path.of("/docs/sql/a.md"), page))
+        .containsExactly("../../d.md");
+  }
+
+  @Test
+  void deadManualPaths_missingFileOrHeading_isReported() {
+    String text = "See docs/README.md, docs/gone.md, docs/README.md#gone and other/docs/gone.md.";
+
+    assertThat(Documents.deadManualPaths(repository.root(), text))
+        .containsExactly("docs/gone.md", "docs/README.md#gone");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"(A%R 0042)", "write A%Rs", "a%r/0042-caches.md", "[decisions](../a%r)"})
+  void decisionRecords_citation_isFound(String text) {
+    String citation = text.replace("A%", "AD").replace("a%", "ad");
+
+    assertThat(Documents.decisionRecords(citation)).hasSize(1);
   }
 
   @Test
@@ -127,7 +144,20 @@ class DocumentsTest {
     assertThat(Documents.registries("xmlns=\"http://maven.apache.org/POM/4.0.0\"")).isEmpty();
   }
 
+  /** Returns what a search finds in the text of each file, after the file's path. */
+  private List<String> find(Stream<Path> files, BiFunction<Path, String, List<String>> search) {
+    return files
+        .flatMap(file ->
+            search.apply(file, Repository.text(file)).stream()
+                .map(found -> repository.relative(file) + ": " + found))
+        .toList();
+  }
+
+  private Stream<Path> pages() {
+    return texts().filter(file -> file.toString().endsWith(".md"));
+  }
+
   private Stream<Path> texts() {
-    return repository.files().stream().filter(file -> !file.toString().endsWith(".gz"));
+    return repository.files().stream().filter(file -> !file.toString().matches(".*\\.(gz|png)"));
   }
 }

@@ -24,17 +24,53 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code output} must match the output.
  *
  * <p>All pages share one cluster; the first page that needs it starts it. Only {@code -Pfull} runs
- * all pages; {@code -Ddocs.pages=docs/reference/cli.md} selects them with a regular expression. With {@code
- * -Ddocs.tmp=DIR} the cluster remains in this directory for another run.
+ * all pages; {@code -Ddocs.pages=docs/reference/cli.md} selects them with a regular expression.
+ * With {@code -Ddocs.tmp=DIR} the cluster remains in this directory for another run.
  */
 @Tag("ci")
 @Tag("processes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 class DocumentsRunTest {
-  /** These pages run last, because they stop the cluster, or change its nodes or regions. */
-  private static final List<String> LAST =
-      List.of("docs/tutorials/first-hour.md", "docs/recovery/failures.md", "docs/operating/regions.md");
+  private static final String OTHER_PAGES = "*";
+
+  /**
+   * The order of the run. A page finds the tables and homes that earlier pages have left, so the
+   * order is fixed here, and does not change when a page is renamed. The pages after {@link
+   * #OTHER_PAGES} stop the cluster, or change its nodes or regions.
+   */
+  private static final List<String> ORDER =
+      List.of(
+          "README.md",
+          "docs/tutorials/shop.md",
+          "docs/reference/cli.md",
+          "docs/developing/conflicts.md",
+          "docs/guarantees/consistency.md",
+          "docs/key-value/data-model.md",
+          "docs/measurements/drills.md",
+          "docs/developing/feeds.md",
+          "docs/key-value/grpc.md",
+          "docs/developing/history.md",
+          "docs/developing/import-export.md",
+          "docs/developing/loads.md",
+          "docs/setup/audit.md",
+          "docs/setup/backup.md",
+          "docs/setup/balancing.md",
+          "docs/operating/erasure.md",
+          "docs/operating/homes.md",
+          "docs/operating/relocation.md",
+          "docs/operating/subjects.md",
+          "docs/operating/upgrade.md",
+          "docs/developing/queries.md",
+          "docs/developing/residency.md",
+          "docs/setup/security.md",
+          "docs/sql/overview.md",
+          "docs/setup/tls.md",
+          "docs/guarantees/transactions.md",
+          OTHER_PAGES,
+          "docs/tutorials/first-hour.md",
+          "docs/recovery/failures.md",
+          "docs/operating/regions.md");
 
   private SampleCheckout checkout;
 
@@ -62,8 +98,12 @@ class DocumentsRunTest {
         .filter(page -> page.blocks().stream().anyMatch(Page.Block::isRun))
         .filter(page -> !page.path().equals(TutorialTest.PAGE))
         .filter(page -> page.path().matches(System.getProperty("docs.pages", ".*")))
-        .sorted(Comparator.comparingInt(page -> LAST.indexOf(page.path())))
+        .sorted(Comparator.comparingInt(DocumentsRunTest::position))
         .toList();
+  }
+
+  private static int position(Page page) {
+    return ORDER.indexOf(ORDER.contains(page.path()) ? page.path() : OTHER_PAGES);
   }
 
   @ParameterizedTest(name = "{0}")

@@ -4,36 +4,39 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/**
- * The user documentation: README.md, the shop's tutorial, and the pages in docs/ and
- * docs/operating/.
- */
+/** The user documentation: README.md, and the pages of the manual except those on the design. */
 public final class Pages {
   private Pages() {}
 
-  /** Returns all pages sorted by name, the README first. */
+  /** Returns all pages sorted by path, the README first. */
   static List<Page> all() {
+    return Stream.concat(Stream.of("README.md"), pathsInManual().stream())
+        .filter(path -> !path.startsWith("docs/design/"))
+        .map(Pages::read)
+        .toList();
+  }
+
+  /** Returns the sorted paths of all pages in docs/, relative to the repository's root. */
+  static List<String> pathsInManual() {
     Path root = repository();
-    List<Path> files =
-        new ArrayList<>(
-            List.of(root.resolve("README.md"), root.resolve("docs/tutorials/shop.md")));
-    try (Stream<Path> docs = Files.list(root.resolve("docs"));
-        Stream<Path> operating = Files.list(root.resolve("docs/operating"))) {
-      Stream.concat(docs, operating)
-          .filter(file -> file.toString().endsWith(".md"))
+    try (Stream<Path> files = Files.walk(root.resolve("docs"))) {
+      return files
+          .map(file -> root.relativize(file).toString().replace('\\', '/'))
+          .filter(path -> path.endsWith(".md"))
           .sorted()
-          .forEach(files::add);
-      List<Page> pages = new ArrayList<>();
-      for (Path file : files) {
-        String path = root.relativize(file).toString().replace('\\', '/');
-        pages.add(Page.parse(path, Files.readString(file)));
-      }
-      return pages;
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Page read(String path) {
+    try {
+      return Page.parse(path, Files.readString(repository().resolve(path)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("ci")
 class PagesTest {
   private static final Pattern EXIT_CODE = Pattern.compile("(?m)^\\| (\\d+) \\| ([^|]+) \\|$");
+  private static final Pattern INDEX_ENTRY = Pattern.compile("(?m)^- \\[[^]]+]\\(([^)]+)\\)");
 
   @Test
   void allPages_blocksAreMarked() {
@@ -40,14 +42,40 @@ class PagesTest {
     assertThat(problems).isEmpty();
   }
 
+  /** The site takes its navigation from these entries. */
   @Test
-  void index_linksToEveryPage() throws IOException {
-    String index = Files.readString(Pages.repository().resolve("docs/README.md"));
+  void index_hasOneEntryForEachPage() throws IOException {
+    assertThat(entries(index()).map(link -> "docs/" + link))
+        .containsExactlyInAnyOrderElementsOf(
+            Pages.pathsInManual().stream().filter(path -> !path.equals("docs/README.md")).toList());
+  }
 
-    assertThat(Pages.all())
-        .extracting(page -> Path.of("docs").relativize(Path.of(page.path())).toString())
-        .filteredOn(link -> !index.contains("](" + link + ")"))
-        .containsExactlyInAnyOrder("../README.md", "README.md");
+  /** The few pages outside the folders may stand in any section. */
+  @Test
+  void index_hasOneSectionForEachFolder() throws IOException {
+    List<List<String>> foldersOfSections =
+        Pattern.compile("(?m)^## ")
+            .splitAsStream(index())
+            .skip(1)
+            .map(section ->
+                entries(section)
+                    .filter(link -> link.contains("/"))
+                    .map(link -> link.substring(0, link.indexOf('/')))
+                    .distinct()
+                    .toList())
+            .toList();
+
+    assertThat(foldersOfSections)
+        .doesNotHaveDuplicates()
+        .allSatisfy(folders -> assertThat(folders).hasSize(1));
+  }
+
+  private static String index() throws IOException {
+    return Files.readString(Pages.repository().resolve("docs/README.md"));
+  }
+
+  private static Stream<String> entries(String index) {
+    return INDEX_ENTRY.matcher(index).results().map(entry -> entry.group(1));
   }
 
   /** The page must contain the exit codes and descriptions of {@code isochrone --help}. */
