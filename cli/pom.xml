@@ -187,7 +187,7 @@
               </arguments>
             </configuration>
           </execution>
-          <!-- A class data archive reduces the start time of servers by a third (docs/adr/0004). If it fails, the build continues without it. -->
+          <!-- A class data archive lets servers start faster, because the JVM maps their classes instead of parsing them. If this step fails, the build continues without it. -->
           <execution>
             <id>class-archive</id>
             <goals>
@@ -209,7 +209,7 @@
 
   <profiles>
     <profile>
-      <!-- A release: a tarball with its own Java runtime, and a container image (docs/setup/install.md). -->
+      <!-- A release: a tarball with its own Java runtime, and a container image. -->
       <id>dist</id>
       <build>
         <plugins>

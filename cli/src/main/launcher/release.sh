@@ -6,6 +6,7 @@
 set -euo pipefail
 target=$1 java_home=$2 version=$3 time=$4
 module=$(cd "$(dirname "$0")/../../.." && pwd)
+checkout=$(dirname "$module")
 name=isochrone-$version
 release=$target/release/$name
 system=$target/release/system
@@ -13,8 +14,8 @@ system=$target/release/system
 rm -rf "$target/release"
 mkdir -p "$release"/{lib,proto/isochrone,systemd} "$system"/{bin,etc/isochrone,tmp,var/lib/isochrone}
 
-cp "$module/src/main/dist"/{isochrone,README.md} "$module"/../{LICENSE,NOTICE} "$release"
-cp -r "$module/../api/src/main/protobuf/isochrone/v1" "$release/proto/isochrone"
+cp "$module/src/main/dist"/{isochrone,README.md} "$checkout"/{LICENSE,NOTICE} "$release"
+cp -r "$checkout/api/src/main/protobuf/isochrone/v1" "$release/proto/isochrone"
 cp "$module/src/main/dist/systemd/sysusers.conf" "$release/systemd"
 for server in node controller; do
   sed "s/@server@/$server/" "$module/src/main/dist/systemd/isochrone.service" >"$release/systemd/isochrone-$server.service"
@@ -29,6 +30,14 @@ cp "$target/isochrone-cli-$version.jar" "$release/lib"
 # shellcheck disable=SC2016 # The launcher expands $root.
 (cd "$release/lib" && echo "class_path=\"$(printf '$root/lib/%s\n' *.jar | LC_ALL=C sort | paste -s -d :)\"" >classpath)
 "$module/src/main/launcher/link-runtime.sh" "$java_home" "$release/runtime"
+
+# The manual, and the files that its commands name. They keep the paths of a checkout, so that the same commands work in both.
+tar --create --directory "$checkout" --exclude=target --exclude=__pycache__ \
+  docs examples chaos/tools/install-toxiproxy.sh cli/src/main/resources/dev/isochrone/cli/demo/cities.{tsv.gz,ATTRIBUTION.md} |
+  tar --extract --directory "$release"
+mkdir -p "$release"/{target,api/src/main}
+ln -s ../lib "$release/target/launcher"
+ln -s ../../../proto "$release/api/src/main/protobuf"
 
 # Native libraries are moved from the jars to the runtime, where the JVM finds them. Otherwise each start would copy them to /tmp,
 # which fails if /tmp is mounted with noexec. Zstd searches its jar first, so they are deleted there.
@@ -65,7 +74,7 @@ train() {
 # The JVM compares the times of the jars with those in its cache, so they get the times that the tarball and the image give them.
 touch --date="$time" "$release"/lib/*
 "$release/runtime/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null # class data archive of the JDK
-echo "Training the ahead-of-time caches, for about five minutes"
+echo "Training the ahead-of-time caches, which takes several minutes"
 train commands command.aot
 train servers server.aot
 mv "$work"/*.aot "$release"
