@@ -11,8 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a partition remembers of all deleted rows that it removed from tables with siblings:
- * docs/adr/0033.
+ * What a partition remembers of all deleted rows that it removed from tables with siblings.
  *
  * <p>Other regions may still have these deletions. A write that finds no row must replace them
  * there, or it would have a sibling in some regions only.

@@ -15,8 +15,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The regions with copies of tables that have a number of copies, as the last change of regions
- * left them (docs/adr/0034). Only a relocation takes a copy from a region.
+ * Names the regions that hold the rows of tables with a limited number of copies. The holders are
+ * recorded before regions come or go, because the nearest regions could afterwards be others, which
+ * lack the rows. Only a relocation takes a copy from a region.
  *
  * @param byTable by table id and home. A home without an entry has its copies in the nearest
  *     regions

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * A region on its way out of the cluster. It takes no more writes, and its rows get new homes once
- * all other regions have the same versions of them (docs/adr/0030).
+ * all other regions have the same versions of them.
  *
  * @param sharedUpTo all other regions have the region's versions up to this time; {@link
  *     HlcTimestamp#MAX} unless it was lost

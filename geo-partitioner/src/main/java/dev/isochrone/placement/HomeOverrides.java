@@ -226,7 +226,7 @@ public record HomeOverrides(
     return HomeResolver.homeValue(table, key).map(value -> tokenOfValue(table, value));
   }
 
-  /** Computes a token: docs/formats.md, section 18. */
+  /** Computes a token. Directories store tokens, so the hash and its input must never change. */
   private static Bytes token(Bytes secret, int tableId, Input of) {
     byte[] input = new ByteWriter().u32(tableId).u8(of.kind).raw(KeyTuple.encode(of.key)).toArray();
     return Bytes.wrap(Hashing.hmacSha256(secret.shared()).hashBytes(input).asBytes())

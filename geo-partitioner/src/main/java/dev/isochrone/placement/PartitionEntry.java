@@ -64,7 +64,7 @@ public record PartitionEntry(
     return isChild() && slots.isEmpty() && !isMerged();
   }
 
-  /** Whether it no longer exists. Its entry stays, so that no id is used twice (docs/adr/0040). */
+  /** Whether it no longer exists. Its entry stays, so that no id is used twice. */
   public boolean isMerged() {
     return replicas.isEmpty();
   }

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * Decides which regions get the rows that a region sends: those that hold copies, and the learners,
- * which need copies after a pending change of regions (docs/adr/0034). Thread-safe.
+ * which need copies after a pending change of regions. Thread-safe.
  */
 public record Recipients(Supplier<Directory> directory, Region sender) implements Residency {
   @Override

@@ -21,8 +21,8 @@ import java.util.SortedMap;
  * rates", 1998. The logarithmic method of weighting: C. Schindelhauer and G. Schomaker, "Weighted
  * distributed hash tables", 2005.
  *
- * <p>The hash is part of docs/formats.md, section 18. {@link StrictMath} returns the same bits on
- * every machine, which {@link Math} does not guarantee.
+ * <p>The hash decides where stored rows are, so it must never change. {@link StrictMath} returns
+ * the same bits on every machine, which {@link Math} does not guarantee.
  */
 final class WeightedRendezvous {
   private static final double UNIT = 0x1p-53;

@@ -3,8 +3,8 @@
  * their own region. {@link dev.isochrone.region.RegionController} is the entry point.
  *
  * <p>Assumptions: the controllers of a region are fixed when the region is created. A controller
- * that lost its disk never returns under its old id. Reads and writes of rows never wait for
- * controllers.
+ * that lost its disk returns as a new member of the Raft groups. Reads and writes of rows don't
+ * wait for controllers, unless region leases are on.
  */
 @NullMarked
 package dev.isochrone.region;

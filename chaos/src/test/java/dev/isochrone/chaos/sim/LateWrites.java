@@ -74,8 +74,9 @@ final class LateWrites {
   }
 
   /**
-   * Returns whether the records must be exactly the lost writes. After copies of all rows and
-   * repeated failovers there can be more or fewer: docs/adr/0037.
+   * Returns whether the records must be exactly the lost writes. A copy of all rows brings only the
+   * newest version of a row, so there can be fewer records. A copy or a second failover can also
+   * bring a write that the heir already had, so there can be more.
    */
   boolean isExact() {
     boolean hasCopies = cluster.scheduler().counts().containsKey("copied rows");

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * The last changes of the tables in use, with their times and the definitions that they replaced. A
- * backup learns from it what has happened between two of its rounds: docs/adr/0113.
+ * backup learns from it what has happened between two of its rounds.
  *
  * <p>Controllers compute it in apply, so its bounds and estimates never change within a format
  * level.

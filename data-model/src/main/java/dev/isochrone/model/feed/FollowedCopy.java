@@ -4,7 +4,8 @@ import dev.isochrone.hlc.HlcTimestamp;
 import dev.isochrone.model.Origin;
 
 /**
- * The copy of a multi-master table that a feed follows: docs/adr/0165.
+ * The copy of a multi-master table that a feed follows. Each region receives the versions in its
+ * own order, so a position in the feed is valid in one region only.
  *
  * @param complete the consumer's rows contain the versions of all regions up to this time, so
  *     another region can continue from here

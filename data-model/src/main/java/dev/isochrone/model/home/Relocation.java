@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A change of the regions that hold rows, as nodes see it (docs/adr/0083). The directory has one
- * placement at a time. This names the holders in the other one: the next holders while they get the
- * rows, and after the switch those that lose them.
+ * A change of the regions that hold rows, as nodes see it. The directory has one placement in
+ * force. This record names the holders in the other placement: before the switch the regions that
+ * get the rows, and after it those that lose them.
  *
  * @param homeVersion the version at which the stage began
  * @param others by the id of each table that takes part, and by the token of a scope. The empty

@@ -1,4 +1,6 @@
-/** Moves of homes: which rows move, where they are, and what happened (docs/adr/0035). */
+/**
+ * Moves, failovers and relocations as values: which rows move, where they are, and what happened.
+ */
 @NullMarked
 package dev.isochrone.model.home;
 

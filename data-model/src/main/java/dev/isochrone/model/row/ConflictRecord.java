@@ -13,7 +13,7 @@ import java.util.Optional;
  * records are {@link #merged}.
  *
  * <p>A row with a home only loses <b>late</b> versions, which reached its heir after a failover.
- * The heir creates their records, which operators replay or drop (docs/adr/0037).
+ * The heir creates their records, which operators replay or drop.
  *
  * @param winner the version that replaced the lost one; it may have been replaced since
  * @param policy the conflict policy that decided

@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * A partition's promise to take no more writes that were routed by an older home version. The new
  * home serves the moved rows once it has the freeze of every partition of their former homes, and
- * all changes up to it (docs/adr/0035).
+ * all changes up to it.
  *
  * @param at a closed timestamp that covers all such writes that it took; MAX if it is withheld
  * @param hasFailovers whether the directory of this version marks a region as failed over
@@ -39,7 +39,7 @@ public record Freeze(int homeVersion, HlcTimestamp at, boolean hasFailovers, Lis
 
   /**
    * The freeze as a partition names it whose disks may be older ones: no frontier reaches it, and
-   * the batch's closed timestamp says nothing about lost writes (docs/adr/0064).
+   * the batch's closed timestamp says nothing about lost writes.
    */
   public Freeze withheld() {
     return new Freeze(homeVersion, HlcTimestamp.MAX, hasFailovers, failed);

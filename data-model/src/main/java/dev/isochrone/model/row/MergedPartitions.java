@@ -12,8 +12,7 @@ import java.util.TreeSet;
 
 /**
  * The partitions that have merged into one partition. Its link carries their rows from then on. A
- * peer ignores the merged partitions once that link's frontier has reached the time of the merge
- * (docs/adr/0040).
+ * peer ignores the merged partitions once that link's frontier has reached the time of the merge.
  *
  * @param at the time of the last merge. The outbox has their unacknowledged changes in entries that
  *     were closed before it

@@ -10,8 +10,9 @@ import java.nio.ByteBuffer;
  *
  * @param tombstone whether this version deletes the row; the payload is empty then
  * @param writtenBy the versions of schema and conflict policy that were current when it was written
- * @param context what the writer had seen of the row; in tables with home regions, only of failed
- *     regions (docs/adr/0058) and of an unverified start (0064)
+ * @param context what the writer had seen of the row. In tables with home regions it is empty,
+ *     unless the writer may lack versions: those of a failed region, or its own after a start from
+ *     disks that may be older ones
  * @param payload the encoded document
  */
 public record RowVersion(

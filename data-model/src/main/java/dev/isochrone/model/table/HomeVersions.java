@@ -14,8 +14,7 @@ import java.util.TreeSet;
 
 /**
  * Numbers the changes of homes in a cluster. Rows that move take the number of their move as their
- * home epoch, so the first write at a new home wins over all versions from the old one
- * (docs/adr/0035).
+ * home epoch, so the first write at a new home wins over all versions from the old one.
  *
  * @param current the home version: the number of the last change; 0 before the first one
  * @param failovers regions whose rows were taken from them, with the version that did it. A region
@@ -149,7 +148,7 @@ public record HomeVersions(
 
   /**
    * Whether sequences know that a region has lost writes before a time. A loss is recorded as a cut
-   * that keeps all: docs/adr/0162.
+   * that keeps all.
    */
   public boolean hasLoss(Region region, HlcTimestamp before) {
     return failovers.containsKey(region)

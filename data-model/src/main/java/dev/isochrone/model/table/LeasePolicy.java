@@ -5,7 +5,8 @@ import java.util.Optional;
 
 /**
  * Whether regions need leases to serve their rows. A node serves writes and strong reads only while
- * its lease lasts, so a failover that waits for its end has no second writer (docs/adr/0036).
+ * its lease lasts. So if a failover waits until the lease has run out, two regions never write one
+ * row.
  *
  * @param version raised by each change of the settings
  * @param isInForce whether every node is known to obey this version, so that a failover may rely on

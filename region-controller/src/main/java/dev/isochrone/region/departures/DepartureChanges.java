@@ -27,7 +27,7 @@ import java.util.TreeSet;
 
 /**
  * Applies the commands that remove regions. A region stops taking writes, and its rows get new
- * homes once all other regions have the same versions of them (docs/adr/0030). Pure.
+ * homes once all other regions have the same versions of them. Pure.
  *
  * <p>A departure begins only if all pending ones can end, and {@code Overlaps} refuses what could
  * change that.

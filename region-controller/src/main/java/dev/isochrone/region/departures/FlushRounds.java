@@ -8,9 +8,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides when departures may end: after enough rounds in which every partition was flushed
- * (docs/adr/0030). A partition is flushed once its log has the departures, and all peers have
- * applied its outbox. Immutable. It need not survive a restart, because further rounds do no harm.
+ * Decides when departures may end: after enough rounds in which every partition was flushed. A
+ * partition is flushed once its log has the departures, and all peers have applied its outbox.
+ * Immutable. It need not survive a restart, because further rounds do no harm.
  *
  * @param departures all that are pending; start again if they change
  * @param partitions those of all regions that are not lost

@@ -35,8 +35,8 @@ import java.util.function.Supplier;
 
 /**
  * Executes operators' requests to remove regions. It checks by a survey of the nodes that the
- * departure can end, and records it in the global directory; {@link DepartureDriver} completes it
- * (docs/adr/0030). Thread-safe; never blocks.
+ * departure can end, and records it in the global directory; {@link DepartureDriver} completes it.
+ * Thread-safe; never blocks.
  */
 public final class RegionRemover {
   private final ControlPlane controlPlane;

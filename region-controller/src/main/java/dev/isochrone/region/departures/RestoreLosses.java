@@ -25,8 +25,7 @@ import java.util.Set;
 
 /**
  * What an operator gives up in a restore of the global directory. The first entry of the restored
- * directory already declares the silent regions lost, so that every partition seals them
- * (docs/adr/0062).
+ * directory already declares the silent regions lost, so that every partition seals them.
  *
  * @param silent the regions of which no node answers. They may have acted on changes that the copy
  *     lacks, so no restored directory may exist in which they are not sealed

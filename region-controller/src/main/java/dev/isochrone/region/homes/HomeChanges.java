@@ -41,7 +41,7 @@ import java.util.function.Supplier;
 /**
  * Applies the commands that change homes. Each change raises the home version, which the moved rows
  * take as their epoch. The partitions do the rest: a new home serves the rows once it has the
- * freezes of their former homes (docs/adr/0035). Pure functions.
+ * freezes of their former homes. Pure functions.
  */
 final class HomeChanges {
   private final GlobalDirectoryState state;

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 
 /**
  * Executes requests to move homes. A move is one change of the global directory; the controllers do
- * not wait for the partitions to hand the rows over (docs/adr/0035). Thread-safe; never blocks.
+ * not wait for the partitions to hand the rows over. Thread-safe; never blocks.
  */
 public record HomeMover(ControlPlane controlPlane, PhysicalClock clock) {
   private static final Comparator<MovedScope> WIDER_FIRST =

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 /**
  * What the leader of the global directory knows about region leases in one term. To fence a region,
  * the leader grants it no more leases, and waits 1.1 leases from the last grant. A new leader
- * counts from its first round (docs/adr/0036). It uses no connection, thread or clock; times are
- * nanoseconds of one monotonic clock. Not thread-safe.
+ * counts from its first round. It uses no connection, thread or clock; times are nanoseconds of one
+ * monotonic clock. Not thread-safe.
  */
 final class LeaseLedger {
   /** The leader waits a tenth longer than a lease, because clocks run at different speeds. */

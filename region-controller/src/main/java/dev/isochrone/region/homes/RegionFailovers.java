@@ -49,8 +49,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fails regions over and back, and grants the leases that fence them. While leases are in force, a
- * failover is proposed only after the last lease of the region has run out (docs/adr/0036). Only
- * the leader of the global directory answers. Thread-safe; never blocks.
+ * failover is proposed only after the last lease of the region has run out. Only the leader of the
+ * global directory answers. Thread-safe; never blocks.
  */
 public final class RegionFailovers {
   private static final Logger LOG = LoggerFactory.getLogger(RegionFailovers.class);

@@ -1,7 +1,7 @@
 /**
- * Answers the requests that nodes report: gives rows another home, evens out the load of a region
- * (docs/adr/0039), and advises on its size. The policies are pure; the drivers ask the nodes and
- * make the changes.
+ * Reacts to the load that nodes report: gives rows another home, evens out the load of a region,
+ * and advises on its size. A change of homes or leaders pauses writes, so the policies act only on
+ * load that has lasted. The policies are pure; the drivers ask the nodes and make the changes.
  */
 @NullMarked
 package dev.isochrone.region.load;

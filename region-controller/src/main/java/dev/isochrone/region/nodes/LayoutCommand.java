@@ -77,9 +77,8 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
   }
 
   /**
-   * Gives the upper half of a partition's slots to a new partition, which copies their rows
-   * (docs/adr/0038). Refused while a log moves or splits. Controllers of the first release can't
-   * read this command.
+   * Gives the upper half of a partition's slots, with their rows, to a new partition. Refused while
+   * a log moves or splits. Controllers of the first release can't read this command.
    *
    * @param number counts the region's splits from 1, so that a repetition does nothing
    */
@@ -93,9 +92,9 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
   }
 
   /**
-   * Returns a child's slots to its nearest ancestor, which copies their rows (docs/adr/0040). The
-   * child's log first moves to that one's nodes. Refused while another log moves. Controllers of
-   * the first release can't read this command.
+   * Returns a child's slots to its nearest ancestor, which copies their rows. The child's log first
+   * moves to the ancestor's nodes. Refused while another log moves. Controllers of the first
+   * release can't read this command.
    */
   record MergePartition(int partition) implements LayoutCommand {
     public MergePartition {
@@ -105,15 +104,12 @@ public sealed interface LayoutCommand extends RegionDirectoryCommand.Feature {
     }
   }
 
-  /**
-   * A split whose child shares its parent's log (docs/adr/0185). Controllers of 0.3.0 can't read
-   * it.
-   */
+  /** A split whose child shares its parent's log. Controllers of 0.3.0 can't read it. */
   record Fork(SplitPartition split) implements LayoutCommand {}
 
   /**
-   * A command whose split or merge copies the rows before their slots change hands (docs/adr/0100).
-   * Controllers of 0.2.0 can't read it.
+   * A command whose split or merge copies the rows before their slots change hands. Controllers of
+   * 0.2.0 can't read it.
    */
   record CopyFirst(LayoutCommand command) implements LayoutCommand {
     public CopyFirst {

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Moves logs to other nodes. The directory only notes the target. The leader of the log changes the
- * members of its group, and then reports the end; only then do the replicas in the layout change
- * (docs/adr/0022). Pure functions, with the same result on each member.
+ * members of its group, and then reports the end; only then do the replicas in the layout change.
+ * Pure functions, with the same result on each member.
  */
 final class LogMoves {
   private LogMoves() {}

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Merges partitions. The child's log moves to its parent's nodes, then the parent copies the rows
- * and gets the slots. The layout keeps the child's entry, so no id is used twice (docs/adr/0040).
- * Pure functions, with the same result on each member.
+ * and gets the slots. The layout keeps the child's entry, so no id is used twice. Pure functions,
+ * with the same result on each member.
  */
 public final class PartitionMerges {
   private PartitionMerges() {}

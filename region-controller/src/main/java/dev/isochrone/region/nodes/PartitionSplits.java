@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Splits partitions: a child on the same nodes gets half of the parent's slots. It shares the
- * parent's log (docs/adr/0185), or below format level 4 has its own (docs/adr/0038). Pure
- * functions, with the same result on each member.
+ * Splits partitions: a child on the same nodes gets half of the parent's slots. The child shares
+ * the parent's log, because each further log slows writes; below format level 4 it has its own.
+ * Pure functions, with the same result on each member.
  */
 public final class PartitionSplits {
   private PartitionSplits() {}

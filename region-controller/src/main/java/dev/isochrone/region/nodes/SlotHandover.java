@@ -20,9 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets a partition end its transactions before the directory takes slots from it: docs/adr/0079.
- * From that change on, the rows of these slots would wait for a transaction in doubt. It does so
- * before a copy, too, which would hold up other moves. Thread-safe.
+ * Lets a partition end its prepared transactions before the directory takes slots from it. From
+ * that change on, the rows of these slots are unavailable until those transactions have ended,
+ * which can take long if one is in doubt. The same check precedes the copy of a split or merge,
+ * which would hold up other moves. Thread-safe.
  */
 record SlotHandover(SplitCalls calls) {
   /** Completes empty when the command may be proposed; at once if it takes no slots. */

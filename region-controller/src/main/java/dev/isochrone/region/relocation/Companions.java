@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the tables that a relocation takes along with the table that it names: docs/adr/0170. Pure
- * functions.
+ * Finds the tables that a relocation takes along with the table that it names: its indexes and
+ * sequences and, if rows leave their domain, the tables that foreign keys connect, because no
+ * transaction spans two domains. Pure functions.
  */
 record Companions(GlobalDirectoryState state, TableSpec table) {
   private static final String BY_HAND =

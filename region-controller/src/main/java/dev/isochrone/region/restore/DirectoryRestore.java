@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restores a directory whose majority is lost, from the copies of nodes and controllers. The newest
- * copy becomes the first entry of a new Raft group, which the other controllers join (docs/adr/0025
- * and 0057). The controller does so by itself if {@link Electorate#isRestorable}, and otherwise on
- * an operator's order. Used by one thread, which it blocks.
+ * copy becomes the first entry of a new Raft group, which the other controllers join. The
+ * controller does so by itself if {@link Electorate#isRestorable}, and otherwise on an operator's
+ * order. Used by one thread, which it blocks.
  */
 public final class DirectoryRestore<C, S> {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRestore.class);

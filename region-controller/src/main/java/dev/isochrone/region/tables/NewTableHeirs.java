@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Gives a new table homes for the rows of regions that are failed over or removed: docs/adr/0115.
- * An index or a successor gets the heirs of its table if it can. Pure functions.
+ * Gives a new table homes for the rows of regions that are failed over or removed. An index or a
+ * successor gets the heirs of its table if it can. Pure functions.
  *
  * @param state has the table, which has no rows yet
  */

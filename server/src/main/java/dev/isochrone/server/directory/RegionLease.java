@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Decides whether a node may serve writes and strong reads of its region's rows: docs/adr/0036. It
- * uses no connection or thread. Thread-safe.
+ * Decides whether a node may serve writes and strong reads of its region's rows. With leases, the
+ * node must have asked for its last grant less than a lease ago, and its directory must have the
+ * failover that the grant names. It uses no connection or thread. Thread-safe.
  */
 public final class RegionLease {
   /** How long a node without leases waits after its start for the chance to learn of a failover. */
@@ -74,8 +75,9 @@ public final class RegionLease {
   }
 
   /**
-   * Says why clients should use another node: docs/adr/0205. Requests wait out a short lack of
-   * grants instead. Without leases, clients always stay.
+   * Says why clients should use another node. Pools keep a connection for as long as it answers, so
+   * a node that is cut off must send them away. Requests wait out a short lack of grants instead.
+   * Without leases, clients always stay.
    *
    * @param homeVersion that of the node's directory
    */

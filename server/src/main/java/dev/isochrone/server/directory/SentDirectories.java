@@ -20,7 +20,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * Keeps the directories that a controller has sent recently, and turns a new one into a difference
- * from one of them: docs/adr/0099 and 0147. Thread-safe.
+ * from one of them. Thread-safe.
  */
 public final class SentDirectories {
   /** The limit of each cache. It holds two of the largest directories. */

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public final class SlotChanges {
   private SlotChanges() {}
 
-  /** The split or merge whose rows are being copied. A region has at most one: docs/adr/0100. */
+  /** The split or merge whose rows are being copied. A region has at most one. */
   public static Optional<Move.Transfer> findCopy(Map<Integer, Move> moves) {
     return moves.values().stream().flatMap(move -> move.copy().stream()).findAny();
   }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * regions, one that logs the next step still has all its nodes.
  */
 public enum Protocol {
-  /** A region gets a copy of all rows: docs/adr/0026. */
+  /** A region gets a copy of all rows. */
   COPY(
       "a copy",
       step("copy is needed", "partition \\d+: REGION needs a copy of all rows", NONE),
@@ -25,7 +25,7 @@ public enum Protocol {
       step("copy is under way", "the copy for REGION is under way", NAMED_REGION),
       step("copy ends", "the copy for REGION has arrived", NAMED_REGION)),
 
-  /** A region leaves as planned: docs/adr/0030. */
+  /** A region leaves as planned. */
   REMOVAL(
       "a removal",
       recorded(),
@@ -36,7 +36,7 @@ public enum Protocol {
       removed(),
       relay()),
 
-  /** A lost region is forgotten: docs/adr/0030. */
+  /** A lost region is forgotten. */
   LOSS(
       "a loss",
       recorded(),
@@ -45,14 +45,14 @@ public enum Protocol {
       round(1, THIRD_REGION),
       removed()),
 
-  /** Rows move from A to B: docs/adr/0035. */
+  /** Rows move from A to B. */
   MOVE(
       "a move",
       homeVersion("move", "operator"),
       freeze("old home freezes", Actor.A, OTHER_HOME),
       received("new home has the last write", Actor.B, OTHER_HOME)),
 
-  /** B gets the rows of A, which returns later: docs/adr/0035. */
+  /** B gets the rows of A, which returns later. */
   FAILOVER(
       "a failover",
       homeVersion("failover", "failover"),
@@ -68,9 +68,7 @@ public enum Protocol {
       freeze("old home freezes", Actor.B, OTHER_HOME),
       received("new home has the last write", Actor.A, OTHER_HOME)),
 
-  /**
-   * A partition splits: docs/adr/0038. All steps are in one region, so each needs its own split.
-   */
+  /** A partition splits. All steps are in one region, so each needs its own split. */
   SPLIT(
       "a split",
       step("parent sums rows", "sums the rows of partition", NONE),
@@ -81,7 +79,7 @@ public enum Protocol {
       step("parent removes rows", "removes the rows of partition", NONE),
       step("split ends", "split is complete", NONE)),
 
-  /** A partition merges: docs/adr/0040. Each step needs its own merge. */
+  /** A partition merges. Each step needs its own merge. */
   MERGE(
       "a merge",
       step("parent copies served rows", "copies rows while partition", NONE),

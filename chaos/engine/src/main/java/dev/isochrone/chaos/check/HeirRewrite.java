@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * An heir answers a late write by giving the row a new version with the same content (ADR 0037). No
- * client wrote that version, so checkers must see its source instead.
+ * An heir answers a late write by giving the row a new version with the same content. No client
+ * wrote that version, so checkers must see its source instead.
  *
  * @param source the version that the heir inherited; empty if it had none, and wrote a tombstone
  */

@@ -40,9 +40,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transaction has written to one multi-master table, and what it had read of these rows:
- * docs/adr/0163. All of it is in the workspace, so it spills to disk and follows savepoints. Not
- * thread-safe.
+ * What a transaction has written to one multi-master table, and what it had read of these rows. No
+ * home could lock or prepare them, so they wait here until the commit sends them as plain writes.
+ * All of it is in the workspace, so it spills to disk and follows savepoints. Not thread-safe.
  */
 final class UnsentRows {
   private static final int BATCH_BYTES_MAX = 1 << 20;

@@ -38,8 +38,8 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
- * Replays and drops lost versions of rows whose partitions this node leads: docs/adr/0037.
- * Thread-safe; may block on the disk.
+ * Replays and drops lost versions of rows whose partitions this node leads. Thread-safe; may block
+ * on the disk.
  *
  * @param formatLevel what servers may write; 0 if this node has not learned that yet
  */

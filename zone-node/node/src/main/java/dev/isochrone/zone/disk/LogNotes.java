@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * Notes which log each replica on this disk follows. While a log is divided, the directory is ahead
- * of the nodes, and each of them divides it at its own time: docs/adr/0023. Thread-safe.
+ * Notes which log each replica on this disk follows. The directory can't tell that: while a log is
+ * divided, the directory is ahead of the nodes, and each node divides the log at its own time.
+ * Thread-safe.
  */
 public final class LogNotes {
   private static final String LOG = "log.";

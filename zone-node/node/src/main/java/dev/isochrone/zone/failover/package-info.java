@@ -1,4 +1,4 @@
-/** A node's part in the failover of its region: docs/adr/0036. */
+/** Counts the writes that a failover would lose or revert, for its preview. */
 @NullMarked
 package dev.isochrone.zone.failover;
 

@@ -21,7 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The tokens of a multi-master table, which follow the copy in one region: docs/adr/0165. Pure.
+ * The tokens of a multi-master table, which follow the copy in one region. Pure.
  *
  * <pre>
  *   the token's region                    the feed

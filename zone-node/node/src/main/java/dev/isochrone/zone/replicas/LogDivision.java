@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Divides a log where the directory gives some of its partitions a log of their own, so that they
- * can move to other nodes: docs/adr/0023. Used by one thread.
+ * can move to other nodes. Used by one thread.
  */
 final class LogDivision {
   private final PartitionLogs logs;

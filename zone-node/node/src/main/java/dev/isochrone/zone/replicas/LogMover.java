@@ -46,9 +46,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the moves of logs that the region directory plans: docs/adr/0022. It opens logs that
- * move to this node, changes the members of those that it leads, and deletes those that have moved
- * away. It also spreads leaders. It has its own thread, because it waits for disks and other nodes.
+ * Carries out the moves of logs that the region directory plans. It opens logs that move to this
+ * node, changes the members of those that it leads, and deletes those that have moved away. It also
+ * spreads leaders. It has its own thread, because it waits for disks and other nodes.
  */
 public final class LogMover implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogMover.class);

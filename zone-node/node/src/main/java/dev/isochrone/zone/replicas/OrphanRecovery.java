@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets a state for a forked child whose fork this node has missed, or whose files it has lost:
- * docs/adr/0185. No log has the child's first rows. Used by one thread; blocks.
+ * Fetches the state of a split's child from another replica, if this node has missed the fork or
+ * lost the child's files. A replay can't help, because the child got its first rows from its
+ * parent's files, and no log has them. Used by one thread; blocks.
  */
 final class OrphanRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(OrphanRecovery.class);

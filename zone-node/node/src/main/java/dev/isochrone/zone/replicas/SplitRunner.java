@@ -38,8 +38,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the region's split or merge as far as this node leads its partitions: docs/adr/0038,
- * 0040, 0100 and 0185. The next leader continues from the logs alone. Used by one thread.
+ * Carries out the region's split or merge as far as this node leads its partitions. The next leader
+ * continues from the logs alone. Used by one thread.
+ *
+ * <p>In a split, each replica first sums up the digest of the child's slots. In a merge, the parent
+ * first copies the child's rows. The rows are served meanwhile. Then the layout changes, and the
+ * partition that loses the slots, the giver, logs GIVE. A split continues with FORK, ADOPT, BEGIN
+ * and RELEASE, and a merge with a last SYNC, ABSORB and TAKE: see {@link SplitStep}.
  */
 public final class SplitRunner {
   private static final Logger LOG = LoggerFactory.getLogger(SplitRunner.class);

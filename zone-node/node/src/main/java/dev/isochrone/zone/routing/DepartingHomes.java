@@ -31,8 +31,8 @@ public final class DepartingHomes {
 
   /**
    * Whether a replica may lack rows that were handed over to its region, although its frontiers
-   * have passed them. In its log, a removal follows these rows (docs/adr/0034). So does the switch
-   * of a relocation, and its end takes rows away.
+   * have passed them. The replica has these rows once its log has the removal of the departed
+   * region, or the switch of the relocation. The end of a relocation can take rows away again.
    */
   public static boolean mayLackRows(
       TableSpec table, Directory directory, PartitionReplica replica) {

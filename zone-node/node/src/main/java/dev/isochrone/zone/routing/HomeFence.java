@@ -5,8 +5,7 @@ import java.util.Optional;
 
 /**
  * Keeps a node from serving rows that a failover may have taken from its region. The node stops
- * when its lease ends, and the heir begins only after that (docs/adr/0036). Thread-safe; never
- * blocks.
+ * when its lease ends, and the heir begins only after that. Thread-safe; never blocks.
  */
 @FunctionalInterface
 public interface HomeFence {

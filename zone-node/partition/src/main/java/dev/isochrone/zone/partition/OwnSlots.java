@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Refuses rows that a replica no longer has, or not yet, because of a split or merge:
- * docs/adr/0038. The node's directory can be ahead of the replica's log or behind it.
+ * Refuses rows that a replica no longer has, or not yet, because of a split or merge. The node's
+ * directory can be ahead of the replica's log or behind it.
  */
 public final class OwnSlots {
   public static final Refusal SPLITTING =

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A peer region was away for too long, and gets a copy of all rows: docs/adr/0026. */
+/** A peer region was away for too long, and gets a copy of all rows. */
 class RegionCopyTest {
   private static final Origin PEER = Entries.REMOTE;
   private static final Origin OTHER = Entries.REMOTE_2;

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks whether the definitions of tables allow a relocation to another domain. A node does this,
- * because the controllers can't read definitions: docs/adr/0170.
+ * because the controllers can't read definitions.
  */
 public final class DomainExits {
   private DomainExits() {}

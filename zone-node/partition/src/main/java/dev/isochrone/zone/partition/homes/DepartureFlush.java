@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Makes sure that a partition knows of departures, and that the other regions have everything that
- * it has to send (docs/adr/0030). It can be repeated at any time.
+ * it has to send. It can be repeated at any time.
  *
  * @param departures all that are pending; at least one
  * @param regions all with data that are not lost

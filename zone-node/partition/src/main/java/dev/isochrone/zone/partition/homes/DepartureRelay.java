@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends the other regions what this partition has of departed regions and they may lack, as long as
- * this replica leads (docs/adr/0030). The log knows how far the relay has come, so that the next
- * leader continues. Used by one thread.
+ * this replica leads. The log knows how far the relay has come, so that the next leader continues.
+ * Used by one thread.
  */
 public final class DepartureRelay {
 

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes a failed-over region send its last writes to their heirs before any other region:
- * docs/adr/0115. Only an heir can tell whether a write is late. Any other region would apply a late
- * write, and serve it if it became the next heir. Pure.
+ * Makes a failed-over region send its last writes to their heirs before any other region. Only an
+ * heir can tell whether a write is late. Any other region would apply a late write, and serve it if
+ * it became the next heir. Pure.
  *
  * @param region the sending region
  * @param log the applied state of the sending partition

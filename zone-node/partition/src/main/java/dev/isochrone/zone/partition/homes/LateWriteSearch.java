@@ -35,9 +35,9 @@ import java.util.function.Supplier;
 
 /**
  * Corrects the regions that have received more of a failed region's writes than this heir, as long
- * as this replica leads: docs/adr/0119. Such a region would serve these writes if it became the
- * next heir. A second search finds nothing, so the next leader simply begins again. Used by one
- * thread; never blocks.
+ * as this replica leads. Such a region would serve these writes if it became the next heir. A
+ * second search finds nothing, so the next leader simply begins again. Used by one thread; never
+ * blocks.
  */
 public final class LateWriteSearch {
   private static final Refusal UNAWARE =

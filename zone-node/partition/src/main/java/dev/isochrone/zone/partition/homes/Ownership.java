@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /**
  * Decides who owns rows whose home may be moving. A new home serves a row once it has the freeze of
- * every former home, which follows their last writes: docs/adr/0035. Pure.
+ * every former home, which follows their last writes. Pure.
  *
  * @param region the region of the replica
  * @param directory the one in which the rows' home was found

@@ -32,7 +32,7 @@ public sealed interface OwnershipCommand extends Command {
   /**
    * A region, possibly this one, leaves the cluster or has come to its next stage. A departing
    * region takes no more writes, and its rows get new homes once all regions have the same versions
-   * of them: docs/adr/0030.
+   * of them.
    */
   record Depart(Departure departure) implements OwnershipCommand {
 
@@ -93,7 +93,7 @@ public sealed interface OwnershipCommand extends Command {
   }
 
   /**
-   * Sends rows once more, to regions that get a copy of them: docs/adr/0034 and 0083.
+   * Sends rows once more, to the regions that become their holders by a departure or a relocation.
    *
    * @param rows each by its newest version. After a departure, a row that has changed since is left
    *     out, because its next version is sent anyway; so the leader knows how large the entry's
@@ -124,7 +124,7 @@ public sealed interface OwnershipCommand extends Command {
 
   /**
    * Refuses later writes of rows with a home that an older home version routed. Links carry the
-   * freeze after all earlier changes, and a new home waits for it before it serves: docs/adr/0035.
+   * freeze after all earlier changes, and a new home waits for it before it serves.
    *
    * @param failedOverAt the version of this region's open failover; 0 if it has none
    * @param failed the regions that are failed over; empty below format level 3

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A partition's part in a relocation, as long as this replica leads (docs/adr/0083). In the stage
- * COPY it hands rows over, and in FORGET it removes those that its region does not hold. The log
- * does not know how far it has come: another leader begins again.
+ * A partition's part in a relocation, as long as this replica leads. In the stage COPY it hands
+ * rows over, and in FORGET it removes those that its region does not hold. The log does not know
+ * how far it has come: another leader begins again.
  */
 public final class RelocationWork {
   /** What a pass is for. A merge adds slots, whose rows an earlier pass has not seen. */

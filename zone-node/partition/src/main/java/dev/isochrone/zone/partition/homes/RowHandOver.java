@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends rows to the regions that get a copy of them because of a departure, as long as this replica
- * leads (docs/adr/0034). The log does not know how far it has come: another leader begins again.
+ * leads. The log does not know how far it has come: another leader begins again.
  */
 public final class RowHandOver {
   private final Replica replica;

@@ -6,7 +6,7 @@
  * <p>When rows move, the old home must stop writing them before the new home starts, and the new
  * home must have the old home's last write. Nodes learn of the move at different times, so the
  * directory alone can't ensure that. A <b>freeze</b> does: it is a log entry by which a partition
- * promises to take no more writes that an older directory routed (docs/adr/0035).
+ * promises to take no more writes that an older directory routed.
  *
  * <ol>
  *   <li>The controllers record the move, and raise the cluster's <b>home version</b>. The moved
@@ -37,7 +37,7 @@
  *   <li>Versions of a row are ordered by home epoch first. So the first write at the new home wins
  *       over all writes at the old one, whatever their clocks say.
  *   <li>A partition that may have started from older disks withholds its freeze, because it may
- *       lack some of its own writes (docs/adr/0064).
+ *       lack some of its own writes.
  *   <li>Only a failover lets a new home serve without the freeze of a former home that is still in
  *       the cluster. The heir waits for its own freeze instead.
  * </ul>

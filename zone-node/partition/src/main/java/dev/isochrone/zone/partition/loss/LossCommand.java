@@ -87,7 +87,7 @@ public sealed interface LossCommand extends Command {
     }
   }
 
-  /** A peer has a time that this log never closed, so its disks went back: docs/adr/0058. */
+  /** A peer has a time that this log never closed, so its disks went back. */
   record RolledBack(Lineage.Loss loss) implements LossCommand {
 
     private static final CommandKind KIND = new CommandKind(86, "rolled_back", RolledBack::read);

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 
 /**
  * Takes back the rows that a partition has lost with its disks, from all other regions, as long as
- * this replica leads: docs/adr/0058. Then it ends the loss. Merging a row twice changes nothing, so
- * the next leader simply begins again. Used by one thread; never blocks.
+ * this replica leads. Then it ends the loss. Merging a row twice changes nothing, so the next
+ * leader simply begins again. Used by one thread; never blocks.
  */
 public final class LossRestorer {
 

@@ -41,8 +41,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Rows as another region has them, for a region whose disks went back in time (docs/adr/0058), or
- * for an heir (docs/adr/0119).
+ * Rows as another region has them. A partition whose disks went back in time reads such pages to
+ * get its rows back, and an heir reads them to find late writes.
  *
  * @param changes copies of rows, each followed by its conflict records; their sequences mean
  *     nothing

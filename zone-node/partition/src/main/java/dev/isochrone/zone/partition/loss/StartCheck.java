@@ -11,17 +11,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a leader holds back after a start of its log, because the disks may be older ones:
- * docs/adr/0060. A log has started if a replica was opened while no leader closed time. Pure.
+ * What a leader holds back after a start of its log, because the disks may be older ones. A log has
+ * started if a replica was opened while no leader closed time. Pure.
  *
  * <pre>
  *   until all peers have verified the start    no split, merge, removal or late changes; the lineage keeps
- *                                              the gap, and links withhold the freeze (docs/adr/0064)
+ *                                              the gap, and links withhold the freeze
  *   until then, but at most for WAIT_MAX       no writes, strong reads, replication, idle notices
  * </pre>
  *
  * <p>A peer that is failed over is not awaited. If it alone has lost writes, its link shows that
- * when it returns, and the log restores them then: docs/adr/0204.
+ * when it returns, and the log restores them then.
  *
  * @param unheard the peers whose frontiers this replica has not verified since it was opened
  */

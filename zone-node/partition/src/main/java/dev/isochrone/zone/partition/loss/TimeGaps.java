@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 
 /**
  * The times that a partition's log has skipped at its last elections. A peer's frontier is a time
- * that the log has closed. If it lies in a gap, the disks went back to the begin of that gap, also
- * if the partition has lost no change of its own: docs/adr/0058. Immutable. Only the gaps at starts
- * of the log are stored, in the lineage.
+ * that the log has closed. If the frontier lies in a gap, the disks went back to the beginning of
+ * that gap. This also reveals a loss of changes that the partition had only received. Immutable.
+ * Only the gaps at starts of the log are stored, in the lineage.
  *
  * @param closed the last closed timestamp
  * @param term that of the entry that closed it

@@ -83,7 +83,7 @@ public sealed interface OutboxCommand extends Command {
 
   /**
    * The peer lacks changes that were trimmed, and gets a copy of all rows. The rows travel through
-   * the outbox, and the peer gets no closed timestamp until it has all of them: docs/adr/0026.
+   * the outbox, and the peer gets no closed timestamp until it has all of them.
    *
    * @param former the begin of the copy that this one replaces, or {@link #NONE}; if the peer has
    *     another one, this command has no effect, because several links may report the same gap

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Copies all rows of a partition to a peer that lacks changes, as long as this replica leads the
- * partition: it puts some rows after the other into the outbox (docs/adr/0026). The log knows how
- * far the copy has come, so that the next leader continues. Used by one thread.
+ * partition: it puts some rows after the other into the outbox. The log knows how far the copy has
+ * come, so that the next leader continues. Used by one thread.
  */
 public final class PeerCopier {
   /** Says which regions send rows that have changed their home. */

@@ -14,8 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The time up to which a partition may forget deletions of multi-master rows and moved rows:
- * docs/adr/0027 and 0033.
+ * The time up to which a partition may forget deletions of multi-master rows and moved rows.
  *
  * <p>Several regions send these rows, also with versions of others. A first survey shows that all
  * regions have the deletions up to some time, so none puts an older version into its outbox any

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Notes the deletions that retention removes from {@code vector} tables. A later write of such a
- * row replaces them in regions that still have them: docs/adr/0033.
+ * row replaces them in regions that still have them.
  */
 public final class ForgottenDeletionsTracker implements RowObserver {
 

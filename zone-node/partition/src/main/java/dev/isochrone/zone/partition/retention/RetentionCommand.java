@@ -75,7 +75,7 @@ public sealed interface RetentionCommand extends Command {
 
   /**
    * Removes rows that the region does not hold, with their conflict records, and ends the history
-   * of their table: docs/adr/0083.
+   * of their table.
    *
    * @param homeVersion that of the directory which chose the rows. Refused if the partition has
    *     heard of a later one, which may have brought them back

@@ -16,9 +16,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The context of a version that an heir writes while it lacks writes of failed regions: for each of
- * them, the time up to which it has their versions of the row. With it, every region that has a
- * late version can tell that it was lost, also if the heir never gets it: docs/adr/0058. Pure.
+ * The context of a version that an heir writes while it lacks writes of failed regions. For each
+ * failed region, the context has the time up to which the heir has that region's versions of the
+ * row. So every region that has a late version can tell that this version was lost, even if the
+ * heir never gets it. Pure.
  */
 final class HeirContext {
   private HeirContext() {}

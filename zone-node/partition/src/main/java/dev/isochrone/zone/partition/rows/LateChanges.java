@@ -16,8 +16,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The changes of a batch that failed regions wrote to rows which this region has inherited:
- * docs/adr/0037. Apply knows no homes, so the leader finds them in its directory.
+ * The changes of a batch that failed regions wrote to rows which this region has inherited. Apply
+ * knows no homes, so the leader finds them in its directory.
  *
  * @param homeVersion that of the directory; 0 if the leader did not look
  * @param candidates ascending by sequence

@@ -27,8 +27,8 @@ import java.util.Optional;
 
 /**
  * Turns the late changes of one batch into conflict records, and rewrites their rows, so that they
- * win in regions that have applied the late versions: docs/adr/0037. Doing that twice changes
- * nothing. Only the apply thread may use it.
+ * win in regions that have applied the late versions. Doing that twice changes nothing. Only the
+ * apply thread may use it.
  */
 final class LateRows {
   /** Small changes can rewrite large rows. Part of the log's format: all replicas must agree. */

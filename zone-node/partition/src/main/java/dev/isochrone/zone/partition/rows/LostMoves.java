@@ -13,8 +13,9 @@ import dev.isochrone.zone.store.record.StoredRow;
 import java.util.Optional;
 
 /**
- * Finds the writes of a restored home that lose against the epoch of a move which the restored
- * directory lacks: docs/adr/0066. Pure.
+ * Finds writes that are lost because a restore of the directory has missed a move or failover. The
+ * new home of that move wrote versions with a greater home epoch, which win even over later writes
+ * of the restored home. Pure.
  */
 final class LostMoves {
   private LostMoves() {}

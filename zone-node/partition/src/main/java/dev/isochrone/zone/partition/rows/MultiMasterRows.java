@@ -35,10 +35,11 @@ import java.util.Optional;
  * versions of this region were lost.
  *
  * <p>A version is lost if, in the partition that created it, another version replaces it whose
- * writer had not seen it. The conflict record is created in the same log entry. If it later turns
- * out that a client in another region had read the version before overwriting it, the record is
- * withdrawn: the new version's context then contains the exact timestamp of the old one.
- * conflict-resolution/README.md explains why this is correct.
+ * writer had not seen it. Other regions can't judge that, because an overwrite by the same region
+ * may still be on its way to them. The conflict record is created in the same log entry. If it
+ * later turns out that a client in another region had read the version before overwriting it, the
+ * record is withdrawn: the new version's context then contains the exact timestamp of the old one,
+ * which only a read of that version can produce.
  *
  * @param self the origin of versions that this partition creates
  * @param limits limits for versions that this region adds to a row

@@ -189,7 +189,7 @@ public sealed interface RowCommand extends Command
   }
 
   /**
-   * Replays or drops a lost version, once: docs/adr/0037. It is routed like a write of its row.
+   * Replays or drops a lost version, once. It is routed like a write of its row.
    *
    * @param isWritten whether a transaction has replayed the version, so that only the record
    *     changes

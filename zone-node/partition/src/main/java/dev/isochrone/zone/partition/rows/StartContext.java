@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The context of a version that a home writes while its start is unverified: the time of the row as
- * its disks had it. Copies can bring such a version and a lost one together without their writer,
- * and the context then tells that neither knew the other: docs/adr/0064. Pure.
+ * The context of a version that a home writes while its start is unverified, and its disks may
+ * therefore be older ones. The context has the time of the row as the disks had it. If such a
+ * version meets a lost one in another region, the context shows that its writer had not seen the
+ * lost one. Pure.
  */
 final class StartContext {
   private StartContext() {}

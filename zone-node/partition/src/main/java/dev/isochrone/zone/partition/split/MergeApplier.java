@@ -33,8 +33,7 @@ import java.util.function.Consumer;
 
 /**
  * Applies the steps by which a partition takes the slots of a child back: it copies the child's
- * store, and then serves the slots with the lower cursors of the two (docs/adr/0040). Used by the
- * apply thread.
+ * store, and then serves the slots with the lower cursors of the two. Used by the apply thread.
  *
  * @param before the partition's metadata before the step
  * @param transactions takes the intents and verdicts that are copied

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the SYNC steps by which a taker's leader copies rows from its node's replica of the giver,
- * while these are served: docs/adr/0100. Used by one thread; blocks on the disk.
+ * while these are served. Used by one thread; blocks on the disk.
  *
  * <pre>
  *   stage      steps                                   ends

@@ -15,8 +15,8 @@ public sealed interface SlotCommand extends Command {
   ApplyResult applyTo(SlotHandler handler);
 
   /**
-   * Takes a step of a split or merge: one partition gives slots away, and another copies their rows
-   * through its own log (docs/adr/0038).
+   * Takes a step of a split or merge: one partition gives slots away, and another takes them with
+   * their rows.
    */
   record Split(SplitStep step) implements SlotCommand {
 

@@ -33,8 +33,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Applies a step of a split: the parent stops serving some slots, the child copies their rows and
- * begins, and the parent removes them (docs/adr/0038). Used by the apply thread.
+ * Applies a step of a split: the parent stops serving some slots, the child gets their rows and
+ * begins to serve, and the parent removes them. Used by the apply thread.
  *
  * @param before the partition's metadata before the step
  * @param transactions takes the intents and verdicts that are copied

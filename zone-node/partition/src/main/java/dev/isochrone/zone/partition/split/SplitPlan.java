@@ -18,8 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * What the directory says about the splits and merges of a partition. The directory assigns the
- * slots first; the leaders compare this plan with their logs, and propose the missing steps:
- * docs/adr/0038 and 0040.
+ * slots first; the leaders compare this plan with their logs, and propose the missing steps.
  *
  * @param isChild whether it gets its identity from a parent, instead of INIT
  * @param give its own merge, or the region's last split if it is the parent. Earlier ones have
@@ -31,8 +30,7 @@ public record SplitPlan(boolean isChild, Optional<SplitStep.Give> give, Ended en
       new SplitPlan(/* isChild= */ false, Optional.empty(), new Ended(0, List.of()));
 
   /**
-   * The splits and merges of a partition that have ended. A log without them is on older disks:
-   * docs/adr/0065.
+   * The splits and merges of a partition that have ended. A log without them is on older disks.
    *
    * @param partitions the number of the region's partition ids after its last split; 0 without one
    * @param merged the partitions that have merged into it

@@ -9,8 +9,8 @@ import dev.isochrone.zone.store.record.StoredRecord;
 import java.util.List;
 
 /**
- * A step of a split or merge, in the log of the parent or of the child: docs/adr/0038 and 0040. A
- * step that comes twice or too late has no effect.
+ * A step of a split or merge, in the log of the parent or of the child. A step that comes twice or
+ * too late has no effect.
  */
 public sealed interface SplitStep {
   /**
@@ -41,7 +41,7 @@ public sealed interface SplitStep {
 
   /**
    * Each replica of the parent hands the rows and conflict records that it has given away to its
-   * node's replica of the child, which shares its log: docs/adr/0185.
+   * node's replica of the child, which shares its log.
    */
   record Fork(int child) implements SplitStep {}
 

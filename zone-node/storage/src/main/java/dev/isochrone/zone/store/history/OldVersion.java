@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param isOvertaken whether {@code row} arrived after the greater version, as after a move
  * @param isErased whether the greater version is an erasure
  * @param merge present for a multi-master row. Then {@code greater} is no version of the row, but
- *     names this region and the time at which its copy changed: docs/adr/0165
+ *     names this region and the time at which its copy changed
  */
 public record OldVersion(
     StoredKey key,

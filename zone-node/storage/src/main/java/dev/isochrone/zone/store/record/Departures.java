@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * The regions that leave or have left, as a partition's log knows them, and how far the partition
- * has relayed their versions: docs/adr/0030.
+ * has relayed their versions.
  *
  * @param relayed the stored key up to which the relay has come, which has no bytes at first; empty
  *     if no relay is under way

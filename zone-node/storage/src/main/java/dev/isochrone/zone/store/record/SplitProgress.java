@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /**
  * A partition's record of its splits and merges. In both, a <b>giver</b> stops serving some slots,
- * and a <b>taker</b> copies their rows from the giver's store, through its own log: docs/adr/0038
- * and 0040. In a split the parent gives; in a merge the child does.
+ * and a <b>taker</b> gets their rows from the giver's store. In a split the parent gives; in a
+ * merge the child does.
  *
  * <pre>
  *   state     transfer  adopted    entered by      left by
@@ -20,8 +20,7 @@ import java.util.Optional;
  * </pre>
  *
  * <p>Below format level 3 there is no SYNC, and the first ADOPT or ABSORB enters "taking". From
- * level 4 on, a split has no SYNC either: the parent's FORK creates the child in that state
- * (docs/adr/0185).
+ * level 4 on, a split has no SYNC either: the parent's FORK creates the child in that state.
  *
  * @param partitions the number of the region's partition ids after the last split or merge; 0 if
  *     there was none

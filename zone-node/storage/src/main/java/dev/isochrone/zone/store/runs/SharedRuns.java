@@ -14,8 +14,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the parent and the child of a split use the same files: docs/adr/0186. Each run hides the
- * slots of the other partition, until maintenance has trimmed its stack.
+ * Lets the parent and the child of a split use the same files. Each run hides the slots of the
+ * other partition, until maintenance has trimmed its stack.
  *
  * <pre>
  *   hidden entries of a stack   trimming
