@@ -1,4 +1,4 @@
-/** A shop in two jurisdictions; README.md is its tutorial. */
+/** An example application: a shop in two jurisdictions. */
 @NullMarked
 package shop;
 

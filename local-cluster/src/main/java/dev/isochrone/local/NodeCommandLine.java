@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param classPath class path in the JVM's syntax
  * @param archive class data archive for this class path, or ahead-of-time cache ({@code *.aot}),
  *     which makes JVMs start faster; a JVM ignores it if it is missing or does not match
- * @param jvmOptions options that override those every node needs (ADR 0004); {@code {node}} is
- *     replaced by the node's name
+ * @param jvmOptions options that override those every node needs; {@code {node}} is replaced by
+ *     the node's name
  * @param engine storage engine section of the node's configuration file
  * @param isThisRelease false if the program may be older, and so refuse newer settings
  */
@@ -29,7 +29,10 @@ public record NodeCommandLine(
   /** The launchers add this where the system has huge pages. Servers get it if this JVM has it. */
   public static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
 
-  /** What the launcher of a release adds to an ahead-of-time cache on Java 25 (ADR 0050). */
+  /**
+   * What the launcher of a release adds to an ahead-of-time cache on Java 25. Without these
+   * options, the JVM takes minutes to optimize a method that the cache's training did not optimize.
+   */
   public static final List<String> EARLY_PROFILING =
       List.of(
           "-XX:+UnlockDiagnosticVMOptions",

@@ -91,7 +91,7 @@ public final class Credentials {
 
   /**
    * Whether a certificate of this side or an authority had an Ed25519 key at the start. Connections
-   * then need the JDK's engine (docs/adr/0072).
+   * then need the JDK's TLS engine, because BoringSSL does not offer that algorithm in handshakes.
    */
   public boolean usesEd25519() {
     return usesEd25519;

@@ -25,7 +25,7 @@ record Baseline(Map<String, Double> rates) {
     rates = Map.copyOf(rates);
   }
 
-  /** The baseline that is part of this release; docs/measurements/performance.md names its machine. */
+  /** The baseline that is part of this release. It was measured on a machine with two cores. */
   static Baseline stored() throws IOException, InputException {
     try (InputStream in =
         Objects.requireNonNull(Baseline.class.getResourceAsStream("baseline.json"))) {

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
 
 /** Three nodes and their controller, as processes that run for the duration of a benchmark. */
 public final class BenchCluster implements AutoCloseable {
-  /** What the launchers add for a server (ADR 0042). */
+  /**
+   * The options that the launchers give a server. A small young generation keeps the collector's
+   * pauses short, and with less inlining the compiler is done sooner.
+   */
   public static final List<String> SERVER_OPTIONS =
       List.of(
           "-Xmn32m",

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /**
  * {@code isochrone train}: does what servers or commands usually do, so that this JVM can record
  * which classes they need and how their methods behave. The build of a release turns the record
- * into an ahead-of-time cache (ADR 0042).
+ * into an ahead-of-time cache, with which a new process loads and optimizes its code sooner.
  */
 @Command(
     name = "train",

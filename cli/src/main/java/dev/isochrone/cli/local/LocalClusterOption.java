@@ -27,7 +27,10 @@ public final class LocalClusterOption {
           "-XX:TieredStopAtLevel=1",
           "-XX:ReservedCodeCacheSize=240m");
 
-  /** The optimizing compiler, which inlines as little as in a node of its own (ADR 0042). */
+  /**
+   * Turns on the optimizing compiler. It inlines as little as in a node that a launcher starts, so
+   * it is done sooner.
+   */
   private static final List<String> OPTIMIZING_OPTIONS =
       List.of(
           "-XX:TieredStopAtLevel=4",

@@ -38,7 +38,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code isochrone dev}: a node and a controller for each region, all in this process (ADR 0195).
+ * {@code isochrone dev}: a node and a controller for each region, all in this process. They are the
+ * real servers, so an application meets the limits, locks and errors of a cluster.
  */
 @Command(
     name = "dev",

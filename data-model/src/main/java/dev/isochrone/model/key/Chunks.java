@@ -18,9 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The stored form of values that don't fit their row: docs/adr/0151. The row has a <b>reference</b>
- * in place of such a value. The value's bytes are in <b>chunks</b>: further rows of the same table,
- * whose keys continue that of the row. So they share its home, slot and subject.
+ * The stored form of values that don't fit their row. The row has a <b>reference</b> in place of
+ * such a value. The value's bytes are in <b>chunks</b>: further rows of the same table, whose keys
+ * continue the row's key. So chunks share the row's home, slot and subject, and logs, links and
+ * backups never meet a row above their limit.
  */
 public final class Chunks {
   public static final int BYTES = 256 << 10;

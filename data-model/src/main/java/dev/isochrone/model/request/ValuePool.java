@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Hands out the reserved values of a sequence in ascending order, each at most once: docs/adr/0162.
- * Losing a pool or an answer only leaves a gap. Thread-safe.
+ * Hands out the reserved values of a sequence in ascending order, each at most once. The leader of
+ * the sequence's counter keeps the pool in memory, and all nodes of its region draw from it, so ids
+ * ascend within the region. Losing a pool or an answer only leaves a gap. Thread-safe.
  */
 public final class ValuePool {
   /**

@@ -19,9 +19,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Translates between the stored documents of a table and the rows that SQL sees: docs/adr/0112. A
- * stored <b>field</b> identifies a column for life. Callers use the column's <b>name</b>, which can
- * change and be reused.
+ * Translates between the stored documents of a table and the rows that SQL sees. They differ
+ * because SQL renames, drops and adds columns without rewriting rows. A stored <b>field</b>
+ * identifies a column for life. Callers use the column's <b>name</b>, which can change and be
+ * reused.
  *
  * <p>Immutable. Creating a view parses the table's definition, so keep it for many rows.
  */

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One line of the audit log; docs/formats.md specifies it. A record has exactly one spelling, in
- * printable ASCII, and its hash covers that spelling.
+ * One line of the audit log. A record has exactly one spelling, as JSON in printable ASCII, and its
+ * hash covers that spelling.
  *
  * @param previous the hash of the record before
  */

@@ -15,8 +15,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks audit records from any number of sources, each by itself and all against each other.
- * docs/setup/audit.md says what that proves. Not thread-safe.
+ * Checks audit records from any number of sources, each by itself and all against each other. That
+ * finds changed, missing, moved and inserted records. The chain of hashes has no secret, so a chain
+ * that was rewritten as a whole shows only against another source, such as an earlier export. Not
+ * thread-safe.
  */
 public final class AuditVerifier {
   private static final int PROBLEMS_MAX = 100;

@@ -24,8 +24,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Reads and writes {@code run.json}, the record of a run. It needs the history of the same run,
- * because findings refer to operations by number. The module's README lists the members.
+ * Reads and writes {@code run.json}, the record of a drill's run: its figures, phases, replication
+ * lags and the verdicts of its checks. Reading needs the history of the same run, because findings
+ * refer to operations by number.
  */
 public final class RunFile {
   private static final ObjectMapper JSON = new ObjectMapper();

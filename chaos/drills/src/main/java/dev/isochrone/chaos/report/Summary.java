@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Formats a run as one line of JSON for scripts. The module's README lists the members; their names
- * must not change.
+ * Formats a run as one line of JSON. Scripts read that line, so the names of its members must not
+ * change.
  */
 public final class Summary {
   private static final ObjectMapper JSON = new ObjectMapper();

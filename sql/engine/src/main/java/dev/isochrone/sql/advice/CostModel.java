@@ -21,8 +21,9 @@ import java.util.Set;
 
 /**
  * Predicts what statements need from other regions under one <b>layout</b>: a {@link Choice} for
- * each table. They run away from the region where the tables began. The rules are those of "What
- * stays in the region" in docs/developing/locality.md.
+ * each table. The model assumes that they run away from the region where the tables began. It
+ * repeats the planner's rules for homes and arbiters in short form, because planning each statement
+ * under each layout would take thousands of plans.
  *
  * <p>A <b>tree</b> is a {@code by-row} table with all tables that follow it. Footprints have no
  * values, so they can't tell whether a row is in its user's region. The model assumes that it is,

@@ -11,7 +11,10 @@ import java.lang.invoke.VarHandle;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the columns of a batch. It reads small values in place: docs/formats.md, section 7. */
+/**
+ * Decodes the columns of a batch. It reads small values directly from the bytes of the stored
+ * documents, so it must follow their encoding.
+ */
 final class StoredColumns {
   private static final VarHandle U32 = ByteReader.bigEndian(int[].class);
   private static final VarHandle U64 = ByteReader.bigEndian(long[].class);

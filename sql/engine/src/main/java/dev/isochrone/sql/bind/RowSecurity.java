@@ -46,9 +46,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/**
- * Checks the privileges on the relations of one statement, and binds their policies: docs/adr/0178.
- */
+/** Checks the privileges on the relations of one statement, and binds their policies. */
 public final class RowSecurity {
   /** What a row must meet: one restrictive policy, or without a name any of the permissive ones. */
   public record Condition(Optional<String> policy, Scalar test) {}

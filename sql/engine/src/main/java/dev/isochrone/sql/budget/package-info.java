@@ -1,5 +1,6 @@
 /**
- * Divides a node's memory, disk and processors among its sessions: docs/adr/0217.
+ * Divides a node's memory, disk and processors among its sessions. A limit for each session would
+ * not protect the node, because a thousand times that limit exceeds its heap.
  *
  * <p>Each session has a {@code Budget}. It counts against the {@code NodeBudget}, and against the
  * {@code Limit}s of its role and its database. If the node has no memory left, this happens:

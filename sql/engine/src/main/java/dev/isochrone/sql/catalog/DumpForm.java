@@ -26,10 +26,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The form of the catalog from which pg_dump writes one script for both PostgreSQL and Isochrone:
- * docs/adr/0184. Placements move from {@code reloptions} into {@link PlacementComment}s, the hidden
- * home column appears, and a primary key is listed as a check, which puts it into {@code CREATE
- * TABLE}.
+ * The form of the catalog from which pg_dump writes one script for both PostgreSQL and Isochrone.
+ * PostgreSQL refuses unknown options, so placements move from {@code reloptions} into {@link
+ * PlacementComment}s. The hidden home column appears, so that pg_dump copies it. A primary key is
+ * listed as a check, which puts it into {@code CREATE TABLE}, so a restore rewrites no table for
+ * it.
  */
 record DumpForm(Visible visible) {
   /** A table whose possible homes are all regions. */

@@ -11,7 +11,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Guesses localities from foreign keys and names, by the rules in docs/developing/locality.md. */
+/**
+ * Guesses localities from foreign keys and names. A table with a name such as {@code customers} has
+ * the tenants, and gets homes by row. Its children follow it, and the tables to which they only
+ * refer become global.
+ */
 final class LocalityGuess {
   /** Tenants often have these names. An earlier one tends to own a later one. */
   private static final List<String> TENANTS =

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Keeps the rule that <b>a table with {@code home_of} has every home of its parent</b> (ADR 0198).
+ * Keeps the rule that <b>a table with {@code home_of} has every home of its parent</b>. Otherwise
+ * the child table would refuse the children of some parents.
  *
  * <pre>
  *   when                                   the rule holds because

@@ -23,9 +23,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Wraps the DDL of partitioned tables and their partitions: docs/adr/0219. A statement first runs
- * as for any table. Its changes then reach the partitions, and {@link PartitionRules} judges the
- * result. All of that is one transaction.
+ * Wraps the DDL of partitioned tables and their partitions, each of which is an ordinary table. A
+ * statement first runs as for any table. Its changes then reach the partitions, and {@link
+ * PartitionRules} judges the result. All of that is one transaction.
  */
 final class PartitionedTables {
   /** The options that leave a table in one home, with the columns that its definition shows. */

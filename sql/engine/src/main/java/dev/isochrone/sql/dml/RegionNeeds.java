@@ -16,8 +16,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The regions that a statement needs, why, and how many round trips they take at most (ADR 0157).
- * It follows from the plan and the directory, and no row is read for it.
+ * The regions that a statement needs, why, and how many round trips they take at most. It follows
+ * from the plan and the directory, and no row is read for it. So it must model the requests that
+ * readers and writers make.
  */
 public record RegionNeeds(Region here, List<Need> all, boolean hasShortCommits) {
   /** Stands for a number of rows or keys that only a run can tell. */

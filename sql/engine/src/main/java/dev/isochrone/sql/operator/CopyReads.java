@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Announces the tables, indexes and homes that a weak read may need: docs/adr/0161. */
+/**
+ * Announces the tables, indexes and homes that a weak read may need. Entries and rows replicate
+ * apart, so the store must choose one moment for all of them before the first read.
+ */
 record CopyReads(List<TableScan> scans, List<IndexPath> ordered, Execution run) {
   /** Only a read at the moment shows where a tenant is. So leaving homes out is an attempt. */
   void announce() {

@@ -25,8 +25,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds the homes of a statement's scans from its {@link Equalities}, before any join is ordered
- * (ADR 0157). So every way to read a table stays in them.
+ * Finds the homes of a statement's scans from its {@link Equalities}, before any join is ordered.
+ * Every way to read a table then stays in these homes, so no estimate decides whether the statement
+ * needs another region.
  *
  * <pre>
  *   a scan whose                                          reads the homes

@@ -1,4 +1,7 @@
-/** Runs the functions and procedures of users: docs/adr/0174. */
+/**
+ * Runs the functions and procedures of users, at the node of their statement. Each expression of
+ * PL/pgSQL is a planned query whose parameters are the variables.
+ */
 @NullMarked
 package dev.isochrone.sql.routine;
 

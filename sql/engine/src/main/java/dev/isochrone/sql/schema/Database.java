@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The stored namespaces that begin with a prefix, such as {@code shop__}: docs/adr/0148. The
- * default database has all others, and its prefix is empty.
+ * A database of SQL: the stored namespaces that begin with a prefix, such as {@code shop__}. So
+ * grants, gRPC and backups need no third part in a table's name. The default database has all other
+ * namespaces, and its prefix is empty.
  *
  * @param object empty for the default database
  */

@@ -310,7 +310,7 @@ public sealed interface Part {
   }
 
   /**
-   * Makes its table partitioned, so that the table has no rows of its own: docs/adr/0219.
+   * Makes its table partitioned, so that the table has no rows of its own.
    *
    * @param columns the one column of the key
    * @param partitions their ids. Each has a {@link PartitionOf} that names this table

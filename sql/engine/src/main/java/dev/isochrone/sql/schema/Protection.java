@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The owner and privileges of an object: docs/adr/0177.
+ * The owner and privileges of an object, as its definition stores them.
  *
  * @param acl empty as long as the object has the initial privileges of its kind
  * @param defaults of a schema or database: the privileges of the objects that are created in it

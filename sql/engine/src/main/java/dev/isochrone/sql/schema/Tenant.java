@@ -5,7 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row that has a home of its own, and a primary key of one other column (ADR 0158).
+ * A row that has a home of its own, and a primary key of one other column. Such a row can follow
+ * its users to their region, together with its descendants.
  *
  * @param key the stored one: the home and the id
  */

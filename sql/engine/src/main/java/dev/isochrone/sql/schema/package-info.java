@@ -1,6 +1,7 @@
 /**
- * The tables of a cluster as SQL sees them. Every SQL object is a stored table with a definition:
- * docs/adr/0090.
+ * The tables of a cluster as SQL sees them. Every SQL object, even a view or a function, is a
+ * stored table with a definition that only this engine interprets. So replication, grants and
+ * backups need no second mechanism.
  *
  * <h2>Localities</h2>
  *
@@ -77,11 +78,9 @@
  *   <li>A node in eu-west looks up her address. Its own home has no entry. Its local copy has one
  *       under us-east, so it reads there. If the copy is behind, the claim leads to the row.
  *   <li>Ada moves to eu-west. One transaction deletes her row, her entry and her orders under
- *       us-east, and writes them under eu-west. The claims stay with their arbiters, and now name
+ *       us-east, and writes them under eu-west. The claims stay with their arbiters, and then name
  *       (eu-west, 1024).
  * </ol>
- *
- * <p>The alternatives to this design are in docs/adr/0154, 0157, 0160 and 0198.
  */
 @NullMarked
 package dev.isochrone.sql.schema;

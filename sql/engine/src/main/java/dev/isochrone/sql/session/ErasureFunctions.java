@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** The functions of docs/operating/erasure.md. */
+/** The SQL functions that erase rows, and that create and erase subjects. */
 final class ErasureFunctions {
   private static final String SIGNATURE =
       "(regclass, any...) (relation text, action text, rows int8) volatile";

@@ -23,8 +23,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs and commits the statement of a session on another node, or hands it back without effect (ADR
- * 0160).
+ * Runs and commits a statement whose session is on another node. If the statement needs its session
+ * or another region, or takes long, this hands it back without effect, and the session's node runs
+ * it.
  */
 public final class ForwardedRun {
   private static final Duration RUN_MAX = Duration.ofSeconds(1);

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a statement that is its own transaction to its only home, where a {@link ForwardedRun} runs
- * it (ADR 0160). A short query of this region goes to the node that leads its partitions.
+ * it. That takes one round trip, instead of one for each index, lock and step of the commit. A
+ * short query of this region goes to the node that leads its partitions.
  */
 record Forwarding(SessionContext context, Settings settings, TransactionBlocks transactions) {
   /** Only saves a round trip: the home hands back whatever uses the session. */

@@ -40,7 +40,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the statements of functions in the transaction of a context: docs/adr/0174. */
+/**
+ * Runs the statements of functions in the transaction of their caller. Each runs to its end before
+ * the function goes on, so that no loop holds a snapshot across writes, DDL and commits.
+ */
 final class NestedStatements implements Host {
   private static final int CACHED_CHARACTERS_MAX = 256 << 10;
   private static final int PLAN_CHARACTERS_MIN = 512;

@@ -44,7 +44,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists and settles the conflict records and siblings of a table: docs/developing/multi-master.md. */
+/** Lists and settles the conflict records and siblings of a table. */
 public record ConflictFunctions(Context context, Table table) {
   private static final String VERSION =
       "id text, key jsonb, value jsonb, region text, written_at timestamptz";

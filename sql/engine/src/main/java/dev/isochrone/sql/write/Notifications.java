@@ -15,7 +15,7 @@ import dev.isochrone.sql.workspace.SessionChannels;
 import java.util.Objects;
 import java.util.Optional;
 
-/** {@code LISTEN}, {@code UNLISTEN}, {@code NOTIFY} and their functions: docs/adr/0176. */
+/** {@code LISTEN}, {@code UNLISTEN}, {@code NOTIFY} and their functions. */
 public final class Notifications {
   private static final int CHANNEL_BYTES_MAX = 63;
   private static final int PAYLOAD_BYTES_MAX = 7_999;

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The values of one sequence that a node has and no session has used. Thread-safe.
  *
- * <p>In a home of a regional sequence, the values pass through the region's {@link ValuePool} (ADR
- * 0162). A statement's first value needs a draw that began after the statement, and statements that
- * wait together share one. Elsewhere the node uses its blocks alone.
+ * <p>In a home of a regional sequence, the values pass through the region's {@link ValuePool}, so
+ * that they ascend across its nodes. For that, a statement's first value needs a draw that began
+ * after the statement did. Statements that wait together share one draw. Elsewhere the node uses
+ * its blocks alone.
  */
 final class SequenceCache {
   private static final long LOCK_WAIT_MILLIS = 50;

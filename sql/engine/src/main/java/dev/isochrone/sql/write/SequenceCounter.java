@@ -31,14 +31,16 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * The row that counts the reserved values of a sequence, or of one stripe (ADR 0155).
+ * The row that counts the reserved values of a sequence, or of one stripe.
  *
- * <p>A counter runs ahead of its standbys and other reachable heirs. Once in each {@link
- * SequenceDefinition#lead} it passes a checkpoint, for which they all must have the checkpoint
- * before. So a failover loses at most two leads, and readers skip two for each of the {@link
- * Setbacks} that the row does not know. The skip needs no confirmation: if another failover loses
- * it, the next reader skips for both. The definition stands in for a missing row, so the first
- * write needs none either.
+ * <p>A failover loses the row's last writes, but inserts must not wait for other regions. So the
+ * counter runs ahead of its standbys and other reachable heirs, by a bounded distance. Once in each
+ * {@link SequenceDefinition#lead} it passes a checkpoint, for which all these regions must have the
+ * checkpoint before. A failover thus loses at most two leads, and readers skip two for each of the
+ * {@link Setbacks} that the row does not know.
+ *
+ * <p>The skip needs no confirmation: if another failover loses it, the next reader skips for both.
+ * The definition stands in for a missing row, so the first write needs no confirmation either.
  */
 record SequenceCounter(Context context, Sequence sequence, int stripe) {
   private static final String GENERATION = "generation";

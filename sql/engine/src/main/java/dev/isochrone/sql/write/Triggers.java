@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fires the triggers of one statement: docs/adr/0175. A writer fires none unless its caller uses
- * {@link #begin}.
+ * Fires the triggers of one statement. A writer fires none unless its caller uses {@link #begin}.
+ * SQL and gRPC do that; restores, replays, erasures and expiry don't.
  *
  * <pre>
  * begin           BEFORE STATEMENT, once for each table and event

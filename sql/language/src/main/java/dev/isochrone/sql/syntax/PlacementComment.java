@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Options within a comment, which PostgreSQL skips: docs/adr/0184. They count after a constraint,
- * before the query of a materialized view, and at the end of a sequence's description.
+ * Options within a comment, which PostgreSQL skips, so that one dump restores into both databases.
+ * They count after a constraint, before the query of a materialized view, and at the end of a
+ * sequence's description.
  */
 public final class PlacementComment {
   /** The name of a check that only carries the comment of a table without a primary key. */

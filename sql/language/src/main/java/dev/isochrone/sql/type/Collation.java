@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The order and the cases of text: docs/adr/0182. Definitions and fragments contain the whole
- * value, so no reader needs a catalog.
+ * The rules by which text sorts and changes its letter case. Definitions and fragments contain the
+ * whole value, so no reader needs a catalog.
  *
  * @param isIcu whether its provider is ICU. The locales of libc also sort by ICU, but change cases
  *     letter by letter

@@ -11,7 +11,7 @@ import jdk.net.ExtendedSocketOptions;
 final class Liveness {
   private static final int PROBE_SECONDS = 5;
 
-  /** With the wait for the first probe, this stays below the 30 s of docs/guarantees/transactions.md. */
+  /** A vanished client must lose its locks within 30 s, including the wait for the first probe. */
   static final int SILENT_SECONDS_MAX = 20;
 
   /** The kernel's table is no snapshot, so one reading can miss an open connection. */

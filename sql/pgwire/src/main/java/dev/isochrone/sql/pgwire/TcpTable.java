@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What Linux knows of the connections to one port. Java's sockets tell none of it: ADR 0117. */
+/**
+ * What Linux knows of the connections to one port, from {@code /proc/net}. Java's sockets don't
+ * tell whether a peer has stopped answering, or has closed a connection that no thread reads.
+ */
 final class TcpTable {
   static final List<Path> FILES = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
 

@@ -149,7 +149,7 @@ class DefaultCollationTest {
     assertThat(run("EXPLAIN SELECT * FROM t WHERE lower(e) = lower('Ä')")).contains("lowered");
   }
 
-  /** If this fails with another ICU, stored indexes need a new format: docs/adr/0182. */
+  /** Indexes store ICU's sort keys. If this fails with another ICU, they need a new format. */
   @Test
   void sortKeysAndCases_ofTwoPlanes_areTheStoredOnes() {
     Hasher all = Hashing.murmur3_128().newHasher();

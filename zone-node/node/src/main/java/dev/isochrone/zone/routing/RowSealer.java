@@ -20,8 +20,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Seals the documents of subjects before they reach a log, and opens them for readers:
- * docs/adr/0049. Everything in between handles only ciphertext. Thread-safe; never blocks.
+ * Seals the documents of subjects before they reach a log, and opens them for readers. Everything
+ * in between handles only ciphertext. So destroying a subject's key makes all copies unreadable,
+ * and replicas can still replay their logs. Thread-safe; never blocks.
  */
 public record RowSealer(SubjectKeys keys) {
   public static final RowSealer NONE = new RowSealer(SubjectKeys.NONE);

@@ -15,8 +15,9 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Decides whether a client gets the columns of SQL or stored documents: docs/adr/0112. Only the
- * port for clients translates; servers exchange stored documents. Thread-safe; never blocks.
+ * Decides whether a client gets the present columns of SQL, or the stored documents, as a backup
+ * needs them. Only the port for clients translates; servers exchange stored documents. Thread-safe;
+ * never blocks.
  */
 public final class RowViews {
   private final Supplier<Directory> directory;

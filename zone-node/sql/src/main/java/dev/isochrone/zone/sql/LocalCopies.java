@@ -28,8 +28,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses the moment of a weak transaction, and tells what its statement can use then:
- * docs/adr/0161. It judges by the replicas of this node; each read checks again. Not thread-safe.
+ * Chooses the one moment at which a weak transaction reads this region's copies, and tells which
+ * tables and indexes its statement can use at that moment. It judges by the replicas of this node;
+ * each read checks again. Not thread-safe.
  */
 final class LocalCopies implements Snapshot {
   /** A statement avoids an older copy if it can. */

@@ -33,7 +33,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Writes a caller's notifications as rows of a queue: docs/adr/0176. Calls block. */
+/**
+ * Writes a caller's notifications as rows of a queue, so that they commit with the caller's
+ * transaction. Calls block.
+ */
 record NodeNotifications(
     NodeStores stores, TableGrants grants, DirectoryChanges changes, Waiter waiter) {
   /** Even with the largest payloads, a row fits a document. */

@@ -7,7 +7,7 @@ import dev.isochrone.sql.error.SqlException;
 import dev.isochrone.sql.error.SqlState;
 import java.util.Optional;
 
-/** Turns refusals into the errors of SQL, and back: docs/reference/errors.md. */
+/** Turns refusals into the errors of SQL, and back. */
 public final class SqlErrors {
   private SqlErrors() {}
 

@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports the losses of a node's partitions to the controllers: docs/adr/0162. Thread-safe. */
+/**
+ * Reports the losses of a node's partitions to the controllers. The directory records them, so that
+ * sequences skip the values that the lost writes may have reserved. Thread-safe.
+ */
 public final class GrpcLossReporter implements LossRestorer.Reporter {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcLossReporter.class);
 

@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Tells which other regions this node can't reach: docs/adr/0156. Thread-safe; never blocks.
+ * Tells which other regions this node can't reach, so that requests for them fail at once, instead
+ * of filling an application's pool of connections. Thread-safe; never blocks.
  *
  * <pre>
  *   state      entered by                                   each tick

@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets a node call other nodes in the name of one of its callers (ADR 0096). The port for servers
- * has the services for clients, behind the same checks. It believes the caller's address,
+ * Lets a node call other nodes in the name of one of its callers, as the console does. The port for
+ * servers has the services for clients, behind the same checks. It believes the caller's address,
  * certificate and login of SQL, because only servers reach it, and verifies the token itself.
  */
 public record Delegations(NodeParts node, AccessInterceptor access) implements ServerInterceptor {

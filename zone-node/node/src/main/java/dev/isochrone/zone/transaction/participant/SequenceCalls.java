@@ -33,7 +33,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the sequences whose counters this node leads: docs/adr/0162. Thread-safe; never blocks.
+ * Serves the sequences whose counters this node leads. All nodes of the region draw their values
+ * here, so that ids ascend across them. Thread-safe; never blocks.
  */
 final class SequenceCalls {
   private static final int POOLS_MAX = 10_000;

@@ -65,8 +65,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Both ends of the calls by which a statement travels to its only home (ADR 0160), a query to its
- * leader (ADR 0207), and work on rows to other residency domains (ADR 0169).
+ * Both ends of the calls by which a statement travels to its only home, a query to its leader, and
+ * the work of DDL on rows to other residency domains.
  */
 final class GrpcStatementCalls implements StatementCalls, AutoCloseable {
   private static final int THREADS_MAX = 64;

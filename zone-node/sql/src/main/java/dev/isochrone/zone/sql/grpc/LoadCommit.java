@@ -39,8 +39,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * A staged commit until an upgrade is finalized: one load (docs/developing/loads.md), which replaces every
- * table that it closes. A timer renews it.
+ * A staged commit until an upgrade is finalized: one load, which replaces every table that it
+ * closes. A timer renews the load.
  */
 final class LoadCommit implements DirectoryChanges.Commit {
   private final DefinitionCalls calls;
