@@ -60,12 +60,12 @@ final class CommandsPage {
             children(main).flatMap(CommandsPage::sections).collect(joining("\n")));
   }
 
-  /** An alias is a second key of the same command. */
+  /** Returns each visible subcommand once, although its aliases are keys too. Omits "help". */
   private static Stream<CommandSpec> children(CommandSpec parent) {
     return parent.subcommands().values().stream()
         .distinct()
         .map(CommandLine::getCommandSpec)
-        .filter(command -> !command.usageMessage().hidden())
+        .filter(command -> !command.usageMessage().hidden() && !command.helpCommand())
         .sorted(Comparator.comparing(CommandSpec::name));
   }
 
