@@ -52,7 +52,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What every JVM that runs Isochrone needs; the launcher, surefire and the manifest say the same (docs/adr/0004). -->
+    <!-- What every JVM that runs Isochrone needs; the launcher, surefire and the manifest say the same. -->
     <isochrone.jvm.flags>--add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</isochrone.jvm.flags>
     <tests.jvm.flags>${isochrone.jvm.flags} -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -XX:MetaspaceSize=256m -Xmn256m -Xms1g -Xmx3g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm.flags>
 

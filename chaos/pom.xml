@@ -117,7 +117,7 @@
             <id>default-test</id>
             <configuration>
               <excludedGroups>${tests.excluded} | processes</excludedGroups>
-              <!-- With -Pci, this JVM lives long enough for the second compiler, which inlines as little as in a server (ADR 0042). -->
+              <!-- With -Pci, this JVM lives long enough for the second compiler, which inlines as little as in a server. -->
               <argLine>${tests.jvm.flags} -XX:TieredStopAtLevel=${tests.chaos.tier} -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=700 -XX:LoopOptsCount=8</argLine>
             </configuration>
           </execution>

@@ -1,4 +1,4 @@
-// Start a cluster and load its env file (README.md). Then run this from the root of the checkout:
+// Start a cluster and load its env file. Then run this from the root of a release or checkout:
 //   java -cp 'target/launcher/*:target/launcher/lib/*' docs/examples/TwelveLines.java
 
 import dev.isochrone.client.ClientConfig;

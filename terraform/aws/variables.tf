@@ -153,7 +153,7 @@ variable "wrapping_keys" {
 
 variable "backups" {
   description = <<-EOT
-    Backups by name (README, 'Backups'). Each runs on the first node of its region, and writes to the prefix NAME of an existing bucket there.
+    Backups by name. Each runs on the first node of its region, and writes to the prefix NAME of an existing bucket there.
     key: one of wrapping_keys in that region. options: more options of `isochrone backup run`, such as "--domain eu --keep 14d".
   EOT
   type        = map(object({ region = string, bucket = string, key = string, options = optional(string, "") }))

@@ -19,7 +19,7 @@ resource "aws_lb" "region" {
   depends_on                       = [aws_ec2_subnet_cidr_reservation.servers]
 
   lifecycle {
-    prevent_destroy = true # the nodes' certificates contain its name; see README, 'Remove'
+    prevent_destroy = true # the nodes' certificates contain its name
   }
 }
 

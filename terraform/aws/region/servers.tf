@@ -32,7 +32,7 @@ resource "aws_kms_key" "region" {
   })
 
   lifecycle {
-    prevent_destroy = true # without the key, all data is unreadable; see README, 'Remove'
+    prevent_destroy = true # without the key, all data is unreadable
   }
 }
 
@@ -56,7 +56,7 @@ resource "aws_ebs_volume" "data" {
   tags              = { Name = "${var.cluster}-${each.key}" }
 
   lifecycle {
-    prevent_destroy = true # it may have the last copy of rows; see README, 'Remove'
+    prevent_destroy = true # it may have the last copy of rows
   }
 }
 
@@ -205,7 +205,7 @@ resource "aws_instance" "server" {
   }
 
   lifecycle {
-    # Apply alone never stops a server. Operators replace instances with -replace, one zone at a time (README, 'Upgrade or change servers').
+    # Apply alone never stops a server. Operators replace instances with -replace, one zone at a time.
     ignore_changes = [launch_template, user_data]
 
     # Only a boot formats and mounts a new volume, and detaching the old one leaves the instance stopped.

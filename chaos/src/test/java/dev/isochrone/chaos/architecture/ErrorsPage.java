@@ -86,8 +86,8 @@ After `40001` or `40P01`, run the transaction again. **After `40003` it may have
       case READ_AGAIN -> "The request has no effect. Read the row, then decide again.";
       case NEVER -> "The request has no effect, and repeating it can't succeed.";
       case UNKNOWN ->
-          "The request may have taken effect, or may still do so. Repeat it only if it belongs to a"
-              + " session.";
+          "The request may have taken effect, or may still do so; some codes say that it has. Repeat it"
+              + " only in a write session, which applies it once.";
     };
   }
 }

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 
 /**
  * Checks that every version of a multi-master row is either visible, replaced by a writer that had
- * read it, or recorded as lost (conflict-resolution/README.md).
+ * read it, or recorded as lost.
  *
  * <p>Under LWW, a row has only one visible version. So the last stamp of a writer's context is the
  * version it had read.

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>After a line on standard input, it finishes its requests and prints a line. After another
  * line, it reads all rows once and ends. It ends at once if standard input does. It appends every
- * operation to a history file (chaos/README.md).
+ * operation to a history file.
  */
 @SuppressWarnings("deprecation") // 0.1.0 has only these names.
 final class ReleasedApiClient {

@@ -37,7 +37,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Rebuilds a directory from the nodes' copies, after most of its voters are lost for good.",
       "It is refused while a majority answers. Make sure that the lost voters stay down: if they"
-          + " are only cut off, the cluster gets two directories. It ends an upgrade from 0.2.0 or earlier.",
+          + " are only cut off, the cluster gets two directories."
+          + " It raises the format level to at least 3, so older servers can't return.",
       "With TLS, use a node certificate, because the command connects to the controllers'"
           + " internal port."
     },

@@ -144,7 +144,7 @@ public enum RefusalCode {
   LOCKED(
       230,
       LATER,
-      "A transaction has locked the row, and did not end in time; or a load has closed its table.",
+      "A transaction has locked the row, and did not end in time; or a load, migration or large transaction has closed its table.",
       "Try again; if it lasts, `isochrone transactions` says what the transaction waits for."),
   CONDITION_FAILED(
       300,
