@@ -29,9 +29,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +47,7 @@ import org.awaitility.Awaitility;
 /** A cluster that was created by the release. Each server runs the release or this build. */
 record ReleasedCluster(Release release, LocalDeployment deployment) implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final String SQL_LOGIN = "user=test&sslmode=disable";
 
   private static final String TABLES =
       """
@@ -113,10 +116,24 @@ record ReleasedCluster(Release release, LocalDeployment deployment) implements A
             .address());
   }
 
+  /** Connects to the first node that answers, and tries those of a region first. */
+  Sql connectSqlNear(String region) throws SQLException {
+    String hosts =
+        deployment.nodes().stream()
+            .sorted(Comparator.comparing(node -> !node.region().equals(new Region(region))))
+            .map(node -> sqlAddress(node.address()).toString())
+            .collect(Collectors.joining(","));
+    return new Sql(
+        DriverManager.getConnection(
+            "jdbc:postgresql://%s/isochrone?socketTimeout=150&%s".formatted(hosts, SQL_LOGIN)));
+  }
+
   private static Sql connectSql(Address node) throws SQLException {
-    return Sql.connect(
-        new Address(node.host(), node.port() + NodeFile.Sql.PORT_OFFSET),
-        "user=test&sslmode=disable");
+    return Sql.connect(sqlAddress(node), SQL_LOGIN);
+  }
+
+  private static Address sqlAddress(Address node) {
+    return new Address(node.host(), node.port() + NodeFile.Sql.PORT_OFFSET);
   }
 
   /** Replaces a server by this build, and waits until the next one may be replaced. */
