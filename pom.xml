@@ -15,7 +15,7 @@
     </license>
   </licenses>
 
-  <!-- Bottom first: a module sees only modules above it in this list (docs/ARCHITECTURE.md, section 2). -->
+  <!-- Bottom first: a module sees only modules above it in this list. -->
   <modules>
     <module>hlc</module>
     <module>data-model</module>

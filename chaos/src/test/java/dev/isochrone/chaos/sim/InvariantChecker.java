@@ -24,7 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Checks the invariants of docs/ARCHITECTURE.md, section 7, at every entry that any replica
+ * Checks the invariants of docs/ARCHITECTURE.md at every entry that any replica
  * applies. Stores the changes of each partition as they were first seen, for {@link
  * OutcomeChecker}.
  */
