@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The keys that a store has flushed since they were last taken. With them, a reader keeps a copy of
- * the engine's content up to date, except that the copy keeps the rows of cleared tables.
- * Thread-safe.
+ * Collects the keys that a store has flushed since they were last taken. A reader that copies the
+ * engine's content reads these keys again to keep its copy up to date. The keys of a dropped table
+ * that is cleared as a whole are not listed, so the copy keeps those rows. Thread-safe.
  */
 public final class FlushedKeys {
   private static final long BYTES_MAX = 32L << 20;
@@ -36,7 +36,11 @@ public final class FlushedKeys {
     this.isWatched = isWatched;
   }
 
-  /** Takes the keys. Empty for good once keys were missed: too many, or by an installed state. */
+  /**
+   * Takes the keys that were flushed since the last call. The result is empty from the moment that
+   * keys were missed, because they needed too much memory or the store has replaced its whole
+   * content.
+   */
   public synchronized Optional<List<Key>> take() {
     List<Key> taken = keys;
     keys = new ArrayList<>();

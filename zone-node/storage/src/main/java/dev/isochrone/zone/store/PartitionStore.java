@@ -87,13 +87,21 @@ public final class PartitionStore implements AutoCloseable {
   /** A share of the node's memory has room for this many memtables. */
   private static final int MEMTABLES_PER_SHARE = 4;
 
-  /** A store without changes flushes after this many log entries, which a restart would replay. */
+  /**
+   * A store without changes flushes after this many log entries, so that a restart need not replay
+   * more.
+   */
   private static final int IDLE_ENTRIES_MAX = 4_096;
 
-  /** It also flushes this often between two checkpoints, which only follow flushes. */
+  /**
+   * A store without changes also flushes this often between two checkpoints, because a checkpoint
+   * can only follow a flush.
+   */
   private static final int IDLE_FLUSHES_PER_CHECKPOINT = 8;
 
-  /** Passing so many rows costs about as much as a get. */
+  /**
+   * For {@code areNew}: reading this many other rows in sequence costs about as much as one get.
+   */
   private static final int OTHERS_PER_NEW_ROW_MAX = 8;
 
   private final KvEngine engine;
@@ -305,7 +313,7 @@ public final class PartitionStore implements AutoCloseable {
     return find(key, /* caches= */ false);
   }
 
-  /** Apply thread: for rows that are read now, and replaced by a later entry. */
+  /** Apply thread: creates a cache for rows that are read now, and replaced by a later entry. */
   public KeptRows keepRows(int bytesMax) {
     return new KeptRows(source, this::newestToReplace, bytesMax);
   }
@@ -319,6 +327,7 @@ public final class PartitionStore implements AutoCloseable {
           inMemory == null
               ? engine.row(key, caches).map(entry -> KeyedRow.of(entry).row())
               : inMemory.isRemoved() ? Optional.empty() : Optional.of(inMemory);
+      // If an install has replaced the store's content during the read, read again.
       if (view.installCount() == source.view().installCount()) {
         return row;
       }
@@ -326,11 +335,13 @@ public final class PartitionStore implements AutoCloseable {
   }
 
   /**
-   * Apply thread: true only if these keys ascend, and the store has no state of any. It reads the
-   * rows between them, and gives up as soon as those are far more than the keys that it has passed.
+   * Apply thread: whether these keys ascend and the store has none of them, not even as a
+   * tombstone. One scan of their range replaces a get for each key. The scan gives up when it meets
+   * far more other rows than it has passed keys, so false does not prove that a key exists.
    */
   public boolean areNew(List<StoredKey> keys) {
-    // The get spares a block of updates the sorting of the memtables.
+    // Try the first key with a get. If the rows are updates, that avoids the scan, for which the
+    // memtables would have to be sorted.
     if (!Comparators.isInStrictOrder(keys, Comparator.naturalOrder())
         || newestToReplace(keys.get(0)).isPresent()) {
       return false;
@@ -349,8 +360,14 @@ public final class PartitionStore implements AutoCloseable {
     }
   }
 
+  /**
+   * Whether none of the ascending {@code others} is among the keys. Also false if they are too
+   * many.
+   */
   private static boolean lacks(Iterator<StoredKey> others, List<StoredKey> keys) {
     for (int seen = 0; others.hasNext(); seen++) {
+      // A key that is not found gives the number of keys below it, plus 1. A key that is found
+      // gives 0 or less.
       int passed = -Collections.binarySearch(keys, others.next());
       if (passed <= 0 || seen > OTHERS_PER_NEW_ROW_MAX * (passed + OTHERS_PER_NEW_ROW_MAX)) {
         return false;
@@ -376,7 +393,7 @@ public final class PartitionStore implements AutoCloseable {
     return StoreSnapshot.take(source);
   }
 
-  /** The ranges that readers skip. */
+  /** The ranges of keys that are known to have no live row, and that readers therefore skip. */
   public DeadRanges deadRanges() {
     return source.deadRanges();
   }
@@ -429,9 +446,10 @@ public final class PartitionStore implements AutoCloseable {
   }
 
   /**
-   * Collects the changes of a table from now on. Every later snapshot contains the earlier ones.
+   * Collects the changes of a table from now on. Every snapshot that is taken later contains the
+   * changes from before this call, so the subscriber misses none.
    *
-   * @param freeBytes the memory that it shares with other queues
+   * @param freeBytes the memory that the queue shares with other queues
    */
   public RowChanges subscribe(int tableId, Semaphore freeBytes) {
     RowChanges changes = new RowChanges(tableId, freeBytes, subscribers::remove);
@@ -511,6 +529,7 @@ public final class PartitionStore implements AutoCloseable {
     completedEntry = new CompletedEntry(metadata, sessions);
     completeEntry(metadata);
     view.active().endEntry(outbox.last());
+    // The entry has dropped slots in a split. Their rows leave the engine with this flush.
     if (!view.active().dropped().isEmpty()) {
       var _ = flush();
       awaitFlushes(); // No later entry may find the rows.
@@ -527,8 +546,10 @@ public final class PartitionStore implements AutoCloseable {
   }
 
   /**
-   * Whether the log needs a flush, even if no record has changed. A member whose log was cut votes
-   * freely only once it has stored a later term.
+   * Whether a flush is due for the sake of the Raft log, even if no record has changed. That is so
+   * when many entries or bytes were applied since the last freeze, and when the term has changed.
+   * The term matters because a replica whose log was cut votes freely only once it has stored a
+   * later term.
    */
   private boolean holdsLogBack(LogPosition applied) {
     return applied.term() != lastFrozen.term()
@@ -707,14 +728,19 @@ public final class PartitionStore implements AutoCloseable {
     return installed;
   }
 
-  /** Prepares {@link #drop}. */
+  /**
+   * The sum of the digests and row counts in the slots that a split gives away. Advance it before
+   * {@link #drop}, which otherwise has to read all these rows.
+   */
   public SlotSum slotSum() {
     return slotSum;
   }
 
   /**
-   * Apply thread: removes the rows and conflict records of some slots at the end of this entry.
-   * They must not have changed since the last {@link #flush}.
+   * Apply thread: removes the rows and conflict records of some slots at the end of this entry,
+   * because a split gives them away. They must not have changed since the last {@link #flush}.
+   *
+   * @return the part of the partition's digest and row counts that they make up
    */
   public SlotSum.Total drop(SlotSet slots) {
     awaitFlushes();
@@ -729,8 +755,8 @@ public final class PartitionStore implements AutoCloseable {
   }
 
   /**
-   * Apply thread: fills an empty store with what another one is about to {@link #drop}. On return
-   * that survives a power loss.
+   * Apply thread: fills the empty store of a split's child with the slots that its parent is about
+   * to {@link #drop}. On return the content survives a power loss.
    */
   public void inherit(PartitionStore parent, PartitionMetadata metadata) throws IOException {
     suspend();
@@ -744,6 +770,7 @@ public final class PartitionStore implements AutoCloseable {
     resume(metadata, Optional.of(parent.deadRanges()));
   }
 
+  /** Stops flushes, reads and exports, before the whole content is replaced. */
   private void suspend() {
     completedEntry = null;
     flusher.suspend();
@@ -752,6 +779,7 @@ public final class PartitionStore implements AutoCloseable {
     slotSum.cancel();
   }
 
+  /** Ends {@code suspend}. All that was derived from the former content starts anew. */
   private void resume(PartitionMetadata installed, Optional<DeadRanges> inherited) {
     slotSum.onWritten(List.of());
 

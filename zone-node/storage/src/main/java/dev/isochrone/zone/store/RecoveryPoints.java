@@ -44,7 +44,10 @@ public interface RecoveryPoints {
    */
   void onInstalled(PartitionMetadata metadata) throws IOException;
 
-  /** Like {@link #onInstalled}, for runs that were verified when another store wrote them. */
+  /**
+   * Like {@link #onInstalled}, for the child of a split, which has got its parent's runs. These
+   * were verified when the parent wrote them, and need not be read again.
+   */
   default void onInherited(PartitionMetadata metadata) throws IOException {
     onInstalled(metadata);
   }
@@ -53,10 +56,11 @@ public interface RecoveryPoints {
   LogPosition checkpointed();
 
   /**
-   * Says when the next checkpoint is due at the latest. Thread-safe.
+   * Sets when the next checkpoint is due at the latest. Thread-safe.
    *
-   * @param entriesMax after this many log entries
-   * @param isDiskFull as soon as it frees a little of the log or of the store's old files
+   * @param entriesMax it is due after this many log entries
+   * @param isDiskFull if true, it is due as soon as it would free a little of the log or of the
+   * store's old files
    */
   default void limitLog(long entriesMax, boolean isDiskFull) {}
 

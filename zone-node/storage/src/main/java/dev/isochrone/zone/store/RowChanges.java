@@ -13,10 +13,10 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
- * The changes of one table's rows, for a reader that derives state from them outside the apply
- * thread. The apply thread never waits for the reader. Instead the queue closes when its memory
- * runs out, and the reader must start again. So it does when the store installs another state.
- * Thread-safe.
+ * A queue with the changes of one table's rows, for a reader that derives state from them outside
+ * the apply thread, such as an index. The apply thread never waits for the reader. Instead the
+ * queue closes when its memory runs out, and the reader must start again. The queue also closes
+ * when the store replaces its content or drops slots. Thread-safe.
  */
 public final class RowChanges implements AutoCloseable {
   private static final int OVERHEAD_BYTES = 250;

@@ -28,15 +28,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums the digest and the row counts that an engine has in some slots, so that a split need not
- * read them while its log waits. It walks the engine in steps, and each flush corrects the sum for
- * the keys that the walk has left behind. Nothing is stored. Thread-safe; blocks on the disk.
+ * Computes the part of a partition's digest and row counts that lies in some slots. A split needs
+ * that sum when it gives the slots away, and without this class would have to read their rows while
+ * its log waits.
+ *
+ * <p>The sum is prepared in the background, by a <b>walk</b> over the engine in steps. The rows
+ * change meanwhile. So each flush corrects the sum for the changed keys that the walk has passed
+ * already: it subtracts the old entry, and adds the new one. The walk finds the other changes by
+ * itself. Nothing is stored, so a restart begins again. Thread-safe; blocks on the disk.
  */
 public final class SlotSum {
-  /** A flush may have to wait for a step. */
+  /**
+   * The bytes that one step reads. They are limited because a flush may have to wait for a step.
+   */
   private static final long STEP_BYTES_MAX = 8L << 20;
 
-  /** Small enough that the watchdog sees progress on a slow disk. */
+  /**
+   * The size of the steps while apply waits for the sum. They are small enough that the watchdog
+   * sees progress on a slow disk.
+   */
   private static final long AWAITED_STEP_BYTES_MAX = 256L << 10;
 
   /** The fixed cost of an entry, counted as bytes of a step. */
@@ -52,7 +62,7 @@ public final class SlotSum {
   private final SortedMap<RowCountKey, Long> counts = new TreeMap<>();
   private SlotSet slots = SlotSet.EMPTY;
 
-  // Where the walk continues.
+  // Where the walk continues: an index into FAMILIES, and a key in that family.
   private int family;
   private Bytes next = Bytes.EMPTY;
 
@@ -78,6 +88,8 @@ public final class SlotSum {
       cancel();
       slots = wanted;
     }
+    // During a flush, walk the content from before it, because onWritten will correct the sum
+    // against that content. If there is no such snapshot, take no step until the flush ends.
     if (beforeFlush != null) {
       walk(beforeFlush, bytesMax);
     } else if (!isWriting) {
@@ -95,6 +107,7 @@ public final class SlotSum {
         KvEntry entry = entries.next();
         if (slots.contains(entry.key(), Integer.BYTES)) {
           add(FAMILIES.get(family), entry, 1);
+          // Appending a zero byte gives the smallest key after this one.
           next = Bytes.wrap(Arrays.copyOf(entry.key().shared(), entry.key().length() + 1));
         } else {
           next = slots.nextEdge(entry.key(), Integer.BYTES);
@@ -174,6 +187,7 @@ public final class SlotSum {
     isWriting = false;
   }
 
+  /** Whether the change is in the slots, at a key that the walk has passed. */
   private boolean isSummed(KvChange change) {
     int index = FAMILIES.indexOf(change.family());
     return index >= 0

@@ -55,7 +55,7 @@ public final class StoreVerifier {
     return check(snapshot, Keyspaces.ALL, shouldContinue);
   }
 
-  /** Like {@link #verify}, but leaves what is in runs to their scrub. */
+  /** Like {@link #verify}, but skips the content of runs, which the daily scrub checks. */
   public static PartitionMetadata verifyOutsideRuns(
       KvSnapshot snapshot, BooleanSupplier shouldContinue) {
     return check(
@@ -64,7 +64,10 @@ public final class StoreVerifier {
         shouldContinue);
   }
 
-  /** The metadata with the digest and the counts of what {@link KvSnapshot#salvage} finds. */
+  /**
+   * For the salvage of a damaged store: returns its metadata, with the digest and the row counts of
+   * only those entries that {@link KvSnapshot#salvage} still finds.
+   */
   public static PartitionMetadata recount(KvSnapshot snapshot) {
     PartitionMetadata metadata = verifyOutsideRuns(snapshot, () -> true);
     StoreVerifier verifier = new StoreVerifier(() -> true, metadata.outbox().trimmed());
@@ -85,6 +88,8 @@ public final class StoreVerifier {
       throw StoreException.damaged(ColumnFamily.OUTBOX, "it does not end where the metadata says");
     }
     SessionCodec.verify(snapshot, metadata.applied());
+    // Without the rows, the metadata's digest can't be compared. The records outside the runs have
+    // a separate digest for this case.
     if (!keyspaces.contains(Keyspaces.ROWS)) {
       if (!RecordsDigest.read(snapshot).orElse(verifier.digest).equals(verifier.digest)) {
         throw StoreException.damaged(ColumnFamily.LOCKS, "the records do not match their digest");

@@ -45,7 +45,11 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The port for PostgreSQL's clients, if the configuration has one. */
+/**
+ * The port for PostgreSQL's clients, if the configuration has one. It also serves two calls from
+ * other servers: to cancel a statement of a session at this node, and to move a tenant to another
+ * home.
+ */
 public final class SqlFeature implements NodeFeature, SqlServer.Node {
   private static final Logger LOG = LoggerFactory.getLogger(SqlFeature.class);
   private static final long CANCEL_SECONDS_MAX = 5;
@@ -113,6 +117,7 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
         move -> MoveTenantAnswer.getDefaultInstance());
   }
 
+  /** Returns the next process id that no session of this node has. The ids repeat in a cycle. */
   @Override
   public int nextPid() {
     return IntStream.generate(pids)
@@ -126,7 +131,10 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
     return node.controllers().checkInService().map(Refusal::message);
   }
 
-  /** The key stands for the session's user. A full audit log does not stop the cancel. */
+  /**
+   * Writes a request to cancel into the audit log. Such a request has no login, only the session's
+   * secret key, so the event names the session's user. A full audit log does not stop the cancel.
+   */
   @Override
   public void onCancelled(int pid, String address) {
     String user = engine.activity().find(pid).map(SessionActivity::user).orElse("");
@@ -137,6 +145,10 @@ public final class SqlFeature implements NodeFeature, SqlServer.Node {
     var _ = logins.access().audit().tryAppend(event);
   }
 
+  /**
+   * Passes a request to cancel on to the other nodes that may have the session. A process id
+   * contains a hash of its node's name, and several nodes can have the same hash.
+   */
   @Override
   public void forwardCancel(CancelKey key, String address) {
     node.directory().get().regions().values().stream()

@@ -37,7 +37,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What SQL needs of a node: the engine, and the store of each connection. */
+/**
+ * Creates, connects, schedules and closes the parts that SQL needs on a node: the engine, table
+ * locks, the calls to other nodes, and background work such as continuous views and erasures. It
+ * also gives each connection its {@link Store}, the interface through which the engine reaches
+ * rows.
+ */
 final class StoreFeature implements NodeFeature {
   private static final Duration LOAD_RENEWAL = Duration.ofSeconds(3);
   private static final Duration ENGINE_TICK = Duration.ofSeconds(10);

@@ -39,15 +39,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Creates subjects for SQL, and erases what depends on a subject's rows. That must precede the
- * removal of the subject's key, because children and index entries are found by the rows' values.
- * It checks no grants.
+ * Creates subjects for SQL, and erases them together with all that depends on their rows: child
+ * rows, index entries and materialized views. It checks no grants.
+ *
+ * <p>To <b>forget</b> a subject is to remove its encryption key, after which its rows read as
+ * absent. Children and index entries are found by the values of these rows, so they must be erased
+ * first.
+ *
+ * <p>A <b>scope</b> says which rows of one table belong to the subject. The work on these rows is
+ * divided into <b>steps</b>, such as "erase them" or "check that there are none". Rows must not
+ * leave their residency domain, so a node of each domain takes the step for the rows there.
  */
 record SubjectErasures(
     NodeParts node, SubjectsService service, DirectorySpread spread, NodeErasures erasures) {
   private static final Duration STEP_MAX = Duration.ofHours(1);
 
-  /** Nodes store plain rows until they know of the subject, so it looks for rows twice. */
+  /**
+   * Creates a subject for rows that don't exist yet, and throws if one does. A node stores rows
+   * without the subject's encryption until it knows of the subject. So this method looks for rows
+   * before the creation, and again once all nodes have confirmed it.
+   */
   void create(
       String name, String wrappingKey, SetMultimap<TableSpec, ScanRange> rows, Waiter waiter) {
     var request = CreateSubjectRequest.newBuilder().setName(name).setWrappingKey(wrappingKey);
@@ -72,14 +83,22 @@ record SubjectErasures(
     rows.keySet().forEach(table -> inEachDomain(table, scopes, Step.REQUIRE_NO_ROWS, waiter));
   }
 
-  /** The same as {@link #erase}, but it never blocks. */
+  /**
+   * Starts {@link #erase} without blocking. If nothing depends on the subject's rows, it only
+   * forgets the subject.
+   */
   CompletableFuture<Outcome<SubjectChanged>> start(String name) {
     return tablesOf(name).isEmpty()
         ? service.forget(name)
         : erasures.start(waiter -> erase(name, waiter));
   }
 
-  /** The erasure needs to read the rows, so the key goes last. */
+  /**
+   * Erases the subject's rows in transactional tables, with all that depends on them, and then
+   * forgets the subject. The key is removed after the erasure, because the erasure must read the
+   * rows. Finally it replaces the materialized views of the tables that are not transactional.
+   * Blocks.
+   */
   @CanIgnoreReturnValue
   SubjectChanged erase(String name, Waiter waiter) {
     var unusedCheck = SqlErrors.valueOf(service.subjects().erase(name));
@@ -92,7 +111,8 @@ record SubjectErasures(
     if (tables.isEmpty()) {
       forget(name, waiter);
     } else {
-      // A row that is written now would vanish, and leave its index entries and children.
+      // Lock out writers, and check that no row is left, before the key is removed. A row that is
+      // written now would vanish with the key, and leave its index entries and children.
       erasures.withCascade(
           tables.get(0),
           waiter,
@@ -116,6 +136,10 @@ record SubjectErasures(
     boolean unusedAll = isKnownEverywhere(name, Subject::isErased, waiter);
   }
 
+  /**
+   * Waits until this node's directory shows the subject in a state. Returns whether all other nodes
+   * then confirm in time that they have that version of the directory.
+   */
   private boolean isKnownEverywhere(String name, Predicate<Subject> state, Waiter waiter) {
     SqlErrors.throwIfRefused(
         waiter.await(
@@ -139,6 +163,11 @@ record SubjectErasures(
         .toList();
   }
 
+  /**
+   * Has a step taken for the subject's rows in all homes of a table. This node covers the homes
+   * whose rows its region may store. For the rest it calls a node of one remaining home at a time,
+   * which covers all homes whose rows that region may store.
+   */
   private void inEachDomain(TableSpec table, List<SubjectScope> scopes, Step step, Waiter waiter) {
     var request = EraseScopesRequest.newBuilder().setTableId(table.id()).setStep(step);
     scopes.stream()
@@ -166,6 +195,7 @@ record SubjectErasures(
     }
   }
 
+  /** Takes one step at this node, for the rows of the table that the request's scopes select. */
   SubjectChanged takeStep(EraseScopesRequest request, Waiter waiter) {
     TableSpec table =
         node.directory()

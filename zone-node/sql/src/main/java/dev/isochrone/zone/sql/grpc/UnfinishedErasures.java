@@ -17,11 +17,17 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The erasures at this node that have deleted their rows, and then failed. Thread-safe. */
+/**
+ * Remembers the erasures at this node that have deleted their rows, and then failed before they had
+ * hidden the rows' history. It reports each as a stall, so that an operator runs it again. The list
+ * is only in memory. Thread-safe.
+ */
 final class UnfinishedErasures {
   private static final int COUNT_MAX = 1_000;
 
-  /** It has only a hash of the key, so the erased value is not kept. */
+  /**
+   * Identifies an erasure. It has only a hash of the row's key, so the erased value is not kept.
+   */
   private record Erasure(int firstTableId, Bytes keyHash) {}
 
   private record Failure(String table, long atNanos, Duration window) {}
@@ -43,6 +49,7 @@ final class UnfinishedErasures {
       failures.remove(erasure);
       return result;
     } catch (SqlException e) {
+      // An erasure reports this state if it fails after its deletions may have committed.
       if (e.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN && failures.size() < COUNT_MAX) {
         failures.putIfAbsent(
             erasure, new Failure(table.label(), ticker.nanos(), table.attributes().history()));
@@ -51,7 +58,10 @@ final class UnfinishedErasures {
     }
   }
 
-  /** After the window of its table, no repeat can finish an erasure. */
+  /**
+   * Lists the unfinished erasures, oldest first. It drops those that are older than their table's
+   * window of history, because a repeat can't finish them any more.
+   */
   List<Stall> list() {
     failures.values().removeIf(failure -> ageOf(failure).compareTo(failure.window()) > 0);
     return failures.values().stream()

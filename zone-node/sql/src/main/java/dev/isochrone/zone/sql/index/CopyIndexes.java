@@ -41,8 +41,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a {@link ReplicaIndex} for each replica of a node and each index of a multi-master table.
- * One thread advances them in turns. Thread-safe.
+ * Maintains the indexes of multi-master tables on one node, and selects the rows for the scans that
+ * use them. Each replica derives the entries of such an index from its own rows, so there is one
+ * {@link ReplicaIndex} for each pair of replica and index.
+ *
+ * <p>One thread advances all of them in turns: it fills new ones from the stored rows, and applies
+ * the changes of rows. While an index is not filled, a lookup reads all rows of its range, and
+ * tests each. Thread-safe.
  */
 public final class CopyIndexes implements ScanFilters, AutoCloseable {
   private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
@@ -50,17 +55,19 @@ public final class CopyIndexes implements ScanFilters, AutoCloseable {
   private static final int MEMTABLE_BYTES_MIN = 64 << 10;
   private static final int MEMTABLE_BYTES_MAX = 1 << 20;
 
+  /** One index at one replica: the replica's store, and the id of the index. */
   private record Place(PartitionStore store, long index) {}
 
   private final NodeParts node;
   private final Supplier<Collection<PartitionReplica>> replicas;
+  /** Supplies the indexes that the present schema defines, by their ids. */
   private final Supplier<Map<Long, RowPositions>> definitions;
   private final ReplicaIndex.Resources resources;
   private final Map<Place, ReplicaIndex> indexes = new ConcurrentHashMap<>();
   private final ScheduledExecutorService thread;
   private final AtomicBoolean isRunning = new AtomicBoolean();
 
-  /** The pauses after failures. Only the thread uses them. */
+  /** The indexes that have failed, and when each is tried again. Only the thread uses this map. */
   private final Map<Place, TimeLimit> pauses = new HashMap<>();
 
   public CopyIndexes(
@@ -89,6 +96,10 @@ public final class CopyIndexes implements ScanFilters, AutoCloseable {
         .collect(Collectors.toMap(CopyIndex::id, index -> new RowPositions(index, sealer)));
   }
 
+  /**
+   * Creates the temporary storage for the entries of one index at one replica. Its buffer in memory
+   * is an equal share of {@code bytesOfAll}, within fixed limits.
+   */
   private Scratch newScratch(SpillSpace space, int bytesOfAll) {
     int count = Math.max(1, replicas.get().size() * definitions.get().size());
     return new Scratch(
@@ -154,6 +165,10 @@ public final class CopyIndexes implements ScanFilters, AutoCloseable {
     }
   }
 
+  /**
+   * Frees the indexes whose replica or definition is gone, and advances each other one by a step.
+   * Returns whether a fill needs more steps.
+   */
   private boolean advanceAll() {
     Map<Long, RowPositions> defined = definitions.get();
     Set<Place> wanted = places(defined);

@@ -35,9 +35,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one index for the rows of one replica. Each use takes a snapshot, and first
- * applies the changes up to that snapshot, so the entries cover exactly its rows. Thread-safe;
- * blocks on the disk.
+ * The entries of one index of a multi-master table, for the rows of one replica. An entry maps a
+ * <b>position</b>, the encoded values of the indexed columns, to the key of a row. The entries are
+ * sorted, and kept in temporary files.
+ *
+ * <p>A <b>fill</b> builds a new set of entries by reading the table in steps. Changes of rows
+ * arrive in a queue from the store. Each lookup and each step takes a snapshot, and first applies
+ * the changes up to that snapshot, so the entries cover exactly its rows. Deleted entries pile up,
+ * so from time to time a new fill replaces the set that serves lookups. Thread-safe; blocks on the
+ * disk.
  *
  * <pre>
  *   served   filling   state
@@ -62,7 +68,7 @@ final class ReplicaIndex {
 
   private static final int KEY_OVERHEAD_BYTES = 88;
 
-  /** To index a row costs as much as to pass so many deleted entries. */
+  /** Indexing one row costs about as much as skipping this many deleted entries in a lookup. */
   private static final int ROW_COST = 10;
 
   /** What the indexes of a node share. */
@@ -74,15 +80,21 @@ final class ReplicaIndex {
     final PrivateRows sorted = scratch.newRows();
     final TimeLimit erasuresDue = TimeLimit.in(ERASURE_DELAY, resources.ticker());
     final long erasedSubjects = positions.erasedSubjects();
+    /** The keys that the fill has yet to read. */
     StoredKeyRange unfilled = StoredKeyRange.ofTable(positions.index().table().id());
     long filledRows;
     boolean hasErasedRows;
 
     /**
-     * The cost of the changes and deleted entries so far. A fill is due when it would be cheaper.
+     * The cost of the changes so far, and of the deleted entries that lookups have skipped. The
+     * unit is one skipped entry.
      */
     long waste;
 
+    /**
+     * Moves a row from its former positions to its new ones. An entry's value is the key of its
+     * row, and an empty value marks a deleted entry.
+     */
     void replace(StoredKey key, Set<Bytes> before, Set<Bytes> after) {
       Sets.difference(before, after)
           .forEach(old -> sorted.put(CopyIndex.entry(old, key), Bytes.EMPTY));
@@ -90,6 +102,10 @@ final class ReplicaIndex {
           .forEach(added -> sorted.put(CopyIndex.entry(added, key), key.bytes()));
     }
 
+    /**
+     * Whether a new fill is due: the waste has cost more than a fill would, or the files may still
+     * have the values of erased rows or of an erased subject.
+     */
     boolean isWornOut() {
       return waste > ROW_COST * (filledRows + STEP_ROWS)
           || (hasErasedRows && erasuresDue.isExpired())
@@ -182,6 +198,10 @@ final class ReplicaIndex {
     }
   }
 
+  /**
+   * Applies the queued changes up to the snapshot. If the queue has closed, changes were missed,
+   * and the index is reset.
+   */
   private void catchUp(StoreSnapshot snapshot) throws FormatException, RefusedException {
     Optional<List<RowChanges.Change>> taken =
         changes == null ? Optional.empty() : changes.takeUpTo(snapshot);
@@ -234,6 +254,10 @@ final class ReplicaIndex {
     }
   }
 
+  /**
+   * The keys of the rows in the range whose positions match the filter. Empty if these keys need
+   * too much memory, so that the lookup must scan.
+   */
   private static Optional<SortedSet<StoredKey>> keysIn(
       Entries entries, StoredKeyRange range, IndexFilter filter) {
     SortedSet<StoredKey> keys = new TreeSet<>();

@@ -19,7 +19,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Finds the positions of stored rows in an index. Thread-safe. */
+/**
+ * Computes the <b>positions</b> of a stored multi-master row in an index, which are the encoded
+ * values of the indexed columns. A row with siblings can have several positions. Thread-safe.
+ */
 record RowPositions(CopyIndex index, RowSealer sealer) {
   /** One position for each document that a scan shows: the merged one, or each sibling. */
   Set<Bytes> of(StoredKey key, StoredRow row) throws FormatException, RefusedException {
@@ -44,7 +47,11 @@ record RowPositions(CopyIndex index, RowSealer sealer) {
     return documents;
   }
 
-  /** The erasure of a subject takes positions away without changing a row. */
+  /**
+   * The number of erased subjects, or 0 if the table has no subject. When it changes, the index
+   * must be filled again: the rows of an erased subject lose their positions, although no stored
+   * row changes.
+   */
   long erasedSubjects() {
     Subjects subjects = sealer.keys().subjects();
     return subjects.covers(index.table())

@@ -12,8 +12,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The regions that grant advisory locks. With automatic failover, each region needs a majority
- * anyway, so all share the locks. Otherwise the oldest one has them, and can go on by itself.
+ * The regions whose nodes grant advisory locks, and which of them must agree to a lock. A region
+ * agrees if a majority of its nodes does.
+ *
+ * <p>With automatic failover, each region depends on a majority of the regions anyway, so all
+ * regions share the locks. Otherwise the oldest region grants them, and can go on by itself.
  *
  * <pre>
  *   automatic failover             a lock needs
@@ -22,9 +25,11 @@ import java.util.function.Predicate;
  *   is in force                    a majority of all regions
  * </pre>
  *
- * The second row is a joint quorum, as in Raft's changes of members.
+ * <p>The second row is a joint quorum, as in Raft's changes of members. The first row also applies
+ * with fewer than three regions, if half of the regions or more are failed over, and at a format
+ * level from before majority locks.
  *
- * @param all may name regions that are failed over
+ * @param all the regions that vote; may name regions that are failed over
  * @param required the region that every majority must include
  */
 public record AdvisoryHomes(Set<Region> all, Optional<Region> required) {
@@ -61,7 +66,10 @@ public record AdvisoryHomes(Set<Region> all, Optional<Region> required) {
         && all.stream().filter(hasAgreed).count() > all.size() / 2;
   }
 
-  /** Whether each of its quorums shares a region with each of another's. */
+  /**
+   * Whether every quorum of these homes shares a region with every quorum of the other homes. If
+   * not, the two could grant conflicting locks.
+   */
   boolean meets(AdvisoryHomes other) {
     return all.equals(other.all) || (required.isPresent() && required.equals(other.required));
   }

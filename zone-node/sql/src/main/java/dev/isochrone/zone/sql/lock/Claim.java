@@ -10,10 +10,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What one owner holds and wants of one lock.
+ * What one owner, such as a transaction, holds and wants of one table or advisory lock. Only the
+ * owner's gateway changes a claim. It sends each version to the lock's <b>keepers</b>, the nodes
+ * that store claims and vote on requests.
+ *
+ * <b>Weak</b> modes are those of ordinary reads and writes. They don't conflict with each other, so
+ * a claim with only weak modes stays at its gateway. All other modes are <b>strong</b>.
  *
  * @param version the time of the last change; a later version replaces an earlier one
- * @param skipped the nodes that may not know that the claim excludes their writers
+ * @param skipped the silent nodes, which may not know that the claim excludes their writers.
+ * Leaders refuse these nodes' writes to the table instead
  */
 public record Claim(
     TransactionId owner,
@@ -25,8 +31,9 @@ public record Claim(
   /**
    * A mode that the owner wants.
    *
-   * @param since its place in the queue
-   * @param isBid whether the owner may take it without another message
+   * @param since its place in the queue; earlier times come first
+   * @param isBid true if the owner takes the mode as soon as the keepers report no conflict,
+   * without another message. False if the request only waits in the queue
    */
   public record Request(LockMode mode, HlcTimestamp since, boolean isBid) {}
 
@@ -38,12 +45,15 @@ public record Claim(
     return Iterables.any(held, LockMode::isStrong);
   }
 
-  /** Whether other nodes must know it. */
+  /** Whether it holds or wants a strong mode, so that other nodes must know it. */
   boolean isStrong() {
     return holdsStrong() || (request.isPresent() && request.get().mode().isStrong());
   }
 
-  /** Whether a keeper can forget it without harm to exclusion. */
+  /**
+   * Whether it only waits in the queue, with neither a strong mode nor a bid. A keeper that forgets
+   * such a claim can't grant conflicting locks because of that.
+   */
   boolean isOnlyQueued() {
     return !holdsStrong() && request.isPresent() && !request.get().isBid();
   }
@@ -56,7 +66,10 @@ public record Claim(
     return name.isTable() && excludes(LockMode.ROW_EXCLUSIVE);
   }
 
-  /** Other nodes forget a claim that has only weak modes left. */
+  /**
+   * The claim as it is sent to other nodes. If only weak modes are left, they get an empty claim,
+   * which releases the one that they have.
+   */
   Claim forOthers() {
     return isStrong() ? this : new Claim(owner, name, version, Set.of(), Optional.empty(), skipped);
   }

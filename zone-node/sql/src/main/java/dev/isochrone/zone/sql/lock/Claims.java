@@ -31,31 +31,66 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Sends the claims of one gateway to their keepers, and renews them. One thread at a time may
- * change a claim. Thread-safe; never blocks.
+ * The gateway's side of the protocol for table and advisory locks. A {@link Claim} says what one
+ * owner holds and wants of one lock. This class sends the claims of its node to their
+ * <b>keepers</b>, the nodes that store claims and vote on requests, and counts the votes.
+ *
+ * <p>A lock passes these calls:
+ *
+ * <ol>
+ * <li>{@code ask} sends a <b>bid</b>: a request that the owner may take if no keeper objects.
+ * <li>{@link #take} turns a bid without objections into a held mode.
+ * <li>{@code renew} publishes the claim again each second, so that the keepers don't forget it.
+ * <li>{@link #keepOnly} releases modes, or withdraws the request.
+ * </ol>
+ *
+ * <p>A weak mode, as ordinary reads and writes take it, needs only this node's keeper. So a strong
+ * request for a table must ask every node that may have weak locks: the nodes of the table's homes,
+ * and its <b>guests</b>, which use the table from other regions. It needs a majority of each home,
+ * and <b>skips</b> the other nodes if they are silent. A claim that has skipped a node is a
+ * <b>fence</b>: leaders refuse that node's writes to the table.
+ *
+ * <p>One thread at a time may change a claim. Thread-safe; never blocks.
  */
 public final class Claims {
   private static final int CLAIMS_PER_CALL_MAX = 2_000;
   private static final Duration SILENCE_MIN = Duration.ofSeconds(1);
 
-  /** Over a longer time, a holder's majority could shift between the votes. */
+  /**
+   * The longest time in which the votes on one request may be collected. Over a longer time, the
+   * majority of keepers that knows a conflicting lock could shift between the votes.
+   */
   private static final Duration ROUND_MAX = LockKeeper.EXPIRY.minus(OwnClaim.LEASE);
 
   private final LockEnvironment cluster;
   private final LockKeeper local;
   private final AtomicLong lastVersion = new AtomicLong();
+  /** The claims that hold or want a strong mode, and so must be renewed. */
   private final Set<OwnClaim> strong = ConcurrentHashMap.newKeySet();
   private final Queue<MissedRelease> missed = new ConcurrentLinkedQueue<>();
 
-  /** The nodes for which a request has waited in vain. None waits again until they answer. */
+  /**
+   * The nodes for which a request has waited in vain. Later requests don't wait for such a node
+   * until it answers again.
+   */
   private final Set<NodeId> silent = ConcurrentHashMap.newKeySet();
 
   /** The homes that each table had when this node became its guest. */
   private final Map<LockName, Set<Region>> visited = new ConcurrentHashMap<>();
 
+  /**
+   * A release that a keeper has not confirmed. It is sent again until the keeper would have
+   * forgotten the claim anyway.
+   */
   private record MissedRelease(NodeId keeper, Claim claim, TimeLimit expiry) {}
 
-  /** The answers to one request. */
+  /**
+   * The answers of the keepers to one request.
+   *
+   * @param vote all their votes, combined
+   * @param accepting the keepers that count as having the claim, if the owner takes the mode
+   * @param lease how long the owner may rely on these keepers without a renewal
+   */
   public record Round(Vote vote, Set<NodeId> accepting, TimeLimit lease) {}
 
   public Claims(LockEnvironment cluster, LockKeeper local) {
@@ -68,7 +103,7 @@ public final class Claims {
     return new OwnClaim(cluster, local, this::nextTime, owner, name);
   }
 
-  /** The present, and after all earlier results. */
+  /** Returns the present time, but always a later one than any earlier call has returned. */
   public HlcTimestamp nextTime() {
     return new HlcTimestamp(
         lastVersion.accumulateAndGet(
@@ -76,8 +111,10 @@ public final class Claims {
   }
 
   /**
-   * Makes this node a guest of a table, unless it is in one of its homes or is a guest already.
-   * False if no home has answered with a majority.
+   * Makes this node a guest of a table, unless it is in one of the table's homes or is a guest
+   * already. The nodes of the homes note the guest, and answer with the table's strong claims. So a
+   * strong request either waits for this node's vote, or is known here. Completes with false if no
+   * home has answered with a majority.
    */
   public CompletableFuture<Boolean> visit(LockName table, Set<Region> homes) {
     Set<NodeId> keepers = new HashSet<>();
@@ -106,7 +143,12 @@ public final class Claims {
     return gather(region, node -> local.copyFences(peer(node)), isEnough).thenApply(isEnough::test);
   }
 
-  /** Puts a request to its keepers. It stays until {@link #take} or {@link #keepOnly}. */
+  /**
+   * Sends a request to the lock's keepers, and collects their votes. The request stays in the claim
+   * until {@link #take} or {@link #keepOnly}.
+   *
+   * @param patience how long a keeper waits for the request's obstacles to go before it votes
+   */
   public CompletableFuture<Round> ask(OwnClaim own, Claim.Request request, Duration patience) {
     own.change(own.get().held(), Optional.of(request));
     Claim claim = own.get();
@@ -152,6 +194,11 @@ public final class Claims {
         });
   }
 
+  /**
+   * Whether these votes are enough. A table needs a quorum, and the vote of each node that may have
+   * weak locks and is not silent. An advisory lock needs a quorum that reports it free, or a quorum
+   * that reports blockers.
+   */
   private boolean isDecided(OwnClaim own, Map<NodeId, Vote> votes) {
     if (own.get().name().isTable()) {
       return own.isQuorum(votes.keySet())
@@ -161,7 +208,11 @@ public final class Claims {
         || own.isQuorum(voters(votes, vote -> !vote.blockers().isEmpty()));
   }
 
-  /** A later guest has learned the bid from the majority that gave these votes. */
+  /**
+   * The nodes whose votes a request for a table needs: those that the claim concerns already, and
+   * the guests that these votes name. A node that becomes a guest later need not vote, because it
+   * learns the bid from the majority that gave these votes.
+   */
   private static Set<NodeId> concerned(OwnClaim own, Map<NodeId, Vote> votes) {
     return Sets.filter(
         own.keepers(),
@@ -170,6 +221,10 @@ public final class Claims {
                 || Iterables.any(votes.values(), vote -> vote.guests().contains(node)));
   }
 
+  /**
+   * For a table, all nodes except those whose vote was needed and is missing. For an advisory lock,
+   * the keepers that have reported it free.
+   */
   private static Set<NodeId> accepting(OwnClaim own, Map<NodeId, Vote> votes) {
     return own.get().name().isTable()
         ? Set.copyOf(
@@ -177,6 +232,10 @@ public final class Claims {
         : voters(votes, Vote::isFree);
   }
 
+  /**
+   * Those of the nodes that are worth waiting for: this node, and all that are neither silent nor
+   * failed over.
+   */
   private Set<NodeId> awaitedOf(Set<NodeId> nodes) {
     return Sets.filter(
         nodes,
@@ -184,7 +243,12 @@ public final class Claims {
             node.equals(cluster.self()) || !(silent.contains(node) || cluster.isFailedOver(node)));
   }
 
-  /** Only its gateway knows a weak lock, so any one keeper can block a request for a table. */
+  /**
+   * Combines the votes into one, which is valid if a quorum has reported the lock free in time. For
+   * an advisory lock, such a quorum overrules the other keepers. For a table, a single keeper can
+   * block the request, because a weak lock is known only to its gateway. If any vote names owners
+   * that hold the lock, the result leaves out the blockers that only wait.
+   */
   private static Vote count(OwnClaim own, Map<NodeId, Vote> votes, TimeLimit end) {
     boolean isValid = !end.isExpired() && own.isQuorum(voters(votes, Vote::isFree));
     boolean areHolders = votes.values().stream().anyMatch(Vote::areHolders);
@@ -206,8 +270,9 @@ public final class Claims {
   }
 
   /**
-   * Takes the mode of a bid that was free. False if it has skipped nodes, and no majority has
-   * stored their fences.
+   * Turns a bid that the keepers have reported free into a held mode. If the claim has skipped
+   * nodes, the result waits for the keepers, and is false unless a quorum has stored the claim as a
+   * fence. Otherwise it is true at once.
    */
   public CompletableFuture<Boolean> take(OwnClaim own, LockMode mode, Round bid) {
     if (mode.isStrong()) {
@@ -215,7 +280,8 @@ public final class Claims {
     }
     own.change(own.heldWith(mode), Optional.empty());
     Claim claim = own.get();
-    // A bid excludes as much as its mode, and most table locks end before their first renewal.
+    // The keepers need not hear of a table lock now: the bid that they have excludes as much as the
+    // held mode, and most table locks end before their first renewal.
     if (!claim.isStrong() || (claim.name().isTable() && claim.skipped().isEmpty())) {
       return CompletableFuture.completedFuture(true);
     }
@@ -224,7 +290,10 @@ public final class Claims {
     return own.get().skipped().isEmpty() ? CompletableFuture.completedFuture(true) : isStored;
   }
 
-  /** Withdraws requests, and releases all other modes. Completes when a bid would not meet them. */
+  /**
+   * Reduces each claim to the given modes: it withdraws the request, and releases all other modes.
+   * Completes when enough keepers have answered that a new bid would not meet the released modes.
+   */
   public CompletableFuture<?> keepOnly(Map<OwnClaim, Set<LockMode>> kept) {
     List<OwnClaim> published = new ArrayList<>();
     kept.forEach((own, modes) -> {
@@ -241,7 +310,10 @@ public final class Claims {
     return publish(published);
   }
 
-  /** Call it once a second. */
+  /**
+   * Renews the strong claims, repeats the releases that keepers have missed, and tests whether
+   * silent nodes answer again. Call it once a second.
+   */
   public void renew() {
     silent.retainAll(cluster.nodes());
     silent.forEach(this::probe);
@@ -287,7 +359,12 @@ public final class Claims {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Publishes claims with the same keepers. It does not wait for skipped ones again. */
+  /**
+   * Publishes claims that have the same keepers: all are on tables, or all are advisory. The first
+   * claim stands for all in deciding which nodes to wait for. Advisory claims wait for a quorum.
+   * Claims on tables wait for the nodes that they concern. Silent and skipped nodes are not
+   * awaited, unless they certainly still have the claim.
+   */
   private CompletableFuture<Map<NodeId, Receipt>> publishAlike(List<OwnClaim> some) {
     OwnClaim first = some.get(0);
     Set<NodeId> awaited =
@@ -328,7 +405,9 @@ public final class Claims {
         });
   }
 
-  /** Completes when the answers are enough, or no more will come. */
+  /**
+   * Calls all nodes. Completes with the answers so far when these are enough, or no more will come.
+   */
   private static <T> CompletableFuture<Map<NodeId, T>> gather(
       Set<NodeId> nodes,
       Function<NodeId, CompletableFuture<Optional<T>>> call,

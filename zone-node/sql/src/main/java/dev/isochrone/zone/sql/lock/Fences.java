@@ -10,7 +10,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The last claim that has skipped each node for each table, also after its release. Thread-safe.
+ * Remembers which nodes may have missed a table lock, so that leaders can refuse their writes.
+ *
+ * <p>A strong lock does not wait for a silent node for good, but <b>skips</b> it. That node may go
+ * on writing the table, unaware of the lock. A claim that names skipped nodes is a <b>fence</b>.
+ * For each node and table, this class keeps the last such claim for a day. It keeps released claims
+ * too, because a transaction that began during the lock may try to commit afterwards. Thread-safe.
  */
 final class Fences {
   private static final Duration AGE_MAX = Duration.ofDays(1);
@@ -36,7 +41,11 @@ final class Fences {
     return last.values().stream().distinct().toList();
   }
 
-  /** Whether the writer began before such a lock ended. Without a release, that is its expiry. */
+  /**
+   * Whether the writer must be refused, because it began before the end of a lock that has skipped
+   * its node. If the last known claim still excludes writers, the lock ends when keepers let that
+   * claim expire. Otherwise the claim is the release, and its version is the time of the end.
+   */
   boolean stops(TransactionId writer, LockName table) {
     Claim claim = last.get(new Skipped(writer.node(), table));
     if (claim == null) {

@@ -8,7 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Which nodes use tables outside their own regions, as far as one keeper knows. Thread-safe. */
+/**
+ * The <b>guests</b> of each table, as far as this node knows: the nodes that use the table from
+ * outside its home regions. A guest may hold weak locks that no other node knows, so a request for
+ * a strong lock must ask it. Thread-safe.
+ */
 final class Guests {
   private final Map<NodeId, Set<LockName>> tables = new ConcurrentHashMap<>();
 

@@ -15,19 +15,32 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The claims on one lock at one keeper, and who waits for whom. Not thread-safe. */
+/**
+ * The claims on one lock at one keeper, a node that votes on requests for the lock. This class
+ * decides what is in a request's way.
+ *
+ * <p>A request is either a <b>bid</b>, which its owner takes if no keeper objects, or waits in the
+ * queue. Its <b>obstacles</b> are the claims of other owners that hold a conflicting mode, bid for
+ * one, or wait for one further ahead in the queue. The keeper delays its vote until the request is
+ * <b>decided</b>: it has no obstacle, or it is a bid that has certainly failed. Not thread-safe.
+ */
 final class LockClaims {
   private static final Comparator<Claim> QUEUE_ORDER =
       Comparator.comparing((Claim claim) -> requestOf(claim).since()).thenComparing(Claim::owner);
 
-  /** They are apart so that an ordinary statement need not look at all the others. */
+  /**
+   * The claims with only weak modes, which don't conflict with each other. They are apart from the
+   * strong ones so that an ordinary statement need not look at them.
+   */
   private final Map<TransactionId, Claim> weak = new HashMap<>();
 
   private final Map<TransactionId, Claim> strong = new LinkedHashMap<>();
   private final Map<TransactionId, Question> questions = new HashMap<>();
 
+  /** The weak locks that this node's owners have taken without a claim, on any table. */
   private final Collection<WeakLocks> unclaimed;
 
+  /** A request whose vote is delayed until it is decided. */
   private record Question(Claim claim, CompletableFuture<Boolean> decided) {}
 
   LockClaims(Collection<WeakLocks> unclaimed) {
@@ -71,7 +84,10 @@ final class LockClaims {
     return question.decided();
   }
 
-  /** The caller completes these futures outside its monitor. */
+  /**
+   * Removes the requests that are decided by now or have timed out, and returns their futures. The
+   * caller completes these futures outside its monitor.
+   */
   List<CompletableFuture<Boolean>> takeDecided() {
     if (questions.isEmpty()) {
       return List.of();
@@ -84,7 +100,11 @@ final class LockClaims {
     return Lists.transform(decided, Question::decided);
   }
 
-  /** Of two bids, the later one fails at once. The earlier one waits to see if it really does. */
+  /**
+   * Whether the request has no obstacle, or is a bid that meets a held mode or a request ahead of
+   * it. So of two conflicting bids, the later one fails at once. The earlier one waits to see
+   * whether the later one is really withdrawn, because that one may have succeeded already.
+   */
   private boolean isDecided(Claim claim) {
     return obstacles(claim).findAny().isEmpty()
         || (requestOf(claim).isBid()
@@ -115,17 +135,25 @@ final class LockClaims {
         weak.values().stream(), unclaimed.stream().map(each -> each.claimOn(table)));
   }
 
+  /** Whether {@code other} holds a mode that conflicts with the request of {@code claim}. */
   private static boolean holds(Claim other, Claim claim) {
     return other.excludes(requestOf(claim).mode());
   }
 
+  /**
+   * Whether {@code other} wants a conflicting mode, and either bids for it or is ahead in the
+   * queue.
+   */
   private static boolean competes(Claim other, Claim claim) {
     return other.request().isPresent()
         && requestOf(other).mode().conflictsWith(requestOf(claim).mode())
         && (requestOf(other).isBid() || isAhead(other, claim));
   }
 
-  /** A holder passes the requests that wait for it. */
+  /**
+   * Whether {@code other} comes before {@code claim} in the queue. It does not if it waits for a
+   * mode that {@code claim} holds: an owner passes the requests that wait for it.
+   */
   private static boolean isAhead(Claim other, Claim claim) {
     return QUEUE_ORDER.compare(other, claim) < 0 && !claim.excludes(requestOf(other).mode());
   }

@@ -41,7 +41,10 @@ public interface LockEnvironment {
 
   AdvisoryHomes advisoryHomes();
 
-  /** Whether this node is in one of them, and may serve it. */
+  /**
+   * Whether this node's region is one of the {@code advisoryHomes}, and its region lease lets it
+   * serve.
+   */
   boolean servesAdvisoryHome();
 
   LockPeer peer(NodeId other);

@@ -25,30 +25,50 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Keeps the claims that reach one node, and votes on their requests. Thread-safe; never blocks. */
+/**
+ * The voter in the protocol for table and advisory locks. Each node has one <b>keeper</b>. It
+ * stores in memory the claims that reach the node, each of which says what one owner holds and
+ * wants of one lock. It answers a request with a {@link Vote} that names the owners in its way. The
+ * gateway that asks counts the votes ({@link Claims}).
+ *
+ * <p>The claims of other nodes expire unless their gateways renew them. A keeper that starts has
+ * lost all claims, so it <b>collects</b> them from the other nodes before its votes are valid.
+ *
+ * <p>A keeper also knows the {@link Guests} of tables, which use them from outside their homes, and
+ * the {@link Fences}: the claims that have skipped a silent node, whose writes this node's leaders
+ * then refuse. Thread-safe; never blocks.
+ */
 public final class LockKeeper implements LockPeer {
   /** How long the claim of another node lasts without a renewal. */
   public static final Duration EXPIRY = Duration.ofSeconds(12);
 
+  /** The shorter lifetime of a claim that only waits in the queue. */
   private static final Duration QUEUED_EXPIRY = Duration.ofSeconds(3);
 
   private record Id(TransactionId owner, LockName name) {}
 
-  /** It outlasts a release, so that a late message can't bring the claim back. */
+  /**
+   * The latest version of another node's claim, and when it expires. This record outlasts a
+   * release, so that a late message can't bring the claim back.
+   */
   private record Received(HlcTimestamp version, TimeLimit expiry) {}
 
   private final LockEnvironment cluster;
   private final Collection<WeakLocks> weakLocks;
 
-  /** The tables with a strong claim. A table enters before any vote reads the weak locks. */
+  /**
+   * The tables with a strong claim, on which a new weak lock needs a claim too. A table enters this
+   * set before any vote reads the weak locks, so either the vote sees a weak lock, or its owner
+   * sees the table here.
+   */
   private final Set<LockName> contended = ConcurrentHashMap.newKeySet();
 
   @GuardedBy("this") private final Map<LockName, LockClaims> locks = new HashMap<>();
 
-  /** In the order of expiry. */
+  /** The claims of other nodes, in the order of their expiry. */
   @GuardedBy("this") private final Map<Id, Received> received = new LinkedHashMap<>();
 
-  /** Those that are only queued, in the order of their earlier expiry. */
+  /** The received claims that only wait in the queue, in the order of their earlier expiry. */
   @GuardedBy("this") private final Map<Id, Received> queued = new LinkedHashMap<>();
 
   private final Guests guests = new Guests();
@@ -58,11 +78,16 @@ public final class LockKeeper implements LockPeer {
   /** The nodes whose claims and visits this one may have forgotten when it restarted. */
   private final Set<NodeId> uncollected = ConcurrentHashMap.newKeySet();
 
+  /** When all claims that this node may have forgotten have expired at the other keepers too. */
   private volatile TimeLimit forgottenExpiry;
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
   @GuardedBy("this") private AdvisoryHomes homes;
 
+  /**
+   * When the advisory locks have expired that former homes may have granted without the present
+   * ones. Until then, votes on advisory locks are not valid.
+   */
   @GuardedBy("this") private TimeLimit formerHomeExpiry;
 
   /** The collection is a live view of the weak locks of all owners at this node. */
@@ -74,7 +99,10 @@ public final class LockKeeper implements LockPeer {
     forgetClaims();
   }
 
-  /** Votes are not valid until all nodes have named their claims, or these have expired. */
+  /**
+   * Assumes that this keeper lacks claims, without removing any. Its votes are not valid until all
+   * nodes have named their claims, or these have expired.
+   */
   private void forgetClaims() {
     forgottenExpiry = TimeLimit.in(EXPIRY, cluster.ticker());
     uncollected.addAll(Sets.difference(cluster.nodes(), Set.of(cluster.self())));
@@ -86,8 +114,9 @@ public final class LockKeeper implements LockPeer {
   }
 
   /**
-   * Whether this node has collected from a majority of one of a table's homes. That meets the
-   * majority of each holder.
+   * Whether this keeper knows the strong locks on a table. It does once it has collected from a
+   * majority of the nodes in one of the table's homes: each strong lock is stored by a majority of
+   * every home, and two majorities share a node.
    */
   public boolean hasCollected(Supplier<Set<Region>> tableHomes) {
     if (knowsAllClaims()) {
@@ -122,7 +151,8 @@ public final class LockKeeper implements LockPeer {
         knowsAllClaims()
             && (claim.name().isTable()
                 || (cluster.servesAdvisoryHome() && formerHomeExpiry.isExpired()));
-    // Unlike a claim, a visit does not expire.
+    // A node from which this keeper has not collected yet may be a guest, however long ago the
+    // restart was: unlike a claim, the visit that makes a guest does not expire.
     Set<NodeId> possibleGuests =
         Set.copyOf(Sets.union(guests.of(claim.name()), Set.copyOf(uncollected)));
     return find(claim.name()).vote(claim, isValid, possibleGuests);
@@ -143,7 +173,11 @@ public final class LockKeeper implements LockPeer {
         Optional.of(new Receipt(cluster.servesAdvisoryHome(), theirGuests)));
   }
 
-  /** A leader that a holder can't reach is still in touch with a majority of its region. */
+  /**
+   * Passes claims on to a node of this region that they have skipped. That node may lead a
+   * partition although the claim's gateway can't reach it, and a leader is still in touch with a
+   * majority of its region.
+   */
   private void relay(List<Claim> claims, NodeId neighbor) {
     List<Claim> missed =
         claims.stream()
@@ -196,6 +230,7 @@ public final class LockKeeper implements LockPeer {
     return !contended.isEmpty() && contended.contains(name);
   }
 
+  /** Answers the requests that were waiting for a weak lock which had no claim. */
   void onWeakRelease(LockName name) {
     wake(change(name, lock -> {}));
   }
@@ -209,8 +244,9 @@ public final class LockKeeper implements LockPeer {
   }
 
   /**
-   * Stores a claim. Those of this node must come in the order of their versions. The caller passes
-   * the result to {@link #wake} once it holds no monitor.
+   * Stores a claim, and returns the futures of the requests that this has decided. The caller
+   * passes them to {@link #wake} once it holds no monitor. The claims of this node must come in the
+   * order of their versions.
    */
   synchronized List<CompletableFuture<Boolean>> store(Claim claim) {
     fences.add(claim);
@@ -221,7 +257,10 @@ public final class LockKeeper implements LockPeer {
     return change(claim.name(), lock -> lock.put(claim));
   }
 
-  /** Returns false if a later version has arrived before. */
+  /**
+   * Restarts the expiry of another node's claim. Returns false if a later version has arrived
+   * before.
+   */
   private synchronized boolean renew(Claim claim) {
     Id id = new Id(claim.owner(), claim.name());
     Received next = receive(claim, EXPIRY);
@@ -264,7 +303,10 @@ public final class LockKeeper implements LockPeer {
     return claim.owner().node().equals(cluster.self());
   }
 
-  /** Whether a transaction has run beside a lock on this table that has skipped its gateway. */
+  /**
+   * Whether a transaction's writes to a table must be refused, because it has run during a lock on
+   * that table which has skipped its gateway.
+   */
   public boolean isFenced(TransactionId writer, int tableId) {
     if (fences.isEmpty()) {
       return false;
@@ -278,7 +320,10 @@ public final class LockKeeper implements LockPeer {
         .anyMatch(claim -> claim.excludesWriters() && claim.skipped().contains(node));
   }
 
-  /** Call it several times a second. */
+  /**
+   * Expires claims and fences, and collects from the nodes that have not answered yet. Call it
+   * several times a second.
+   */
   public void tick() {
     followHome();
     wake(expire());
@@ -309,6 +354,11 @@ public final class LockKeeper implements LockPeer {
             }));
   }
 
+  /**
+   * Notices a change of the regions that grant advisory locks. If a new quorum could miss a lock
+   * that an old quorum has granted, votes are not valid until such locks have expired or been
+   * collected.
+   */
   private synchronized void followHome() {
     AdvisoryHomes present = cluster.advisoryHomes();
     if (!present.meets(homes)) {

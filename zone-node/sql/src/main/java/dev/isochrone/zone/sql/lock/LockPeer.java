@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls between nodes. Each future completes, and is empty if the node was silent. */
+/**
+ * The calls that a node makes to the {@link LockKeeper} of another node, or to its own. Each future
+ * completes, and is empty if the node was silent.
+ */
 public interface LockPeer {
   /**
-   * What a node tells another one that starts.
+   * What a node tells another one that starts, and so has lost its claims.
    *
-   * @param claims the strong claims of its own sessions, and those of others on tables
-   * @param visited the tables whose guest it is
+   * @param claims the strong claims of the answering node's sessions, and those of others on tables
+   * @param visited the tables that the answering node uses as a guest, from outside their homes
    */
   record Collected(List<Claim> claims, List<LockName> visited) {}
 

@@ -23,7 +23,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** A claim at its gateway: the present version, and the keepers that have it. Thread-safe. */
+/**
+ * One owner's claim on one lock, as the owner's gateway keeps it. It has the present version of the
+ * {@link Claim}, and tracks which <b>keepers</b>, the nodes that store claims and vote, still have
+ * it.
+ *
+ * <p>Each answer of a keeper starts a <b>lease</b>: a time in which that keeper certainly does not
+ * let the claim expire. A strong mode is valid while the leases of a quorum run, and is <b>lost</b>
+ * for good afterwards. For a table, a quorum is a majority of the nodes in each of its homes. For
+ * an advisory lock, {@link AdvisoryHomes} defines it.
+ *
+ * <p>If a claim excludes a table's writers, it lists the nodes without a lease as <b>skipped</b>,
+ * so that leaders refuse their writes. Thread-safe.
+ */
 public final class OwnClaim {
   /** How long an owner relies on a keeper, from the sending of a message that it has answered. */
   static final Duration LEASE = Duration.ofSeconds(8);
@@ -38,7 +50,10 @@ public final class OwnClaim {
 
   @GuardedBy("this") private boolean isLost;
 
-  /** When the last majority ends. It outlasts a change of the home's nodes. */
+  /**
+   * When the leases of the last quorum end. It is stored instead of computed from the leases, so
+   * that it outlasts a change of the home's nodes.
+   */
   @GuardedBy("this") private long validUntilNanos;
 
   private volatile Set<Region> tableHomes = Set.of();
@@ -76,7 +91,10 @@ public final class OwnClaim {
     LockKeeper.wake(store(held, request));
   }
 
-  /** Adds the nodes to the skipped ones that will soon forget the claim. */
+  /**
+   * If the claim excludes writers, makes a new version that also lists as skipped the nodes whose
+   * leases have run out. These nodes will soon forget the claim.
+   */
   void skipSilent() {
     List<CompletableFuture<Boolean>> decided;
     synchronized (this) {
@@ -94,6 +112,7 @@ public final class OwnClaim {
               Sets.difference(cluster.nodes(), informed()), node -> !node.equals(cluster.self()));
       skipped = Set.copyOf(Sets.union(skipped, silent));
     }
+    // Only a claim that is strong or has a request needs a new version.
     boolean isSent = claim.isStrong() || request.isPresent();
     HlcTimestamp version = isSent ? versions.get() : claim.version();
 
@@ -110,6 +129,12 @@ public final class OwnClaim {
     }
   }
 
+  /**
+   * Notes a keeper's answer to a renewal, and extends the claim's validity if a quorum now has
+   * leases that last as long.
+   *
+   * @param isHome whether the keeper may grant advisory locks; if not, it does not count for them
+   */
   synchronized void onRenewed(NodeId keeper, TimeLimit lease, boolean isHome) {
     if (!isLost() && (isHome || claim.name().isTable())) {
       leases.put(keeper, lease);
@@ -126,7 +151,11 @@ public final class OwnClaim {
     return Set.copyOf(Maps.filterValues(leases, lease -> !lease.isExpired()).keySet());
   }
 
-  /** Whether keepers may have forgotten a strong mode. No later renewal undoes that. */
+  /**
+   * Whether keepers may have forgotten a strong mode: the leases of the last quorum have run out,
+   * or a home of the table was failed over or removed. A cluster of one node needs no leases. No
+   * later renewal undoes a loss.
+   */
   public synchronized boolean isLost() {
     if (!isLost && claim.holdsStrong()) {
       boolean isExpired = cluster.ticker().nanos() - validUntilNanos >= 0;
@@ -158,7 +187,11 @@ public final class OwnClaim {
     guests.addAll(nodes);
   }
 
-  /** Whether a keeper's answer counts. The others learn the claim before they use its table. */
+  /**
+   * Whether a keeper's answer counts. For a table, that is so for this node, the guests, and the
+   * nodes of its homes and of regions that are failed over. Any other node learns the claim when it
+   * becomes a guest, before it uses the table.
+   */
   boolean concerns(NodeId node) {
     return !get().name().isTable()
         || node.equals(cluster.self())

@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The answer of one keeper to a request, or that of all.
+ * The answer of one {@link LockKeeper} to a request for a lock, or the combined answer of all.
  *
- * @param blockers the holders in the request's way; if there are none, the first request in its way
- * @param isValid false if there may be further blockers
+ * @param blockers the owners that hold a conflicting mode; if there are none, the owner of the
+ * first request in the way
+ * @param areHolders whether the blockers hold the lock, rather than want it
+ * @param isValid false if there may be further blockers, for example because the keeper has just
+ * restarted
  * @param guests the nodes outside the homes of a table that may hold weak locks on it
  */
 public record Vote(

@@ -13,9 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The weak table locks that one owner has taken while their tables had no strong claim. Like the
- * fast path of PostgreSQL, they touch nothing that owners share: the keeper looks here only for a
- * strong request. Thread-safe.
+ * The weak table locks that one owner has taken without a {@link Claim}. Weak modes are those of
+ * ordinary reads and writes, and don't conflict with each other. They need no claim while no owner
+ * holds or wants a strong mode on the table. Like the fast path of PostgreSQL, they touch nothing
+ * that owners share: the node's {@link LockKeeper} looks here only when it votes on a strong
+ * request. Thread-safe.
  */
 public final class WeakLocks {
   private final TransactionId owner;
@@ -48,7 +50,8 @@ public final class WeakLocks {
   }
 
   /**
-   * Moves the modes of a table into its claim, so that a request can pass those who wait for them.
+   * Moves the modes that the owner holds on a table into its claim on that table. The owner's next
+   * request can then pass the queued requests that wait for these modes.
    */
   public void moveTo(OwnClaim own) {
     LockName name = own.get().name();

@@ -84,7 +84,10 @@ final class CheckpointFiles {
     return newestPosition(directory);
   }
 
-  /** The same for a directory of checkpoints, which may be absent. Needs no lock. */
+  /**
+   * Like {@code newestPosition()}, for a directory of checkpoints, which may be absent. Needs no
+   * lock.
+   */
   static LogPosition newestPosition(Path directory) throws IOException {
     for (Path checkpoint : newestFirst(directory)) {
       try {
@@ -193,10 +196,14 @@ final class CheckpointFiles {
     return directory.resolve(String.format(Locale.ROOT, "%020d", index));
   }
 
-  /** Publishes the result of {@link #copy} and deletes the others, also one at its position. */
+  /**
+   * Publishes the result of {@link #copy}, and deletes all other checkpoints, including one at the
+   * same position.
+   */
   void publish(CheckpointManifest verified) throws IOException {
     Path name = name(verified.position().index());
     if (Files.exists(name)) { // It stays valid under another name, until the new one is durable.
+      // A checkpoint is named by its log index. Any other valid name will do, so take 0 or 1.
       Path other = name(verified.position().index() == 0 ? 1 : 0);
       disk.delete(other);
       disk.move(name, other);
@@ -250,6 +257,7 @@ final class CheckpointFiles {
   /** Copies a verified checkpoint durably to a directory that does not exist yet. */
   void restore(Path checkpoint, Path live) throws IOException {
     Set<String> names = readManifest(checkpoint).files().keySet();
+    // Xodus continues to write its last file, so that one is copied instead of linked.
     String growing = Collections.max(Sets.filter(names, name -> name.endsWith(XODUS_SUFFIX)));
     disk.makeDirectory(live);
     copyFiles(

@@ -51,7 +51,11 @@ public final class CheckpointManager implements RecoveryPoints {
    */
   private static final long STORED_BYTES_PER_INTERVAL = 2L << 30;
 
-  /** The flusher itself verifies this much, so that merges can't outrun the freeing of files. */
+  /**
+   * If Xodus is no larger than this, the flusher itself verifies a checkpoint that is made to free
+   * old files. Merges run on the flusher's thread too, so they can't replace files faster than
+   * checkpoints free them.
+   */
   private static final long INLINE_BYTES_MAX = 16L << 20;
 
   private static final int RETRIES_PER_INTERVAL = 8;
@@ -81,18 +85,20 @@ public final class CheckpointManager implements RecoveryPoints {
   private volatile boolean failing;
 
   /**
-   * The log's growth from the opening of the store to the last attempt to copy. It starts negative,
-   * so that growth before a restart counts too. Only the flusher uses it.
+   * How many bytes the log had grown since the opening of the store, at the last attempt to copy.
+   * It starts negative, by an estimate of the growth between the last checkpoint and the restart,
+   * so that this growth counts too. Only the flusher uses it.
    */
   private long lastCopyLogBytes;
 
   /**
-   * Whether that growth is still the estimate from the store's files. Compression and overwrites
-   * can make it far too low, so a full disk does not rely on it. Only the flusher uses it.
+   * Whether {@code lastCopyLogBytes} is still that estimate, which comes from the store's files.
+   * Compression and overwrites can make it far too low, so a full disk does not rely on it. Only
+   * the flusher uses it.
    */
   private boolean isGrowthEstimated;
 
-  /** Index of the last applied entry at that attempt. Only the flusher uses it. */
+  /** The index of the last applied entry at the last attempt to copy. Only the flusher uses it. */
   private long lastCopyIndex;
 
   /** The end of the last scrub before the last copy. Only the flusher uses it. */
@@ -174,7 +180,11 @@ public final class CheckpointManager implements RecoveryPoints {
     }
   }
 
-  /** A crash may have come before {@link #onInherited}, and no log has the rows of such a child. */
+  /**
+   * Makes the first checkpoint of a split's child, if a crash came between the writing of its store
+   * and {@link #onInherited}. The child got its rows from its parent's files, so no log could bring
+   * them back after a power loss.
+   */
   private void completeFork(PartitionMetadata metadata) throws IOException {
     if (lastCheckpoint.equals(LogPosition.START)
         && metadata.identity().isEmpty()
@@ -271,6 +281,10 @@ public final class CheckpointManager implements RecoveryPoints {
     this.isDiskFull = isDiskFull;
   }
 
+  /**
+   * Whether the log has grown enough since the last copy, in bytes or in entries. A full disk or a
+   * failed attempt divides the usual interval.
+   */
   private boolean hasLogGrown(PartitionMetadata metadata, long logBytes) {
     int parts = isDiskFull ? FULL_DISK_FACTOR : failing ? RETRIES_PER_INTERVAL : 1;
     return logBytes - lastCopyLogBytes
@@ -281,9 +295,10 @@ public final class CheckpointManager implements RecoveryPoints {
 
   /**
    * Whether to make a checkpoint early, to free files that the engine has deleted but the newest
-   * checkpoint still links to. They must exceed a third of Xodus: its cleaner has then read that
-   * much, so the cost per write does not grow with the store. After a scrub or a start, one file is
-   * enough, because it may have erased rows.
+   * checkpoint still links to. These files must exceed a third of Xodus: its cleaner has then read
+   * that much, so the cost per write does not grow with the store. They must also exceed a minimum,
+   * which is at least a sixth of a store that has all rows in runs. After a scrub or a start, one
+   * such file is enough, because it may contain rows that were erased.
    */
   private boolean keepsTooManyDeletedFiles(RunStatus runs) {
     long floor =
@@ -404,9 +419,10 @@ public final class CheckpointManager implements RecoveryPoints {
   }
 
   /**
-   * Lets the next start rebuild the store. It runs on the thread that met the damage, because that
-   * thread's failure may end the process. The only replica keeps a file that its checkpoint shares:
-   * a rebuild would lose the intact rows too.
+   * Lets the next start rebuild the store because a run is damaged, and returns whether it will.
+   * This runs on the thread that met the damage, because that thread's failure may end the process.
+   * A partition's only replica is not rebuilt if its checkpoint shares the damaged file: the
+   * rebuild would lose the intact rows too.
    */
   private boolean arrangeRepair(Path damaged) {
     try {

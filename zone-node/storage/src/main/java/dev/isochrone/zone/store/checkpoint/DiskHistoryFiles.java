@@ -75,7 +75,10 @@ public record DiskHistoryFiles(Path directory, FileOperations disk) implements H
     disk.delete(directory.resolve(name));
   }
 
-  /** A power loss can take a new directory away. That only raises the floors. */
+  /**
+   * Creates the directory without a sync, so a power loss can take it away. That loses only
+   * history, and reads of that past are then refused.
+   */
   private void create() throws IOException {
     if (!Files.isDirectory(directory)) {
       disk.makeDirectory(directory);

@@ -131,7 +131,10 @@ public final class StoreRecovery {
     }
   }
 
-  /** Otherwise a write that is repeated in a lost session would take effect twice. */
+  /**
+   * Checks that no write session is missing or damaged. If one were, a write that its client
+   * repeats would take effect twice.
+   */
   private static void verifySessions(FileEngine engine, PartitionMetadata metadata) {
     try (KvSnapshot snapshot = engine.snapshot()) {
       SessionCodec.verify(snapshot, metadata.applied());
@@ -210,6 +213,12 @@ public final class StoreRecovery {
     return Optional.empty();
   }
 
+  /**
+   * Verifies a checkpoint, and throws if it must be given up. Its runs are checked only if another
+   * replica can replace them. A wrong digest over intact blocks is tolerated, unless a rebuild was
+   * requested: a fault of the software gives it to all replicas, which would all give up their
+   * rows.
+   */
   private void verify(Path checkpoint) throws IOException {
     if (isReplaceable.getAsBoolean()) {
       try {

@@ -15,8 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Rewrites a closed replica without the rows that damaged runs have lost, and with the digest of
- * the rest. No older version takes the place of a lost row.
+ * Repairs a closed replica whose runs are damaged, when no intact replica exists. It rewrites the
+ * store without the rows that the damage has lost, and with the digest of the rest. No older
+ * version takes the place of a lost row. {@code plan} finds the losses, and {@code run} rewrites
+ * the store.
  */
 public final class StoreSalvage {
   private static final long CACHE_BYTES = 16L << 20;
@@ -42,7 +44,8 @@ public final class StoreSalvage {
       ReplicaFiles replica, BootId boot, boolean hasOtherReplicas) throws IOException {
     var config = new CheckpointManager.Config(Long.MAX_VALUE, boot, () -> hasOtherReplicas);
     Optional<StoreSalvage> found = survey(replica, config);
-    // Damage that the checkpoint may not have withdraws the marker.
+    // If the survey has met damage that a rebuild from the checkpoint may repair, it has deleted
+    // the shutdown marker. A second survey then rebuilds the store, and finds what damage remains.
     return Files.exists(replica.shutdownMarker()) ? found : survey(replica, config);
   }
 

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Encodes entries as the blocks of a segment. */
+/**
+ * Encodes entries of history as <b>blocks</b>, the units in which a {@link Segment} file is written
+ * and read. A block has a length and a checksum, and is encrypted if the node has a key.
+ */
 record BlockCodec(Keyring keys) {
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("block of history", 1);
   private static final int PLAIN = 0;
@@ -70,7 +73,7 @@ record BlockCodec(Keyring keys) {
     return new ByteReader(Bytes.wrap(key.decrypt(body, place, 0)));
   }
 
-  /** The associated data: a block can't be moved to another place. */
+  /** The associated data of the encryption, so that a block can't be decrypted at another place. */
   private static byte[] place(Segment segment, int offset) {
     return new ByteWriter(16).u32(segment.tableId()).u64(segment.number()).u32(offset).toArray();
   }

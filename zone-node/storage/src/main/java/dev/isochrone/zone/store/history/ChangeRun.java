@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Consecutive changes of a feed.
+ * A page of consecutive changes of a feed. It has nothing to do with the runs of a store.
  *
- * @param upTo none is missing up to here
+ * @param upTo no change is missing up to this position, where the next page continues
  */
 public record ChangeRun(List<StoredChange> changes, FeedPosition upTo) {
-  /** The size of a run. It has its first change in any case. */
+  /** The maximum size of a page. A page has its first change even if that exceeds the limit. */
   public record Limit(int changesMax, int bytesMax) {}
 
   /**
-   * Takes changes until the limit is reached. The run ends between two times, unless the changes of
-   * its first time exceed the limit.
+   * Takes changes until the limit is reached. The page does not divide the changes of one time,
+   * unless those of its first time alone exceed the limit.
    *
    * @param all the changes up to {@code upTo}, in order
-   * @param hasTakenLong ends the run like the limit
+   * @param hasTakenLong if it returns true, the page ends as at the limit
    */
   public static ChangeRun take(
       Iterator<StoredChange> all, FeedPosition upTo, Limit limit, BooleanSupplier hasTakenLong) {

@@ -24,15 +24,29 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds in a replica's history the next changes that one region has made to a table. An entry has
- * the old row and names the new one, which is in the row's next entry or in the store.
+ * Finds in a replica's history the next changes that one region has made to a table, for one page
+ * of a feed.
  *
- * <p>A search reads a bounded number of blocks, however far back it begins.
+ * <p>A change consists of the row before and after it. An entry of history ({@link OldVersion}) has
+ * only the old row, and names the version that replaced it. So a search has three parts:
+ *
+ * <ol>
+ * <li>It chooses a few blocks of history after the feed's position, and lowers its end time so that
+ * no other block has a change up to that time.
+ * <li>It reads these blocks and the unwritten entries. Each version of the region that has arrived
+ * in that period is an <b>arrival</b>.
+ * <li>It completes each arrival with the new row, which is in the row's next entry or in the store.
+ * </ol>
+ *
+ * <p>A search reads a bounded number of blocks, however far back it begins. Each object searches
+ * once.
  */
 public final class ChangeSearch {
   /**
    * What to search.
    *
+   * @param origin the region whose changes are wanted
+   * @param after the position that the feed has reached
    * @param upTo the replica has all changes of the region up to this time
    * @param since only versions with later times count
    * @param skipsUpTo up to this time the search may end early, even if it has seen no change
@@ -56,7 +70,9 @@ public final class ChangeSearch {
   public record Found(ChangeRun run, FeedPosition seen) {}
 
   /**
-   * The entries of a multi-master row with one time are one change, which ends with {@code last}.
+   * One change, before its new row is known. The entries of a multi-master row with one time are
+   * one change, which begins with {@code entry} and ends with {@code last}. For other rows the two
+   * are equal.
    */
   private record Arrival(FeedPosition position, OldVersion entry, OldVersion last) {
     Arrival join(Arrival other) {
@@ -81,7 +97,10 @@ public final class ChangeSearch {
   private final RowHistory history;
   private final Erasures erasures;
 
-  /** Joins the entries of each change, which may also repeat. */
+  /**
+   * The changes in the order of the feed. The map joins the entries of one change, including those
+   * that history has twice.
+   */
   private final NavigableMap<Arrival, Arrival> arrivals =
       new TreeMap<>(
           Comparator.comparing(Arrival::position)
@@ -90,10 +109,13 @@ public final class ChangeSearch {
 
   private final Set<StoredKey> changedRows = new HashSet<>();
 
-  /** The rows of the entries that were read. Most changes of a backlog find their new row here. */
+  /**
+   * The old rows of the entries that were read. The new row of one change is the old row of the
+   * next, so a feed that is far behind finds most new rows here.
+   */
   private final Map<RowAndVersion, StoredRow> replaced = new HashMap<>();
 
-  /** The numbers of segments and the offsets of their blocks. */
+  /** The blocks that were read, each as the number of its segment and its offset. */
   private final Set<Map.Entry<Long, Integer>> readBlocks = new HashSet<>();
 
   private long readBytes;
@@ -133,12 +155,19 @@ public final class ChangeSearch {
     return new Found(run, seen.min(run.upTo()));
   }
 
-  /** Whether the found changes have a lost write that this replica can't correct in time. */
+  /**
+   * Whether the found changes show a write that a failover has lost, and that no change in this
+   * replica corrects by the end of the failover's cut. The page must then be refused.
+   */
   boolean hasLateVersion() {
     return hasLateVersion;
   }
 
-  /** Lowers {@link #upTo} until few blocks have changes up to it, and returns these. */
+  /**
+   * Lowers {@link #upTo} until only a few blocks have changes up to it, and returns these blocks.
+   * If the query allows it, the search also ends where the second segment after the position
+   * begins, so that it needs the indexes of few segments.
+   */
   private List<Located> chooseBlocks() {
     List<Segment> all = view.series().segments();
     HlcTimestamp segmentStart = findStart(all.stream().map(Segment::span), 2);
@@ -167,10 +196,15 @@ public final class ChangeSearch {
         .orElse(HlcTimestamp.MAX);
   }
 
+  /**
+   * Whether entries with this span can have a change after the query's position and up to {@code
+   * upTo}.
+   */
   private boolean isDue(Span span) {
     return span.endsAfter(query.after.wholeUpTo()) && !span.earliest().isAfter(upTo);
   }
 
+  /** Reads a block and keeps its old rows. Returns nothing if the block was read before. */
   private List<OldVersion> read(
       Segment segment, SegmentIndex.Block block, Predicate<StoredKey> isWanted) {
     if (!readBlocks.add(Map.entry(segment.number(), block.offset()))) {
@@ -204,8 +238,13 @@ public final class ChangeSearch {
   }
 
   /**
-   * Frontiers speak of stamps, and resolved times of commit times. An heir can complete a
-   * transaction after it has reverted the row; that version takes its stamp, to stay behind.
+   * The time at which a change appears in the feed. The order by region follows frontiers, which
+   * refer to the times of stamps. The order by transaction follows resolved timestamps, which refer
+   * to commit times.
+   *
+   * <p>There is one exception. In a failover, an heir can revert a row, and then complete a
+   * transaction that had committed earlier. That version takes the time of its stamp, so that it
+   * appears after the revert.
    */
   private HlcTimestamp timeOf(OldVersion entry) {
     boolean isCompletion =
@@ -216,6 +255,7 @@ public final class ChangeSearch {
         : entry.arrivedAt();
   }
 
+  /** Finds the rows before and after a change, and leaves out an old row that was erased since. */
   private StoredChange complete(Arrival arrival) {
     OldVersion entry = arrival.entry;
     StoredKey key = entry.key();
@@ -227,6 +267,8 @@ public final class ChangeSearch {
           arrival.last.merge().orElseThrow().row());
     }
     StoredRow after = findRow(new RowAndVersion(key, entry.arrived()));
+    // If versions have arrived out of order, the entry's old row need not be the preceding version,
+    // which must then be searched.
     boolean isInOrder = entry.arrivedAt().isAfter(view.series().disorderedUpTo());
     readBytes += entry.isOvertaken() ? HistoryConfig.BLOCK_BYTES : 0;
     Optional<StoredRow> before = isInOrder ? entry.row() : history.findBefore(entry);
@@ -237,7 +279,11 @@ public final class ChangeSearch {
         arrival.position, key, before.filter(row -> !erasures.hides(key, row)), after);
   }
 
-  /** Fails like a disk if the floor has passed the version meanwhile. */
+  /**
+   * Finds the row with this version: among the entries that were read, in the store, or in later
+   * history. If the floor has passed the version meanwhile, it throws as for a failure of the disk,
+   * so that the request is repeated.
+   */
   private StoredRow findRow(RowAndVersion wanted) {
     return Optional.ofNullable(replaced.get(wanted))
         .or(() -> history.newest(wanted.key).filter(row -> row.version().equals(wanted.version)))
@@ -245,7 +291,10 @@ public final class ChangeSearch {
         .orElseThrow(() -> new UncheckedIOException(new IOException("it lacks " + wanted.version)));
   }
 
-  /** Takes a new view, because the row may have been replaced a moment ago. */
+  /**
+   * Searches later history for the entry that has this version as its old row. It takes a new view
+   * of history, because the row may have been replaced a moment ago.
+   */
   private Optional<StoredRow> findReplaced(RowAndVersion wanted) {
     HistoryLog.View now = log.view(query.tableId, entry -> entry.key().equals(wanted.key));
     now.buffered().forEach(this::keepRow);

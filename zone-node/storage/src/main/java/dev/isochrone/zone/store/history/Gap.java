@@ -6,25 +6,31 @@ import dev.isochrone.zone.store.record.SplitProgress;
 import java.util.Optional;
 
 /**
- * Rows came from another replica without their history. Until a {@link HistoryCopy} closes the gap,
- * it acts like a floor of all tables.
+ * A period for which a replica lacks history, because it got rows from another replica without
+ * their old versions: by installing a state, or in a split or merge. Until a {@link HistoryCopy}
+ * closes the gap, reads as of a time before {@code upTo} are refused for all tables.
  *
  * @param upTo the time of the replica's log when it had the rows
  * @param sourceTime a replica whose log has reached this time has the missing history. After a
- *     transfer that holds for replicas of the giver; those of the taker must be past {@code upTo}
+ * split or merge, that is true of the replicas of the partition that gave the rows; other replicas
+ * of the partition that took them must be past {@code upTo}
  * @param transfer the split or merge that brought the rows; empty for an installed state
  */
 public record Gap(
     HlcTimestamp upTo, HlcTimestamp sourceTime, Optional<SplitProgress.SlotTransfer> transfer) {
   /**
-   * Whether the replica needs a row's history. An installed state needs all that its source has,
-   * because a child that was split off may still copy from it.
+   * Whether the replica needs a row's history. After a split or merge it needs only that of its own
+   * slots. After an install it needs all that its source has, because a child that was split off
+   * may still copy from this replica.
    */
   boolean concerns(StoredKey key) {
     return transfer.isEmpty() || transfer.get().taker().contains(key);
   }
 
-  /** Whether rows that the replica had at this time of its log can lack history. */
+  /**
+   * Whether the rows that the replica had at this time of its log can lack history. The gap of a
+   * later split or merge concerns only the rows that came with it.
+   */
   public boolean concernsRowsHeldAt(HlcTimestamp time) {
     return transfer.isEmpty() || !upTo.isAfter(time);
   }

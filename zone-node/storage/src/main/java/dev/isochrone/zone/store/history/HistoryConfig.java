@@ -36,27 +36,35 @@ public record HistoryConfig(
      */
     Duration apply(int tableId);
 
-    /** Whether a region is known to hold all rows of a table before a departure ends. */
+    /**
+     * Whether the region {@code holder} is known to store all rows of a table before the departing
+     * region's removal ends. If so, the removal brings it no rows without history.
+     */
     default boolean hasAllRowsBefore(Departure departure, int tableId, Origin holder) {
       return true;
     }
 
     /**
-     * Finds a cut if its failed region wrote this version after the cut and before its end. The
-     * failover takes the version back if an heir has the row. While the cut is open, the match is
-     * provisional.
+     * Finds the cut of a failover, if the failed region wrote this version after the cut's time and
+     * before its end. The failover takes such a version back if an heir has the row. While the cut
+     * is still open, the match is provisional.
      */
     default Optional<Cut> findCut(int tableId, Version version, HlcTimestamp time) {
       return Optional.empty();
     }
 
-    /** Whether all nodes that may copy this history hide the versions of {@link #findCut}. */
+    /**
+     * Whether all nodes that may copy this history run a release that recognizes and hides the lost
+     * versions which {@link #findCut} finds.
+     */
     default boolean hidesLateVersions() {
       return false;
     }
 
     /**
-     * The cut that takes back a version of a row, given a greater version from after its failover.
+     * Finds the cut that takes back a version of a row. It does so only if the row has got a new
+     * home in that failover or later, which the home epoch of a {@code greater} version of the row
+     * shows.
      */
     default Optional<Cut> findCut(
         int tableId, Version version, HlcTimestamp time, Version greater) {
@@ -65,7 +73,10 @@ public record HistoryConfig(
           : findCut(tableId, version, time).filter(cut -> greater.homeEpoch() >= cut.since());
     }
 
-    /** Whether replicas may share segments. Earlier releases can't read such a manifest. */
+    /**
+     * Whether the parent and the child of a split may share segment files. Earlier releases can't
+     * read a manifest that lists shared files.
+     */
     default boolean canShare() {
       return false;
     }

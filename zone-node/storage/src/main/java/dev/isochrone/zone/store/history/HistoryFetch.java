@@ -20,9 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes the gaps in the history of this node's replicas. After a split or merge it copies from
- * this node's replica of the other partition, the giver. If that replica lacks the history, and
- * after an install, it copies from another node. Used by one thread.
+ * Chooses the sources from which this node's replicas copy their missing history, and runs the
+ * copies. A replica has a {@link Gap} in its history if it got rows without their old versions.
+ *
+ * <p>After a split or merge, the source is this node's replica of the <b>giver</b>, the partition
+ * from which the rows came. If that replica lacks the history, and after the install of a state,
+ * the source is a replica of the same partition on another node. If no source turns up, the gap is
+ * abandoned, and reads of that past stay refused. Used by one thread.
  */
 public final class HistoryFetch {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryFetch.class);
@@ -31,19 +35,24 @@ public final class HistoryFetch {
   private static final Duration TURN = Duration.ofSeconds(1);
 
   /**
-   * A gap becomes a floor if it has had no source for this long. The time starts anew while a
-   * candidate's own gap may be closing, as after a split of a child.
+   * A gap is abandoned if it has had no source for this long. The time starts anew while a possible
+   * source may be closing a gap of its own, as when a child of a split was split again.
    */
   private static final Duration SOURCE_WAIT = Duration.ofMinutes(1);
 
-  /** Each copy begins anew, and so repeats the entries of those that failed. */
+  /**
+   * A gap is abandoned after this many failed copies. Each copy starts from the beginning, and so
+   * stores the entries of the failed ones again.
+   */
   private static final int COPIES_MAX = 3;
 
   /**
    * The state of a replica's history.
    *
-   * @param isNodeCopying whether the replica's node is copying any history. Each copy ends, so
-   *     replicas that wait only for each other give up
+   * @param applied the time that the replica's log has reached
+   * @param isNodeCopying whether the replica's node is copying any history. Others wait for a
+   * replica with a gap only while this is true. Each copy ends, so replicas that wait only for each
+   * other give up
    */
   public record Status(HlcTimestamp applied, boolean hasGap, long bytes, boolean isNodeCopying) {}
 
@@ -96,7 +105,10 @@ public final class HistoryFetch {
     return candidate(name, log, HlcTimestamp.MAX);
   }
 
-  /** Ignores the gaps of merges after {@code heldAt}, because those concern other rows. */
+  /**
+   * A source for the rows that a replica had at the time {@code heldAt} of its log. It ignores the
+   * gaps of later merges, because those concern other rows.
+   */
   private Candidate candidate(String name, HistoryLog log, HlcTimestamp heldAt) {
     Status status =
         new Status(
@@ -165,6 +177,10 @@ public final class HistoryFetch {
     return hasMore;
   }
 
+  /**
+   * Starts a copy from the suitable source with the most history. Returns null if there is none
+   * yet, or if it has abandoned the gap.
+   */
   private @Nullable HistoryCopy begin(
       int partition, HistoryLog log, Attempt attempt, Map<Integer, HistoryLog> logs) {
     Gap gap = attempt.gap;
@@ -176,7 +192,8 @@ public final class HistoryFetch {
     }
     Optional<Candidate> giver = findGiver(gap, logs);
     if (giver.filter(it -> it.status.hasGap).isPresent()) {
-      // Other nodes may have less history. The giver never waits for this replica in turn.
+      // Wait for the giver to close its own gap, because other nodes may have less history. The
+      // giver never waits for this replica in turn.
       attempt.waitingSinceNanos = ticker.nanos();
       return null;
     }
@@ -205,7 +222,10 @@ public final class HistoryFetch {
                 .map(giver -> candidate("partition " + from, giver, gap.sourceTime())));
   }
 
-  /** Leaves out replicas that have yet to take the slots: they have neither history nor a gap. */
+  /**
+   * Asks for the partition's replicas on other nodes. It leaves out those that have yet to apply
+   * the split or merge: they lack the history, but report no gap.
+   */
   private List<Candidate> ask(int partition, Gap gap) {
     return otherNodes.apply(partition).stream()
         .filter(other -> gap.transfer().isEmpty() || other.status.applied.isAfter(gap.upTo()))

@@ -38,14 +38,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the old versions that apply produces, and keeps track of which times history can answer.
+ * Writes and manages the history of one replica: it takes the old versions that apply produces, and
+ * keeps track of which times can be read. {@link RowHistory} does the reading.
  *
- * <p>Entries wait in a buffer per table, and the apply thread writes a full buffer as one block,
- * without a sync. The flusher calls {@link #sync} before it writes to the store. So history is
- * never behind the store, and a replay adds what a crash took.
+ * <p>Entries ({@link OldVersion}) wait in a buffer per table. The apply thread appends a full
+ * buffer as one <b>block</b> to a <b>segment</b>, a file with entries of that table, without a
+ * sync. Before the flusher writes to the store, it calls {@link #sync}, which syncs the segments
+ * and lists them in the {@link Manifest}. So history is never behind the store, and the replay of
+ * the log adds what a crash took. Segments are deleted once they have left their table's window.
  *
  * <p>A failure never reaches apply or the flusher. Whatever history drops, misses or loses, it
- * raises the table's <b>floor</b> past it, and reads before the floor are refused.
+ * raises the table's <b>floor</b> past it, and reads before the floor are refused. Rows that come
+ * from another replica without their history leave a {@link Gap}, which acts as a floor until that
+ * history is copied.
  *
  * <p>Thread-safe. This object's lock guards the state, and is never held during a sync.
  */
@@ -59,14 +64,17 @@ public final class HistoryLog {
   private static final int BACKLOG_BYTES_MIN = 1 << 20;
 
   /**
-   * What a reader searches.
+   * The history of one table at one moment, as a reader searches it.
    *
-   * @param floor that of the series, or the end of a gap
+   * @param floor the floor of the series, or the end of a gap if that is later
    * @param buffered the unwritten entries that concern the reader
    */
   record View(Series series, HlcTimestamp floor, List<OldVersion> buffered) {}
 
-  /** The next block of a segment, with the entries after this floor. */
+  /**
+   * A block that is about to be written: its segment, and its entries, which were chosen when the
+   * table had this floor.
+   */
   private record Draft(Segment segment, List<OldVersion> entries, Span span, HlcTimestamp floor) {}
 
   private static final class Table {
@@ -106,7 +114,10 @@ public final class HistoryLog {
   /** No segment leaves its window before this time, unless a window changes. */
   @GuardedBy("this") private long nextExpiryMillis;
 
-  /** The oldest first. A merge can add one while the history of an earlier one is being copied. */
+  /**
+   * The periods whose history is yet to be copied, oldest first. A merge of partitions can add a
+   * gap while an earlier one is still being closed.
+   */
   @GuardedBy("this") private final List<Gap> gaps = new ArrayList<>();
 
   @GuardedBy("this") private PartitionMetadata applied;
@@ -147,8 +158,9 @@ public final class HistoryLog {
   // Apply
 
   /**
-   * Apply thread: adds the entry for a row that is about to be replaced. A multi-master row changes
-   * after the last log entry, and not before any of its stamps.
+   * Apply thread: adds the entry for a row that is about to be replaced. For a multi-master row,
+   * the entry has the time at which this region's copy changes. That time is after the last log
+   * entry, and not before any stamp of the new row.
    */
   public synchronized void append(StoredKey key, Optional<StoredRow> row, StoredRow successor) {
     if (successor.isMultiMaster()) {
@@ -165,7 +177,10 @@ public final class HistoryLog {
     }
   }
 
-  /** Apply thread: adds an entry, before the row changes. Readers look at the row first. */
+  /**
+   * Apply thread: adds an entry. Call it before the row changes in the store: readers look at the
+   * row first, and must find the entry if they see the new version.
+   */
   public synchronized void append(OldVersion entry) {
     int tableId = entry.key().tableId();
     if (!keepsHistory(tableId)) {
@@ -210,8 +225,9 @@ public final class HistoryLog {
   }
 
   /**
-   * Apply thread: this replica may have a version that a failover has lost. Readers recognise those
-   * of a cut. For any other, the table's history begins anew at this time.
+   * Apply thread: notes that this replica may have a version that a failover has lost. If a cut has
+   * taken the version back, readers recognize it and refuse to show it. Otherwise the table's floor
+   * rises to this time.
    */
   public synchronized void onLateVersion(ConflictRecord late, HlcTimestamp at) {
     losses.onLateVersion(late, at);
@@ -223,15 +239,18 @@ public final class HistoryLog {
     boolean wasReplaying = isReplaying();
     applied = next;
     mergeSteps = 0;
+    // History has seen this entry before the restart.
     if (isReplaying() || seen.equals(next.applied())) {
       return;
     }
     seen = next.applied();
+    // The replay has met an entry that differs from those that history had seen.
     if (wasReplaying) {
       LOG.warn("history begins anew, because it has entries that the log has lost");
       tableIds().forEach(id -> raiseFloor(id, latest(id).max(next.time().last())));
     } else {
-      // A child begins with its parent's departures, whose floors come with the parent's history.
+      // The first metadata of a split's child has its parent's departures of regions. They raise no
+      // floor here, because their floors come with the parent's history.
       boolean isChild = before.identity().isEmpty() && (isInherited || !gaps.isEmpty());
       HlcTimestamp at = isChild ? HlcTimestamp.MIN : next.time().last();
       for (Departure departure : next.parts().departures().byOrigin().values()) {
@@ -243,6 +262,7 @@ public final class HistoryLog {
     }
   }
 
+  /** Whether apply is repeating log entries that history had seen before a restart. */
   @GuardedBy("this") private boolean isReplaying() {
     return seen.contains(applied.applied()) && seen.isAfter(applied.applied());
   }
@@ -250,9 +270,9 @@ public final class HistoryLog {
   // Gaps
 
   /**
-   * Apply thread: begins as the history that a parent has of some slots, durably. It links the
-   * files. If the parent is closed or has a gap, or if the disk fails, a copy follows the split
-   * instead.
+   * Apply thread: gives the child of a split the history that its parent has of some slots,
+   * durably. It makes hard links to the parent's files. If the parent is closed or has a gap, or if
+   * the disk fails, the child gets a gap instead, and copies the history after the split.
    */
   public void inherit(HistoryLog parent, SlotSet slots, PartitionMetadata forked) {
     if (!config.windows().canShare() || !parent.keepsAnyHistory()) {
@@ -269,7 +289,12 @@ public final class HistoryLog {
     }
   }
 
-  /** Ends and syncs all segments, and returns the manifest of a child that shares them. */
+  /**
+   * Syncs all segments, ends the appending to them, and returns the manifest of a child that shares
+   * their files. Empty if this history is closed or has a gap.
+   *
+   * @param hidden the slots whose entries the child must not see
+   */
   private Optional<Manifest> share(SlotSet hidden, LogPosition forkedAt) {
     synchronized (this) {
       if (isClosed || !gaps.isEmpty()) { // Before the sync: a copy may write until its gap closes.
@@ -309,7 +334,10 @@ public final class HistoryLog {
     }
   }
 
-  /** Apply thread: the store has another replica's content now, with this metadata. */
+  /**
+   * Apply thread: the store has another replica's content now, with this metadata. All history is
+   * dropped, and a gap stands for it until it is copied.
+   */
   public synchronized void onInstalled(PartitionMetadata installed) {
     applied = installed;
     seen = installed.applied();
@@ -323,7 +351,10 @@ public final class HistoryLog {
     gaps.add(new Gap(installed.time().last(), installed.time().last(), Optional.empty()));
   }
 
-  /** Apply thread: from this time on, the partition has the rows of a split or merge. */
+  /**
+   * Apply thread: from this time on, the partition has the rows of a split or merge. That opens a
+   * gap, unless the history of these rows was inherited.
+   */
   public synchronized void onSlotsTaken(SplitProgress.SlotTransfer transfer, HlcTimestamp at) {
     if (!isReplaying() && (transfer.isMerge() || !isInherited)) {
       gaps.add(new Gap(at, transfer.giver().time().last(), Optional.of(transfer)));
@@ -375,7 +406,8 @@ public final class HistoryLog {
   }
 
   /**
-   * The same for a copy. It encodes and encrypts outside the lock, so apply need not wait for that.
+   * Like {@code write}, for entries that are copied from another replica. It encodes and encrypts
+   * outside the lock, so apply need not wait for that.
    */
   @Nullable Segment writeCopy(@Nullable Segment last, List<OldVersion> entries) {
     Draft draft = draft(last, entries);
@@ -390,6 +422,8 @@ public final class HistoryLog {
     }
     synchronized (this) {
       Series series = table(draft.segment.tableId()).series;
+      // The block is useless if the log was closed, the floor has moved or the segment was dropped
+      // during the encoding.
       boolean isOutdated =
           isClosed
               || !series.floor().equals(draft.floor)
@@ -443,6 +477,9 @@ public final class HistoryLog {
     }
   }
 
+  /**
+   * Whether a segment may take a block: it is not full, and would not cover too much of the window.
+   */
   private boolean hasRoom(Segment segment, Span block) {
     Duration spanMax = config.windows().apply(segment.tableId()).dividedBy(SEGMENTS_PER_WINDOW);
     return segment.bytes() < config.segmentBytesMax()
@@ -498,7 +535,10 @@ public final class HistoryLog {
     return written;
   }
 
-  /** If this fails the manifest may still list the segment, whose checksums show what it lacks. */
+  /**
+   * Syncs a segment. If that fails, the manifest may still list the segment; readers then notice by
+   * the checksums what it lacks.
+   */
   private void sync(Segment segment) {
     try {
       config.files().sync(segment.fileName());
@@ -507,7 +547,10 @@ public final class HistoryLog {
     }
   }
 
-  /** A gap is stored as floors: after a restart nothing closes it. */
+  /**
+   * The present state as a manifest. Gaps are not stored, so no copy would close them after a
+   * restart. The manifest has floors in their place.
+   */
   @GuardedBy("this") private Manifest manifest() {
     SortedMap<Integer, Series> all = new TreeMap<>();
     floors(HlcTimestamp.MAX).forEach((id, floor) -> all.put(id, table(id).series.withFloor(floor)));
@@ -543,7 +586,10 @@ public final class HistoryLog {
     onFailure("has lost entries of table " + tableId + " up to " + lost.latest(), cause);
   }
 
-  /** A disk that stays broken fails for every block, so ever fewer failures are logged. */
+  /**
+   * Counts a failure. A disk that stays broken fails for every block, so only the 1st, 2nd, 4th,
+   * 8th and so on are logged.
+   */
   private synchronized void onFailure(String what, Exception cause) {
     config.onFailure().run();
     if (Long.bitCount(++failures) == 1) {
@@ -680,8 +726,10 @@ public final class HistoryLog {
   }
 
   /**
-   * The floors for the rows that the partition had at this time of its log. A restart or a copy
-   * lacks the undecided versions, so these floors hide them.
+   * The floors of all tables, for a manifest or for a replica that copies this history. They hold
+   * for the rows that the partition had at the time {@code heldAt} of its log. They also lie above
+   * the lost versions whose failover has not ended yet, because only this object's memory knows of
+   * those ({@link RegionLosses}).
    */
   synchronized SortedMap<Integer, HlcTimestamp> floors(HlcTimestamp heldAt) {
     SortedMap<Integer, HlcTimestamp> floors = new TreeMap<>();

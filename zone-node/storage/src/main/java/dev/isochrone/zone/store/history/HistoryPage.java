@@ -41,7 +41,10 @@ public record HistoryPage(
     return read(log, start, HlcTimestamp.MAX);
   }
 
-  /** The same with floors that hold only for the rows that the replica had at this time. */
+  /**
+   * Like {@code read(HistoryLog, Start)}, but the floors hold only for the rows that the replica
+   * had at the time {@code heldAt} of its log. They ignore the gaps of later merges.
+   */
   public static HistoryPage read(HistoryLog log, Start start, HlcTimestamp heldAt)
       throws IOException {
     if (start.equals(Start.FIRST)) {

@@ -14,8 +14,9 @@ public final class IndexCache {
   private final Cache<Long, SegmentIndex> indexes;
 
   /**
-   * A full Caffeine cache can refuse a new entry over a hundred times. A reader that goes through
-   * the rows of one segment would read the whole segment as often.
+   * The index that was built last, in case the cache has not admitted it. A full Caffeine cache can
+   * refuse a new entry over a hundred times, and a reader that goes through the rows of one segment
+   * would then read the whole segment as often.
    */
   private volatile @Nullable Built last;
 

@@ -25,12 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The durable part of a replica's history. Files and bytes that it does not list don't count, so a
- * torn write needs no repair.
+ * The file that lists what a replica's history durably has: for each table its floor, before which
+ * reads are refused, and its segment files with their lengths. Files and bytes that it does not
+ * list don't count, so a torn write needs no repair.
  *
  * @param position history has seen all log entries up to here
  * @param tables by id. A table that is missing has never changed
- * @param isInherited the history began as that of the parent which has forked this replica
+ * @param isInherited the replica is the child of a split, and began with its parent's history
  */
 record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean isInherited) {
   static final String FILE_NAME = "manifest";
@@ -59,7 +60,10 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
     });
   }
 
-  /** Most segments hide the same slots, so each set is written once. */
+  /**
+   * Writes what a split needs to share files: each segment's file id and hidden slots. Most
+   * segments hide the same slots, so each set is written once.
+   */
   private void encodeSharing(ByteWriter out) {
     List<SlotSet> sets = segments().map(Segment::hidden).distinct().toList();
     out.u8(isInherited ? 1 : 0).varint(sets.size());
@@ -67,7 +71,10 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
     segments().forEach(segment -> out.u64(segment.fileId()).u32(sets.indexOf(segment.hidden())));
   }
 
-  /** An earlier manifest has no ids of files, so they get new ones. */
+  /**
+   * Decodes a manifest. If it was written without the part about shared files, its segments get new
+   * file ids.
+   */
   static Manifest decode(Bytes bytes, LongSupplier fileIds) throws FormatException {
     ByteReader in = FORMAT.decode(bytes);
     LogPosition position =
@@ -160,7 +167,7 @@ record Manifest(LogPosition position, SortedMap<Integer, Series> tables, boolean
     }
   }
 
-  /** No history of anything that the store has applied. */
+  /** An empty history, whose floors refuse all that the store has applied so far. */
   private static Manifest startingAt(PartitionMetadata store) {
     Series missed = Series.EMPTY.withFloor(store.time().last());
     return new Manifest(

@@ -12,17 +12,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a row was until a greater version came: an entry of history. The newest version is in the
- * store, so history has no copy of it.
+ * An entry of history: what a row was until a greater version replaced it. History is an undo log,
+ * and has no copy of the newest version, which is in the store.
+ *
+ * <p>For example, a row is put at time 10 and again at 20. History then has "absent until 10" and
+ * "first value until 20", and a read as of 15 finds the second entry.
+ *
+ * <p>A version has a stamp and a {@linkplain StoredRow#time time}, from which reads of the past see
+ * it. They are equal, except that a two-phase commit gives its versions the earlier commit time.
  *
  * <p>An entry states a fact that stays true. So a replay or a copy may add it twice, in any order.
  *
- * @param row empty if the row had no version
+ * @param row the old version; empty if the row had none
+ * @param greater the version that replaced it
  * @param until the time of the greater version; not after its stamp
- * @param isOvertaken whether {@code row} arrived after the greater version, as after a move
+ * @param isOvertaken whether {@code row} arrived after the greater version, and so was never the
+ * newest one here. That happens when a row's home has moved
  * @param isErased whether the greater version is an erasure
  * @param merge present for a multi-master row. Then {@code greater} is no version of the row, but
- *     names this region and the time at which its copy changed
+ * names this region and the time at which its copy changed
  */
 public record OldVersion(
     StoredKey key,
@@ -45,7 +53,7 @@ public record OldVersion(
       Comparator.comparing(OldVersion::until)
           .thenComparingInt(old -> old.merge.map(Merge::step).orElse(0));
 
-  /** Orders the entries of a row by version. No version comes first. */
+  /** Orders the entries of a row by their old versions. An entry without one comes first. */
   static final Comparator<OldVersion> BY_VERSION =
       Comparator.comparing(
           old -> old.row.map(StoredRow::version),
@@ -113,7 +121,9 @@ public record OldVersion(
     return isOvertaken ? since() : until;
   }
 
-  /** Whether the time lies from this version's up to, but not including, the greater one's. */
+  /**
+   * Whether the time is at or after that of the old version, and before that of the greater one.
+   */
   boolean covers(HlcTimestamp at) {
     return until.isAfter(at) && !since().isAfter(at);
   }

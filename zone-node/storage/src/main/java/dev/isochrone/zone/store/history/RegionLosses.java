@@ -15,8 +15,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides when the failover or removal of a region ends the history of a table. It keeps nothing on
- * disk. The lock of its {@link HistoryLog} guards it.
+ * Decides when the failover or removal of a region ends the history of a table. It then raises the
+ * table's floor, the earliest time that can be read. There are two causes:
+ *
+ * <ul>
+ * <li>After a failover, the replica may have a <b>lost version</b>: a write of the failed region
+ * that the heir has replaced. If the failover's cut has taken it back, readers recognize the
+ * version, and history can stay. Otherwise the floor rises. While the cut is still open, an
+ * operator may yet decide to keep all writes, so the version is <b>undecided</b>.
+ * <li>The removal of a region can bring this region rows that it did not have, without their past.
+ * </ul>
+ *
+ * <p>It keeps nothing on disk. The lock of its {@link HistoryLog} guards it.
  */
 final class RegionLosses {
   /** Refuses reads of a table before a time. */
@@ -31,9 +41,7 @@ final class RegionLosses {
   private final HistoryConfig.Windows windows;
   private final Floors floors;
 
-  /**
-   * By table and by the version of each open cut, the last lost version. A cut may yet keep all.
-   */
+  /** The last undecided version, by the id of its table and by the home version of its cut. */
   private final Table<Integer, Integer, Late> undecided = HashBasedTable.create();
 
   /** For each region that departs: the tables of which this region had all rows before. */
@@ -58,7 +66,10 @@ final class RegionLosses {
     }
   }
 
-  /** Forgets the lost versions whose cut has ended, and raises the floor if it now keeps all. */
+  /**
+   * Forgets the undecided versions whose cut has ended. If no cut takes such a version back any
+   * more, because an operator has kept all writes, it raises the floor.
+   */
   void decideLateVersions(int tableId) {
     if (!undecided.containsRow(tableId)) {
       return;
@@ -82,7 +93,7 @@ final class RegionLosses {
         .reduce(HlcTimestamp.MIN, HlcTimestamp::max);
   }
 
-  /** For a history that was replaced. */
+  /** Forgets the undecided versions, because the history that had them was replaced. */
   void forgetLateVersions() {
     undecided.clear();
   }
@@ -93,7 +104,9 @@ final class RegionLosses {
   }
 
   /**
-   * A removal can bring rows whose earlier versions have reached only other regions.
+   * Notes that a region's departure has reached its next stage. When the region is removed, this
+   * raises the floor of each table of which this region did not have all rows before: the removal
+   * can bring rows whose earlier versions have reached only other regions.
    *
    * @param at when the partition has reached this stage
    */

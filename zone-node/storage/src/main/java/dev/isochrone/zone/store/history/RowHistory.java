@@ -37,13 +37,22 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Reads the past of a replica's rows. Thread-safe. A method may block on the disk unless it says
- * otherwise, and answers {@code NOT_READY} during a {@link Gap}, or if the disk fails in a way that
- * may pass.
+ * Reads the past of a replica's rows, from the newest versions in the store and the older ones in
+ * the {@link HistoryLog}.
  *
  * <p>A row as of a time is its greatest version with a {@linkplain StoredRow#time time} up to then.
- * That needs a time from the table's {@link #floor} on, and an entry that covers it. A multi-master
+ * If that is not the newest version, the read needs an entry ({@link OldVersion}) that covers the
+ * time, and the time must not be before the table's {@link #floor}. Entries are in blocks within
+ * segment files, and a read opens only the blocks whose {@link Span} and index fit. A multi-master
  * row is what this region's copy had at that time.
+ *
+ * <p>After a failover, history can have <b>late</b> versions: writes of the failed region that the
+ * failover's cut has taken back. A read that would show such a version as of a time after the cut's
+ * end is refused with {@code LATE}.
+ *
+ * <p>Thread-safe. A method may block on the disk unless it says otherwise. It answers {@code
+ * NOT_READY} while history is being copied ({@link Gap}), or if the disk fails in a way that may
+ * pass.
  */
 public final class RowHistory {
   public static final Refusal COPYING =
@@ -73,12 +82,12 @@ public final class RowHistory {
   }
 
   /**
-   * The row as of a time: empty if it had no version then, or that is erased; a tombstone is a
-   * version. {@code HISTORY_GONE} if that can't be known. Does not block if {@code newest} is
-   * empty, or has a home and is the answer.
+   * The row as of a time, which may be a tombstone. Empty if the row had no version then, or if
+   * that version was erased since. {@code HISTORY_GONE} if the answer can't be known. Does not
+   * block if {@code newest} is empty, or if the row has a home and {@code newest} is the answer.
    *
    * @param newest the row's newest version, read after the replica had all versions up to {@code
-   *     at}
+   * at}
    */
   public Outcome<Optional<StoredRow>> asOf(
       StoredKey key, Optional<StoredRow> newest, HlcTimestamp at) {
@@ -96,7 +105,11 @@ public final class RowHistory {
     return search(() -> findOld(key, newest.get(), at, block -> {}));
   }
 
-  /** The same for a read that may have to hide a patch. */
+  /**
+   * The row as a read sees it that has a second, earlier time for the patches of staged commits. If
+   * the version as of the read's time belongs to a later patch, it returns the row as of that
+   * earlier time.
+   */
   public Outcome<Optional<StoredRow>> asOf(
       StoredKey key, Optional<StoredRow> newest, ReadTime time) {
     Outcome<Optional<StoredRow>> found = asOf(key, newest, time.at());
@@ -107,7 +120,9 @@ public final class RowHistory {
   }
 
   /**
-   * A version can arrive long after its stamp, so only history knows whether the row has changed.
+   * Finds what this region's copy of a multi-master row was at a time: the old row of its first
+   * later entry, or else the newest row. A version can arrive long after its stamp, so only history
+   * knows whether the row has changed since.
    */
   private Outcome<Optional<StoredRow>> findInCopy(
       StoredKey key, StoredRow newest, HlcTimestamp at) {
@@ -150,7 +165,8 @@ public final class RowHistory {
 
     /** Like {@link #asOf}, for a row whose newest version is after the time. */
     public Outcome<Optional<StoredRow>> findOld(StoredKey key, StoredRow newest) {
-      // In a block of another order, this search only misses.
+      // The block need not be sorted by key. If it is not, this search at worst misses. A hit is
+      // used only if the newest version replaced it, and no special case applies.
       int index = Collections.binarySearch(Lists.transform(block, OldVersion::key), key);
       OldVersion near = index < 0 ? null : block.get(index);
       return (near != null
@@ -164,7 +180,13 @@ public final class RowHistory {
     }
   }
 
-  /** Passes on the blocks that it reads, unless several entries of a row may cover the time. */
+  /**
+   * Searches history for the version of a row with a home as of a time before its newest version.
+   * Normally one entry of a row covers each time. If versions have arrived out of order, several
+   * can, and the search must read all to find the greatest.
+   *
+   * @param onBlock gets each block that is read, unless several entries may cover the time
+   */
   private Outcome<Optional<StoredRow>> findOld(
       StoredKey key, StoredRow newest, HlcTimestamp at, Consumer<List<OldVersion>> onBlock) {
     if (RecordCodec.isErasure(newest.record()) && !RecordCodec.isSiblings(newest.record())) {
@@ -212,20 +234,23 @@ public final class RowHistory {
   }
 
   /**
-   * The heir has replaced all lost versions by the end of its cut. Other regions get the late ones
-   * too, and the heir's correction only when the failed region returns.
+   * Whether the entry's old row is a late version that a read as of this time must not show. The
+   * heir has replaced all such versions by the end of its cut. Other regions can receive them too,
+   * but get the heir's correction only when the failed region returns.
    */
   private boolean isLate(OldVersion entry, StoredRow newest, HlcTimestamp at) {
     return entry.row().filter(row -> isLate(entry.key(), row, newest, at)).isPresent();
   }
 
-  /** Whether a version is lost, and its cut has ended by this time. */
+  /**
+   * Whether a failover's cut has taken the version {@code row} back, and has ended by this time.
+   */
   boolean isLate(StoredKey key, StoredRow row, StoredRow greater, HlcTimestamp at) {
     return endOfCut(key, row, greater).filter(end -> !end.isAfter(at)).isPresent();
   }
 
   /**
-   * Whether a feed would show a lost version that no later change corrects by the end of its cut.
+   * Whether a feed would show a late version that no later change corrects by the end of its cut.
    */
   boolean isLate(OldVersion arrival, StoredRow row) {
     StoredKey key = arrival.key();
@@ -250,7 +275,10 @@ public final class RowHistory {
   }
 
   /**
-   * Beyond the frontier of a lost region, relays have brought only its last version of each row.
+   * Whether this replica may lack a version that was current at this time, between the entry's two
+   * versions. That is possible if a lost region wrote the greater one, and the time is beyond what
+   * had arrived from that region. The other regions have then passed on only the last version of
+   * each row.
    */
   private boolean maySkipVersions(OldVersion entry, HlcTimestamp at) {
     PartitionMetadata.Parts parts = log.applied().parts();
@@ -281,8 +309,8 @@ public final class RowHistory {
   }
 
   /**
-   * Shows the former versions of many rows, also erased ones, in any order and perhaps twice. It
-   * reads each block once.
+   * Passes the former versions of many rows to the action, including erased ones, in any order and
+   * perhaps twice. It reads each block once.
    */
   public void forEachFormer(
       int tableId, Set<StoredKey> keys, BiConsumer<StoredKey, StoredRow> action)
@@ -395,7 +423,10 @@ public final class RowHistory {
     return newestRows.apply(key);
   }
 
-  /** The version before the one that an entry has brought, in whichever order they have arrived. */
+  /**
+   * The version that precedes the one whose arrival has caused this entry, in whichever order the
+   * versions have arrived.
+   */
   Optional<StoredRow> findBefore(OldVersion arrival) {
     Version version = arrival.arrived();
     Predicate<OldVersion> isLesser =
@@ -487,6 +518,10 @@ public final class RowHistory {
     }
   }
 
+  /**
+   * Refuses a read before the floor: for now if a copy of history can lower the floor or has just
+   * done so, and otherwise for good.
+   */
   private <T> Outcome<T> refuse(int tableId, HlcTimestamp at, HlcTimestamp floor) {
     return log.isInGap(tableId, at) || !log.floor(tableId).isAfter(at)
         ? Outcome.refused(COPYING)

@@ -4,13 +4,14 @@ import dev.isochrone.model.key.StoredKey;
 import dev.isochrone.zone.store.kv.SlotSet;
 
 /**
- * A file of blocks with entries of one table, as far as it was written at one moment. After a
- * split, parent and child have links to the same file.
+ * A file of history, as far as it was written at one moment. It consists of blocks with entries
+ * ({@link OldVersion}) of one table. After a split, parent and child have hard links to the same
+ * file.
  *
  * @param number names the file; unique in its replica
  * @param bytes the end of its last block. After a crash the file can be longer
  * @param fileId random, and equal in all replicas that share the file
- * @param hidden the slots whose entries belong to those other replicas
+ * @param hidden the slots whose entries belong to the other partitions that share the file
  */
 record Segment(
     int tableId,

@@ -73,7 +73,10 @@ final class Segments {
     return segment.withBlock(block.length(), span, OldVersion.hasErasure(entries));
   }
 
-  /** Gives this replica another one's file, under the same number: encryption binds that. */
+  /**
+   * Gives this replica a hard link to another one's file. The segment keeps its number, because the
+   * encryption of its blocks depends on that.
+   */
   void link(Segments owner, Segment segment) throws IOException {
     lastNumber.accumulateAndGet(segment.number(), Math::max);
     files.link(owner.files, segment.fileName());
@@ -94,7 +97,10 @@ final class Segments {
     }
   }
 
-  /** The index of a segment, with its hidden rows. Reads the blocks that the cached index lacks. */
+  /**
+   * The index of a segment. It also covers the rows that the segment hides from this replica. Reads
+   * the blocks that the cached index lacks.
+   */
   SegmentIndex index(Segment segment) {
     return indexes.get(segment, index -> extend(index, segment));
   }

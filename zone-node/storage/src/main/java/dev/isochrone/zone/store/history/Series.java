@@ -9,8 +9,10 @@ import java.util.function.UnaryOperator;
 /**
  * The history of one table in one replica, without the entries that wait to be written.
  *
- * @param floor no entry that changed after this time was dropped, and no version after it skipped
- * @param disorderedUpTo from this time on, only one version of a row covers each time
+ * @param floor history is complete after this time: no later entry was dropped, and no later
+ * version missed
+ * @param disorderedUpTo up to this time, versions have arrived out of order, so several entries of
+ * a row may cover one time. From then on only one does
  * @param segments ascending by their ends, which are all after the floor
  */
 record Series(HlcTimestamp floor, HlcTimestamp disorderedUpTo, List<Segment> segments) {

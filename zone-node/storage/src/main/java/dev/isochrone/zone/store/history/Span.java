@@ -5,7 +5,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The least {@link OldVersion#arrivedAt} and the greatest {@link OldVersion#changedAt} of entries.
+ * The period that some entries of history cover, such as those of a block or a segment. Readers use
+ * it to skip what can't concern their time.
+ *
+ * @param earliest the least {@link OldVersion#arrivedAt} of the entries
+ * @param latest the greatest {@link OldVersion#changedAt} of the entries
  */
 record Span(HlcTimestamp earliest, HlcTimestamp latest) {
   static final Span EMPTY = new Span(HlcTimestamp.MAX, HlcTimestamp.MIN);

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** Finds the history windows of tables by their ids, in the newest directory. Thread-safe. */
+/**
+ * Answers history's questions about tables from the newest directory: how long their windows are,
+ * which regions store them, and which of their versions a failover has taken back. Thread-safe.
+ */
 public record TableWindows(Supplier<Directory> directory, IntSupplier formatLevel)
     implements HistoryConfig.Windows {
   /** ZERO if the table keeps no history, was dropped, or is not known here yet. */
@@ -42,6 +45,8 @@ public record TableWindows(Supplier<Directory> directory, IntSupplier formatLeve
   public Optional<Cut> findCut(int tableId, Version version, HlcTimestamp time) {
     Directory now = directory.get();
     for (Cut cut : now.overrides().versions().cuts()) {
+      // The version is from before the failover, its time is after the cut, the failed region wrote
+      // it, and its table is transactional. A cut whose time is not known yet matches every time.
       if (version.homeEpoch() < cut.since()
           && (cut.isOpen() ? cut.at().stream().allMatch(time::isAfter) : cut.hides(time))
           && now.regionName(version.stamp().origin()).equals(Optional.of(cut.region()))

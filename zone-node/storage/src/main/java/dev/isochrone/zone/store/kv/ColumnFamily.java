@@ -6,8 +6,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The column families of a partition's engine. Their numbers are part of checksums and exports, and
- * their names are store names on disk, so neither may be reused.
+ * The column families of a partition's engine: its separate sorted maps, which Xodus calls stores.
+ * Their numbers are part of checksums and exports, and their names are store names on disk, so
+ * neither may be reused.
  *
  * <p>The numbers 10 and 12 are reserved. In a store with runs, the key 9 of {@code digests} has the
  * part of the metadata's digest that {@code locks} adds.
@@ -24,7 +25,7 @@ public enum ColumnFamily {
   LOCKS(9),
   CONFLICTS(11),
   /**
-   * Digests of other stores. The first release ignores this one, so it must not be part of an
+   * Digests of other families. The first release ignores this family, so it must not be part of an
    * export, nor be trusted unless it is of the same log position as the metadata.
    */
   DIGESTS(13);

@@ -18,7 +18,7 @@ import java.util.Optional;
  * engine orders them. Reads values under any key, and plaintext.
  */
 public final class EncryptedEngine implements FileEngine {
-  /** The first byte of an encrypted value. That of a plain one is its format, 1. */
+  /** The first byte of an encrypted value. A plain value begins with its format number, 1. */
   private static final byte ENCRYPTED = (byte) 0x80;
 
   private final KvEngine engine;
@@ -89,7 +89,9 @@ public final class EncryptedEngine implements FileEngine {
     }
   }
 
-  /** The associated data: a value can't be moved to another key. */
+  /**
+   * The associated data of the encryption, so that a value can't be decrypted under another key.
+   */
   private static byte[] place(ColumnFamily family, Bytes key) {
     byte[] place = new byte[1 + key.length()];
     place[0] = (byte) family.number();

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 
 /** An engine whose content is files that can be copied. */
 public interface FileEngine extends KvEngine {
-  /** Ends the names of the files with rows. They never change. */
+  /** The suffix of the files of runs, which have the rows. These files never change. */
   String RUN_SUFFIX = ".run";
 
   /** Copies an engine's files while they don't change. */

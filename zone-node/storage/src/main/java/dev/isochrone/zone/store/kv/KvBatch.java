@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The content of one transaction: first it empties stores, then it applies changes.
+ * The content of one transaction of an engine: first it empties column families, then it applies
+ * changes.
  *
  * @param changes strictly ascending by {@link KvChange#ORDER}, so each key occurs once; engines
- *     write sorted batches several times faster than unsorted ones
- * @param dropped the slots whose rows and conflict records a flush removes; it changes none of them
+ * write sorted batches several times faster than unsorted ones
+ * @param dropped the slots that a split has given away. The transaction removes their rows and
+ * conflict records, and has no changes of them
  */
 public record KvBatch(Set<ColumnFamily> emptied, List<KvChange> changes, SlotSet dropped) {
   public KvBatch(Set<ColumnFamily> emptied, List<KvChange> changes) {

@@ -11,8 +11,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Ordered key-value stores, on disk or in memory. {@code KvEngineContract} tests the contract for
- * every implementation.
+ * The key-value storage beneath a partition's store: one sorted map for each {@link ColumnFamily},
+ * on disk or in memory. {@code KvEngineContract} tests the contract for every implementation. The
+ * methods about runs, merges and the cache have defaults for engines without these.
  *
  * <p>Any number of threads may take snapshots; only one thread at a time may write. Readers and
  * writers don't wait for each other.
@@ -72,8 +73,9 @@ public interface KvEngine extends AutoCloseable {
   }
 
   /**
-   * The same transaction also removes all rows and conflict records of these tables, with those
-   * that it would write. No later batch may change these tables.
+   * Writes a batch and rows. The same transaction removes all rows and conflict records of the
+   * cleared tables, including those that it would write, and of the batch's dropped slots. No later
+   * batch may change the cleared tables.
    */
   default void write(
       KvBatch batch, Iterable<RowUpdate> rows, Set<Integer> clearedTables, Runnable step) {
@@ -127,7 +129,8 @@ public interface KvEngine extends AutoCloseable {
   }
 
   /**
-   * Sets what a reader calls after it has given work to a {@linkplain #isSettled settled} engine.
+   * Sets a listener that a reader's thread calls when it has given new work to a {@linkplain
+   * #isSettled settled} engine, for example by meeting damage.
    */
   default void onUnsettled(Runnable listener) {}
 

@@ -27,7 +27,10 @@ public interface KvSnapshot extends AutoCloseable {
         .filter(entry -> RowKey.belongsTo(key, entry.key()));
   }
 
-  /** The entries of the rows in a range of either kind. Lazy. */
+  /**
+   * The entries of the rows in a range, which is ordered either by slot or by tuple, that is, by
+   * primary key across all slots. Lazy.
+   */
   default Iterator<KvEntry> rows(StoredKeyRange range, ScanDirection direction) {
     if (range.isByTuple()) {
       return rowsByTuple(range, direction);
@@ -36,7 +39,9 @@ public interface KvSnapshot extends AutoCloseable {
   }
 
   /**
-   * The same without copies, and with deletions; empty unless runs have the range in its order.
+   * Reads the rows of a range straight from the blocks of runs, without copies. Unlike {@code
+   * rows}, it also returns the deletions in the runs. Empty if runs don't have the range in the
+   * order that is asked for; the caller then uses {@code rows}.
    *
    * @param fillsCache whether a long scan keeps its blocks while the cache has room
    */
@@ -54,7 +59,7 @@ public interface KvSnapshot extends AutoCloseable {
         .iterator();
   }
 
-  /** The same, descending. The range must lie within one table. */
+  /** Like {@code rowsBySlot}, but descending. The range must lie within one table. */
   Iterator<KvEntry> descendingBySlot(StoredKeyRange range);
 
   /** The entries of the rows in a range {@linkplain StoredKeyRange#isByTuple by tuple}. Lazy. */

@@ -7,9 +7,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
- * Spreads a background job over a few seconds while nothing waits for it. At full speed, the job
- * occupies a processor for which the threads of every request then wait. A flush also fills the
- * young generation several times a second. Not thread-safe.
+ * Slows a background job down, so that it leaves the processor to requests. The job calls {@code
+ * step} often, and rests 4 ms after each half millisecond of work, unless something waits for it.
+ *
+ * <p>At full speed, the job would occupy a processor for which the threads of every request then
+ * wait. A flush would also fill the young generation several times a second. Not thread-safe.
  */
 public final class Pace {
   static final Duration WORK = Duration.ofNanos(500_000);

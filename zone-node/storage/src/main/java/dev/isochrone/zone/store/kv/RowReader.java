@@ -3,7 +3,10 @@ package dev.isochrone.zone.store.kv;
 import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKey;
 
-/** Makes objects of rows in the verified blocks of runs. */
+/**
+ * Creates the caller's object for a row directly from a verified block of a run, so that a scan
+ * needs no copy in between.
+ */
 public interface RowReader<T> {
   /**
    * Reads a row, or its deletion if the bounds are equal.
@@ -12,6 +15,6 @@ public interface RowReader<T> {
    */
   T read(StoredKey key, byte[] block, int from, int to);
 
-  /** The bytes of its stored key. */
+  /** The bytes of the stored key of a row that {@code read} has returned. */
   Bytes keyOf(T row);
 }

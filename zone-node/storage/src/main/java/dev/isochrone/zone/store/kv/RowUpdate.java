@@ -16,10 +16,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a batch does to one row, in the form that runs store.
+ * What a batch does to one row, in the form that runs store. In the engine's own form, a row's key
+ * ends with its version, so an overwrite is a put of the new key and a deletion of the old one.
+ * This record joins the two.
  *
- * @param value the new version as it ends a {@link RowKey}, and its record. Empty for a removal
- * @param before the version that the engine has, in the same form. Empty if it has none
+ * @param value the new version, encoded as at the end of a {@link RowKey}, and then its record.
+ * Empty for a removal
+ * @param before the version that the engine has, without its record. Empty if it has none
  */
 public record RowUpdate(StoredKey key, Bytes value, Bytes before) {
   /**

@@ -14,15 +14,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders rows by tuple in an engine that keeps them only by slot: one in memory, or one of an
- * earlier release until it is converted. It seeks twice for each used slot, and for each row.
+ * Returns rows by tuple, that is, in the order of their primary keys, where they are stored only by
+ * slot. It merges the slots, within each of which rows have that order. This serves engines in
+ * memory, stores of an earlier release until they are converted, and index tables in runs. It seeks
+ * twice for each used slot, and for each row.
  */
 final class SlotMerge extends AbstractIterator<KvEntry> {
   private final KvSnapshot snapshot;
   private final StoredKeyRange range;
   private final ScanDirection direction;
 
-  /** The next key of each slot, by tuple. Their rows could fill the heap. */
+  /**
+   * The next key of each slot, ordered by tuple. Only keys are kept, because one row for each slot
+   * could fill the heap.
+   */
   private final NavigableMap<Bytes, StoredKey> heads;
 
   SlotMerge(KvSnapshot snapshot, StoredKeyRange range, ScanDirection direction) {

@@ -12,11 +12,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable set of slots. Rows without a slot count as one more slot, which is the last one in
- * the order of keys, too.
+ * An immutable set of slots, for testing stored keys. Rows without a slot count as one more slot,
+ * which is the last one in the order of keys, too.
  *
- * <p>The methods take keys as bytes, with the offset of the kind, which follows the table's id in a
- * stored key.
+ * <p>A stored key has the table's id, one byte for its <b>kind</b>, and then the slot if the kind
+ * says so. The methods take a key as bytes, and {@code kindAt} is the offset of the kind in them: 4
+ * in a plain stored key.
  */
 public final class SlotSet {
   public static final SlotSet EMPTY = new SlotSet(new BitSet());

@@ -5,9 +5,10 @@ import dev.isochrone.model.row.ConflictRecord;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the lost and withdrawn versions that a partition found among its own region's writes. All
- * replicas find the same ones. Only the replica that proposed the entry counts them, so the sum
- * over all replicas has each once, and replay after a restart does not count them again.
+ * Counts the conflict records that a partition creates for its own region's writes, and those that
+ * it withdraws because the losing version turns out to have been read. All replicas find the same
+ * conflicts. Only the replica that proposed the log entry counts them, so the sum over all replicas
+ * has each once, and replay after a restart does not count them again.
  */
 public final class ConflictCounters {
   private final LongAdder recorded = new LongAdder();

@@ -7,11 +7,13 @@ import dev.isochrone.model.bytes.Bytes;
 import dev.isochrone.model.key.StoredKeyRange;
 
 /**
- * A range of keys that has no live row.
+ * A range of keys that has no live row, so that scans can skip it. {@link DeadRanges} keeps these.
  *
- * @param entry the number of the log entry from which this holds
- * @param tombstones covers those in the range, and perhaps some of the range that it was part of
- * @param period when the newest part was learned, as {@link DeadRanges} counts time
+ * @param entry the number of the log entry from which the range has no live row
+ * @param tombstones a summary of the tombstones in the range. If the range was cut from a larger
+ * one, the summary covers those of the larger one too
+ * @param period when the newest part was learned, in the periods of 100 ms that {@link DeadRanges}
+ * counts
  */
 record DeadRange(
     StoredKeyRange keys, long entry, Tombstones tombstones, Weight weight, long period) {
@@ -21,9 +23,13 @@ record DeadRange(
   /**
    * An estimate of the work that a range saves. No answer depends on it.
    *
+   * @param count the number of tombstones
    * @param span reaches from the first tombstone to the last one
    */
   record Weight(long count, StoredKeyRange span) {
+    /**
+     * No tombstones. Its span begins above every key and ends below, so it adds nothing to a sum.
+     */
     static final Weight NONE =
         new Weight(0, new StoredKeyRange(Bytes.wrap(new byte[] {-1}), Bytes.EMPTY));
 
@@ -71,8 +77,9 @@ record DeadRange(
   }
 
   /**
-   * A part of this range. The weight stays with the first and the last tombstone, so the many small
-   * parts between a series of new rows weigh nothing.
+   * A part of this range. It is unknown where the tombstones lie, so the count is divided among the
+   * parts that contain the first and the last one. Thus the many small parts between a series of
+   * new rows weigh nothing.
    */
   DeadRange part(StoredKeyRange some) {
     long count = weight.count * weight.endsIn(some) / Math.max(1, weight.endsIn(keys));

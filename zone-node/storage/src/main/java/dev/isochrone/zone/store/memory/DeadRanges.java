@@ -26,23 +26,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges of a store that are known to have no live row, by slot and by tuple. Scans seek past
- * them, so that a poll of a queue need not read the tombstones of all finished jobs. Readers
- * {@linkplain #note note} them, and writes divide them. Forgetting a range is always safe.
- * Thread-safe.
+ * Remembers the ranges of keys in which a store has no live row, so that scans can seek past them.
+ * Without it, each poll of a queue table would read the tombstones of all finished jobs. A reader
+ * that has passed tombstones {@linkplain #note notes} their range, and a later write divides it.
+ * There are ranges in both orders of rows: by slot, and by tuple, that is, by primary key.
+ * Forgetting a range is always safe. Thread-safe.
  *
- * <p>No range hides a row, because each holds from its entry up to the store's last write:
+ * <p>No range hides a row, because each is true from its log entry up to the store's last write:
  *
  * <ul>
- *   <li>A write cuts its key out before its entry ends, and so before a snapshot can have it.
- *   <li>A note cuts out the keys that were written since the reader's snapshot. If those are no
- *       longer known, it is ignored.
- *   <li>A reader uses only ranges that {@linkplain DeadRange#holdsAt hold} at its entry and time.
+ * <li>A write cuts its key out before its entry ends, and so before a snapshot can have it.
+ * <li>A note cuts out the keys that were written since the reader's snapshot. If those are no
+ * longer known, the note is ignored.
+ * <li>A reader uses only ranges that {@linkplain DeadRange#holdsAt hold} at its entry and time.
  * </ul>
  *
- * <p>Joined ranges hold only from the later of their times. If a queue's last deleted job joined
- * the million before it at once, a poll that began a moment earlier would have to read them all. So
- * ranges are joined only if they were learned in the same period, or have both settled.
+ * <p>Neighbouring ranges are joined to save memory, but the result holds only from the later of
+ * their times. If a queue's last deleted job joined the million before it at once, a poll that
+ * began a moment earlier would have to read them all. So ranges are joined only if they were
+ * learned in the same <b>period</b> of 100 ms, or have both <b>settled</b>, which takes 5 s.
  */
 public final class DeadRanges {
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -54,7 +56,10 @@ public final class DeadRanges {
   /** About 2,000 writes. */
   private static final long RECENT_BYTES_MAX = 256 << 10;
 
-  /** A new leader reads fewer tombstones in a few milliseconds. */
+  /**
+   * A range with fewer tombstones is not worth sending to other replicas: a new leader reads them
+   * in a few milliseconds.
+   */
   private static final int HEAVY_MIN = 1_000;
 
   private static final int HEAVIEST_MAX = 64;
@@ -93,11 +98,13 @@ public final class DeadRanges {
     if (row.isRemoved()) {
       return; // The range stays, so that readers also skip the marks that removals leave.
     }
+    // Recent writes matter only to the notes of open snapshots, and there is none.
     if (entry.keptUpTo() == SnapshotTracker.NONE) {
       forgetWrites(entry.number());
     } else {
       remember(new Write(key, entry.number()));
     }
+    // A row has a position in each of the two orders.
     if (!tables.isEmpty() && tables.contains(key.tableId())) {
       onWriteAt(key.bytes(), row, entry.number());
       onWriteAt(key.withoutSlot(), row, entry.number());
@@ -105,7 +112,11 @@ public final class DeadRanges {
     }
   }
 
-  /** A deletion closes the gap that its row made, so rows that come and go leave no fragments. */
+  /**
+   * Cuts a written key out of its range. If the write is a deletion and a range begins right after
+   * the key, the key becomes a range itself. That closes the gap which the row had made, so rows
+   * that come and go leave no fragments.
+   */
   private void onWriteAt(Bytes position, StoredRow row, long entry) {
     cut(position);
     if (RecordCodec.isTombstone(row.record())) {
@@ -142,7 +153,8 @@ public final class DeadRanges {
   }
 
   /**
-   * Apply thread: takes the ranges of a parent, because this entry has brought some of its rows.
+   * Apply thread: takes over the ranges of a split's parent, because this entry has brought some of
+   * the parent's rows.
    */
   public void inherit(DeadRanges parent, SnapshotTracker.Entry entry) {
     List<DeadRange> all;
@@ -195,6 +207,7 @@ public final class DeadRanges {
             .map(keys::positionOf)
             .toList();
     DeadRange noted = new DeadRange(keys, entry, tombstones, weight, period());
+    // Add only the parts that no known range covers.
     StoredKeyRange rest = keys;
     for (DeadRange known : List.copyOf(overlapping(keys).values())) {
       put(noted.part(rest.below(known.keys().from())));
@@ -261,6 +274,7 @@ public final class DeadRanges {
     }
   }
 
+  /** Joins the ranges that touch, if they are of the same period or both have at least this age. */
   private void join(Collection<DeadRange> ascending, int periodsToSettle) {
     long settled = period() - periodsToSettle;
     DeadRange last = null;
@@ -278,7 +292,10 @@ public final class DeadRanges {
     }
   }
 
-  /** Frees a quarter of the memory: it joins ever younger ranges, then drops the lightest ones. */
+  /**
+   * If the ranges exceed their memory, frees a quarter of it. It joins ever younger ranges, and
+   * then drops those with the fewest tombstones.
+   */
   private void shrinkIfFull() {
     if (bytes <= BYTES_MAX) {
       return;

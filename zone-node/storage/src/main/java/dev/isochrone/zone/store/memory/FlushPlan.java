@@ -54,7 +54,10 @@ final class FlushPlan {
     return new KvBatch(Set.of(), changes, frozen.dropped());
   }
 
-  /** The tables that the memtable's entries have cleared. */
+  /**
+   * The dropped tables whose rows this flush removes: those that the memtable's log entries have
+   * marked as cleared.
+   */
   static Set<Integer> clearedTables(PartitionMetadata current, Memtable frozen) {
     return frozen.metadata().parts().rules().values().stream()
         .filter(

@@ -66,16 +66,24 @@ public final class Flusher {
   /** The longest total time for which a flush rests; see {@link Pace}. */
   private static final Duration DELAY_MAX = Duration.ofSeconds(2);
 
-  /** The same for a merge, of which several follow each flush. */
+  /** The longest total time for which a merge rests. Several merges follow each flush. */
   private static final Duration MERGE_DELAY_MAX = Duration.ofMillis(250);
 
-  /** How often an idle engine can delete what its readers have left, and report damage. */
+  /**
+   * How often an idle engine is called, so that it can delete files whose readers have ended, and
+   * report damage.
+   */
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
 
-  /** Readers and Xodus' cleaner free files unnoticed, so the listener hears of idle rounds too. */
+  /**
+   * The listener is also notified after this many rounds without work, because readers and Xodus'
+   * cleaner free files without telling the flusher.
+   */
   private static final int IDLE_ROUNDS_PER_NOTICE = 10;
 
-  /** The pause after such a notice if the engine is settled. It only delays the daily scrub. */
+  /**
+   * The pause between idle rounds once the engine expects no work. It only delays the daily scrub.
+   */
   private static final Duration SETTLED_INTERVAL = Duration.ofMinutes(1);
 
   private final KvEngine engine;
@@ -324,7 +332,8 @@ public final class Flusher {
 
   /** Whether a caller or another memtable waits for the running flush. */
   private synchronized boolean isUrgent() {
-    // A suspended view has no frozen memtable.
+    // The one frozen memtable is the one being written. With more, another one waits. With none,
+    // the view is suspended, and an install waits.
     return thread == null || stopMode != null || isAwaited || view.frozen().size() != 1;
   }
 

@@ -7,7 +7,10 @@ import java.security.SecureRandom;
 
 /** Finds the address of a row by its key: a hash table with linear probing. Not thread-safe. */
 final class HashIndex {
-  /** A slot is two numbers: the key's hash and the row's address. */
+  /**
+   * A slot of this table, unrelated to the slots of partition keys, is two numbers: the key's hash
+   * and the row's address.
+   */
   private static final int SLOT = 2;
 
   /**

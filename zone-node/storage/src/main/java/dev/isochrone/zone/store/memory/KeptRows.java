@@ -7,9 +7,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The rows that a prepare has read, packed into one array, so that its commit need not read them
- * from the runs again. It always answers as the store would: while the memtable of the first read
- * waits for its flush, the memtables have every later change. Only for the apply thread.
+ * A cache of the rows that a transaction's prepare has read, so that its commit need not read them
+ * from the runs again. The rows are packed into one array, and identified by their positions in the
+ * caller's list.
+ *
+ * <p>It always answers as the store would. A row that has changed since it was kept is in the
+ * memtables, where this class looks first. That is so only until the memtable of the first read is
+ * flushed; from then on it asks the store. Only for the apply thread.
  */
 public final class KeptRows {
   private final ReadSource source;

@@ -42,7 +42,10 @@ public final class Memtable {
   /** Estimated size of a {@link StoredRecord}'s objects, in addition to its key and body. */
   private static final int RECORD_OVERHEAD_BYTES = 296;
 
-  /** The changes of smaller entries are mostly trimmed before the collector meets them. */
+  /**
+   * The outbox changes of a log entry are packed into one array from this number on. Those of
+   * smaller entries are mostly trimmed before the garbage collector meets them.
+   */
   private static final int PACKED_CHANGES_MIN = 64;
 
   private final long outboxBase;
@@ -53,7 +56,7 @@ public final class Memtable {
   private final ConcurrentNavigableMap<Long, List<OutboxRecord>> outbox =
       new ConcurrentSkipListMap<>();
 
-  /** Those of the present entry. Only for the apply thread. */
+  /** The outbox records of the log entry that is being applied. Only for the apply thread. */
   private final List<OutboxRecord> appended = new ArrayList<>();
 
   private final Map<RecordKeyspace, NavigableMap<Bytes, StoredRecord>> records =
@@ -112,6 +115,7 @@ public final class Memtable {
 
   /** Adds, replaces or removes a record. */
   public void put(StoredRecord record) {
+    // If this memtable added the record, its removal need not be flushed.
     if (added.remove(replace(record)) && record.isRemoved()) {
       records(record.keyspace()).remove(record.key());
       addBytes(-bytesOf(record));

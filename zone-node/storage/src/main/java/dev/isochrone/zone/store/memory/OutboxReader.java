@@ -110,6 +110,10 @@ final class OutboxReader {
     return true;
   }
 
+  /**
+   * The records up to the end of the last whole log entry, or a part of the first entry if that
+   * does not fit. Empty if reading has stopped at a missing record.
+   */
   private Optional<OutboxSlice> slice() {
     if (!full && lastRead < last) {
       return Optional.empty();

@@ -92,7 +92,10 @@ public final class OutboxStore {
     return slice(from, Long.MAX_VALUE, bytesMax, withCopies);
   }
 
-  /** The same without the changes after {@code upTo}, which must be the end of a log entry. */
+  /**
+   * Like the other {@code slice}, but without the changes after {@code upTo}, which must be the end
+   * of a log entry.
+   */
   public OutboxSlice slice(long from, long upTo, int bytesMax, boolean withCopies) {
     while (true) {
       MemtableView view = source.readableView();
@@ -104,6 +107,7 @@ public final class OutboxStore {
               : sliceAfter(from, upTo, bytesMax, withCopies, view, trimmedBefore);
       boolean sameContent = view.installCount() == source.view().installCount();
       boolean wasTrimmed = trimmedBefore != trimmed;
+      // Read again after an install, or if a trim during the read may explain a missing change.
       if (sameContent && (slice.isPresent() || !wasTrimmed)) {
         return slice.orElseThrow(
             () -> StoreException.damaged(ColumnFamily.OUTBOX, "a change is missing"));

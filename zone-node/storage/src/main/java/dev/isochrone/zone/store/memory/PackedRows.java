@@ -76,7 +76,11 @@ final class PackedRows {
     setNewest(row, version, retained, stored, entry);
   }
 
-  /** The first of the versions that an open or upcoming snapshot can still read. */
+  /**
+   * The first version in the row's chain that an open or upcoming snapshot can still read; {@code
+   * NONE} if there is no snapshot. The version that is being replaced is not needed if the same log
+   * entry wrote it, or if it is newer than all snapshots.
+   */
   private long retained(long newest, SnapshotTracker.Entry entry) {
     if (entry.keptUpTo() == SnapshotTracker.NONE) {
       return NONE;

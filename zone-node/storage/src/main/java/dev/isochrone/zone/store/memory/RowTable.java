@@ -47,9 +47,12 @@ public final class RowTable {
   // Written under the lock, read by any thread.
   private volatile long bytes;
 
-  /** It lacks the appended rows. */
+  /**
+   * The rows in the order of their stored keys, except the appended ones, which are sorted already.
+   */
   private final Order bySlot = new Order(/* isByTuple= */ false);
 
+  /** All rows in the order of their primary keys, across slots. */
   private final Order byTuple = new Order(/* isByTuple= */ true);
 
   /**
@@ -190,6 +193,7 @@ public final class RowTable {
   List<RowUpdate> changedRows(Runnable step) {
     SortedIndex known = bySlot.sortedSoFar();
     long[] single = known.all(bySlot.addedAfter(known.size()), bySlot, step);
+    // The two counts differ exactly if there are appended rows.
     return Lists.transform(
         Longs.asList(
             bySlot.count == byTuple.count

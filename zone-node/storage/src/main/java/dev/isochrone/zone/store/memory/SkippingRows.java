@@ -11,13 +11,19 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a snapshot in the gaps between {@link DeadRanges}, with a new seek for each gap. It
- * returns the tombstones that it meets there, so that callers can bound their work, and notes each
- * <b>stretch</b> of them for the next reader. Not thread-safe.
+ * Iterates over the rows of a snapshot, and skips the ranges that are known to have only tombstones
+ * ({@link DeadRanges}). It reads the <b>gaps</b> between these ranges, with a new seek for each.
+ *
+ * <p>It returns the tombstones that it meets in a gap, so that callers can bound their work. A
+ * sequence of tombstones without a live row is a <b>stretch</b>. It notes each stretch as a new
+ * dead range, which the next reader skips. Not thread-safe.
  */
 public final class SkippingRows extends AbstractIterator<KeyedRow>
     implements PeekingIterator<KeyedRow> {
-  /** Fewer tombstones cost about as much as a seek. They are noted only next to a dead range. */
+  /**
+   * Reading fewer tombstones costs about as much as a seek. So a shorter stretch is noted only next
+   * to a dead range.
+   */
   private static final int STRETCH_MIN = 16;
 
   /** A longer stretch is noted in parts, while the writes since the snapshot are still known. */
@@ -46,7 +52,10 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
     this.gap = new Gap(range, /* followsDeadRange= */ false);
   }
 
-  /** Covers the tombstones that it has skipped so far. None is later than the time of the read. */
+  /**
+   * A summary of the tombstones that it has skipped so far. None is later than the time of the
+   * read.
+   */
   public Tombstones skipped() {
     return skipped;
   }
@@ -136,7 +145,11 @@ public final class SkippingRows extends AbstractIterator<KeyedRow>
       endStretch(before(keys, after(keys, weight.span())), /* precedesDeadRange= */ false);
     }
 
-    /** Ends the stretch where the part of the gap that was read ends. */
+    /**
+     * Ends the stretch, and notes it as a dead range if it is long enough or next to another one.
+     *
+     * @param read the part of the gap that was read; the stretch ends with it
+     */
     private void endStretch(StoredKeyRange read, boolean precedesDeadRange) {
       if (weight.count() >= STRETCH_MIN || followsDeadRange || precedesDeadRange) {
         StoredKeyRange stretch = previous == null ? read : after(read, pointOf(previous));

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * The addresses of a memtable's first rows, ascending by key. Immutable.
+ * The addresses of those rows of a memtable that were sorted so far, ascending by key. Immutable.
  *
- * <p>They are in two runs. New rows join the short one, which joins the long one when its length
- * exceeds the square root of that one's. So a scan after each new row does not copy all addresses.
+ * <p>They are in two sorted arrays, a long and a short <b>run</b>, which have nothing to do with
+ * the files of that name. New rows are merged into the short run. That is merged into the long run
+ * when its length exceeds the square root of the long one's. So a scan after each new row does not
+ * copy all addresses.
  */
 final class SortedIndex {
   static final SortedIndex EMPTY = new SortedIndex(new long[0], new long[0]);
@@ -23,7 +25,10 @@ final class SortedIndex {
     int firstAtOrAfter(long[] ascending, int from, Bytes key);
   }
 
-  /** A sort key has so many bytes of a row's key, followed by the row's position. */
+  /**
+   * The sort compares numbers that have this many bytes of a row's key, followed by the row's
+   * position.
+   */
   private static final int DIGIT_BYTES = 4;
 
   private static final int POSITION_BITS = 30;
@@ -63,8 +68,9 @@ final class SortedIndex {
   }
 
   /**
-   * The first position from this one on whose row is not below a key. After an earlier result, it
-   * looks nearby first, which makes a merge linear.
+   * The first position at or after {@code from} whose row is not below a key. If {@code from} is
+   * not 0, it is the result of an earlier search, and this one first looks nearby in doubling
+   * steps. That makes a merge linear.
    */
   static int search(long[] ascending, int from, LongPredicate isBelow) {
     int low = from;
@@ -126,9 +132,9 @@ final class SortedIndex {
   }
 
   /**
-   * Sorts rows with distinct keys by the first bytes in which their keys differ, and then each
-   * group of equal ones. It keeps only numbers, because the garbage collector would have to copy an
-   * object for each row.
+   * A radix sort of rows with distinct keys. It sorts by the first four bytes after the keys'
+   * common prefix, and then sorts each group in which these are equal in the same way. It keeps
+   * only numbers, because the garbage collector would have to copy an object for each row.
    */
   private static void sort(long[] rows, int from, int to, Keys keys, Runnable step) {
     if (to - from < 2) {
@@ -156,7 +162,10 @@ final class SortedIndex {
     }
   }
 
-  /** Some bytes of a key as a number. The key's end is below every byte. */
+  /**
+   * Four bytes of a key as a number in base 257. A byte counts as its value plus 1, so that the
+   * key's end, 0, is below every byte.
+   */
   private static long digit(Bytes key, int from) {
     long digit = 0;
     for (int at = from; at < from + DIGIT_BYTES; at++) {

@@ -138,8 +138,8 @@ public final class StoreSnapshot implements AutoCloseable {
   }
 
   /**
-   * The same in a direction. Each row of a range {@linkplain StoredKeyRange#isByTuple by tuple}
-   * costs as much as a get.
+   * Like {@code rows(StoredKeyRange)}, in a direction. Each row of a range {@linkplain
+   * StoredKeyRange#isByTuple by tuple} costs as much as a get.
    */
   public Iterator<KeyedRow> rows(StoredKeyRange range, ScanDirection direction) {
     return rows(range, direction, /* fillsCache= */ false);
@@ -202,8 +202,9 @@ public final class StoreSnapshot implements AutoCloseable {
   }
 
   /**
-   * Reads the first tombstones of a range within one table, so that later readers skip them. It
-   * stops at a live row, because this store may lag behind the one that found the range.
+   * Reads the first tombstones of a range within one table, so that later readers skip them.
+   * Another replica has reported that the range has no live row. This method still stops at a live
+   * row, because this store may lag behind that replica.
    *
    * @return the rest of the range, if there may be more to read
    */
@@ -223,7 +224,10 @@ public final class StoreSnapshot implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Without runs, each seek by tuple visits all slots. */
+  /**
+   * Whether a seek in this range is cheap enough to skip tombstones. It is not in a range by tuple
+   * without runs, where each seek visits all slots.
+   */
   boolean canSeek(StoredKeyRange range) {
     return !range.isByTuple() || engine.isInRuns(ColumnFamily.ROWS);
   }
@@ -233,7 +237,10 @@ public final class StoreSnapshot implements AutoCloseable {
     return entryNumber;
   }
 
-  /** The readers that are amid tombstones. {@link #close} notes how far they have come. */
+  /**
+   * The scans that are in the middle of a sequence of tombstones. {@link #close} notes how far they
+   * have come, so that later readers can skip that part.
+   */
   Set<SkippingRows.Gap> unfinished() {
     return unfinished;
   }

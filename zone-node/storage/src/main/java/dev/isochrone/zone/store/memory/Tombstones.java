@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a reader must know of the deleted rows that it passes.
+ * A summary of deleted rows, with what a reader must know of them if it skips their tombstones.
  *
  * @param latest the time from which all of these rows are deleted
  * @param versions for each origin, the greatest stamp with the greatest home epoch. A session that
- *     has seen these has seen all the deletions
+ * has seen these has seen all the deletions
  */
 public record Tombstones(HlcTimestamp latest, List<Version> versions) {
   public static final Tombstones NONE = new Tombstones(HlcTimestamp.MIN, List.of());
@@ -25,7 +25,10 @@ public record Tombstones(HlcTimestamp latest, List<Version> versions) {
     return new Tombstones(tombstone.time(), List.of(tombstone.version()));
   }
 
-  /** False for a damaged record, so that it reaches a reader, which reports it. */
+  /**
+   * Whether the row is a tombstone with a valid record. A damaged record must not be skipped: it
+   * has to reach a reader, which reports it.
+   */
   public static boolean isIntactTombstone(KeyedRow row) {
     StoredRow stored = row.row();
     try {

@@ -8,12 +8,23 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The current routing rule of a table in the partition's log.
+ * What a partition's log knows of a table: the <b>rule</b> by which its rows are routed, and how
+ * its writes are merged. Apply can't read the directory, so the rule comes through the log. Each
+ * write names the version of the rule that routed it, and apply refuses outdated ones.
+ *
+ * <p>The three highest rule versions mark the stages of a dropped table:
+ *
+ * <ol>
+ * <li><b>dropped</b>: writes are refused, but changes from other regions can still arrive;
+ * <li><b>detached</b>: the table never changes, so the leader can sum its digest;
+ * <li><b>cleared</b>: the table has left the partition's digest, and its rows go with the next
+ * flush.
+ * </ol>
  *
  * @param homeEpoch the home epoch of rows whose home was never moved; 0 in multi-master tables
  * @param policy the conflict policy; present exactly for multi-master tables
- * @param tableCount a cleared rule stands for so many consecutive ids, which end with its own;
- *     otherwise 1
+ * @param tableCount the number of tables that the rule stands for. It is 1, except that cleared
+ * tables with consecutive ids share one rule, which has the last of these ids
  */
 public record ActiveRule(
     int tableId,
@@ -52,8 +63,7 @@ public record ActiveRule(
    */
   private static final int DROPPED = Integer.MAX_VALUE;
 
-  // The later stages of a dropped table. A detached table never changes, so the leader can sum its
-  // digest. A cleared table has left the digest, and its rows go with the next flush.
+  // The later stages of a dropped table; see the class comment.
   private static final int DETACHED = DROPPED - 1;
   private static final int CLEARED = DROPPED - 2;
 

@@ -37,7 +37,9 @@ public final class ActiveRules {
   }
 
   /**
-   * The child of a split needs the policy, to take late changes until it has detached the table.
+   * Joins the rule of a table with that of the next id, if both are cleared and have the same
+   * conflict policy. The policy must be kept because the child of a split needs it, to take late
+   * changes until it has detached the table.
    */
   private static SharedMap<Integer, ActiveRule> joinWithNext(
       SharedMap<Integer, ActiveRule> rules, int tableId) {
@@ -55,7 +57,10 @@ public final class ActiveRules {
         .with(high.tableId(), high.forTables(high.tableId(), low.tableCount() + high.tableCount()));
   }
 
-  /** The same rules, in which each detached or cleared table is merely dropped. */
+  /**
+   * The same rules, in which each detached or cleared table is merely dropped. The child of a split
+   * begins with these if it has copied its rows, and so must clear its own part.
+   */
   public static SortedMap<Integer, ActiveRule> reattach(Map<Integer, ActiveRule> rules) {
     SortedMap<Integer, ActiveRule> next = new TreeMap<>(rules);
     for (ActiveRule rule : rules.values()) {

@@ -43,7 +43,10 @@ public final class ConflictKeyspace extends RecordKeyspace {
     }
   }
 
-  /** Other regions don't have undecided records. */
+  /**
+   * An undecided record is a hidden note that another region's version may turn out to be lost.
+   * Other regions don't have it, so it is not part of the digest.
+   */
   @Override
   protected boolean isInDigest(StoredRecord record) {
     return !ConflictCodec.isUndecided(record.body());

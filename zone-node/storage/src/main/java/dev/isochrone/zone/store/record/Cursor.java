@@ -6,17 +6,19 @@ import dev.isochrone.model.row.ChangeBatch;
 import dev.isochrone.model.row.Freeze;
 
 /**
- * How far a partition of another region has been applied here.
+ * How far this partition has applied the outbox of one partition in another region, which is called
+ * the origin here.
  *
- * @param sequence the last applied sequence of its outbox
- * @param frontier all its changes at or below this timestamp have arrived
+ * @param sequence the last applied sequence of the origin's outbox
+ * @param frontier all the origin's changes at or below this timestamp have arrived
  * @param resolved the same for the times of versions: a transaction that is prepared at the origin
- *     commits after it, but perhaps before the frontier
+ * commits after it, but perhaps before the frontier
  * @param layoutVersion layout version of the origin region, as of its last batch
  * @param partitions number of partitions of the origin region, as of its last batch
  * @param settled every peer of the origin has applied its outbox up to this sequence
- * @param unverifiedAfter the frontier at which the origin began to withhold its freeze. It may have
- *     lost later changes with its disks, which another region has. MAX if it does not withhold it
+ * @param unverifiedAfter the frontier at which the origin became <b>unverified</b>; MAX if it is
+ * not. An unverified origin may have started from older disks, and lost later changes that another
+ * region has. It withholds its freeze meanwhile
  */
 public record Cursor(
     long sequence,
@@ -58,11 +60,12 @@ public record Cursor(
 
   /** The cursor after a batch that leaves no gap. */
   public Cursor after(ChangeBatch batch) {
-    // A former leader may still send a part of what this partition has; its time says nothing.
+    // A batch that ends before the cursor may come from a former leader. Its times don't count.
     boolean isOutdated = batch.interval().to() < sequence;
     HlcTimestamp reached = isOutdated ? frontier : frontier.max(batch.closed());
     HlcTimestamp decided = isOutdated ? resolved : resolved.max(batch.resolved());
-    // After a restore, only the end of the copy of all rows closes a later time.
+    // A withheld freeze shows that the origin is unverified. That ends with the first other batch
+    // that advances the frontier: after a restore, only the end of the copy of all rows does so.
     HlcTimestamp unverified =
         batch.freeze().isWithheld()
             ? verifiedFrontier()
@@ -74,7 +77,8 @@ public record Cursor(
         batch.source().layoutVersion(),
         batch.source().partitions(),
         Math.max(settled, batch.settled()),
-        // A transaction that was prepared before a freeze still writes after it.
+        // A freeze has arrived only when the resolved time reaches it, because a transaction that
+        // was prepared before the freeze still writes after it.
         freezes.after(batch.freeze(), decided.min(unverified)),
         unverified);
   }
@@ -93,11 +97,15 @@ public record Cursor(
     return !isVerified() && heardFreeze() > receivedFreeze();
   }
 
+  /** Whether the origin has merged into another partition; see {@code merged}. */
   public boolean isMerged() {
     return frontier.equals(HlcTimestamp.MAX);
   }
 
-  /** The cursor that is true for the rows of two partitions, of which each has one of these. */
+  /**
+   * For a merge of two partitions of this region, which have these two cursors of one origin: the
+   * cursor that is true for the rows of both.
+   */
   public Cursor lower(Cursor other) {
     if (isMerged() || other.isMerged()) {
       return isMerged() ? other : this;
@@ -125,22 +133,29 @@ public record Cursor(
   }
 
   /**
-   * What is known of the other partition's freezes.
+   * What is known of the origin's freezes. Each batch names the origin's newest freeze, which is
+   * <b>received</b> once all changes up to its time have arrived.
    *
-   * @param awaited the first one that was named after {@code received}, or that one itself. Batches
-   *     name only the newest, which a link with a backlog may never reach
+   * @param heard the greatest home version that a batch has named
+   * @param awaited the first freeze that was named after {@code received}, or that one itself. It
+   * is kept because a link with a backlog may never catch up with the newest freeze
+   * @param received the newest freeze whose earlier changes have all arrived
    */
   public record Freezes(int heard, Freeze awaited, Freeze received) {
     public static final Freezes NONE = new Freezes(0, Freeze.NONE, Freeze.NONE);
 
     /**
-     * Whether the newest freeze may mark a region as failed over. Behind a backlog only its version
-     * is kept.
+     * Whether the newest freeze may mark a region as failed over. If that freeze is later than the
+     * awaited one, only its version is known, so the answer is true.
      */
     public boolean mayMark(Origin region) {
       return heard > awaited.homeVersion() || awaited.mayMark(region);
     }
 
+    /**
+     * The state after a batch that names a freeze, when all changes up to {@code frontier} have
+     * arrived.
+     */
     Freezes after(Freeze named, HlcTimestamp frontier) {
       if (named.homeVersion() <= received.homeVersion() && awaited.equals(received)) {
         return this;

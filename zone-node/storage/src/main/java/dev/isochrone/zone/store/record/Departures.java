@@ -12,13 +12,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The regions that leave or have left, as a partition's log knows them, and how far the partition
- * has relayed their versions.
+ * The <b>departures</b> that a partition's log knows: the regions that are leaving the cluster, are
+ * lost, or were removed.
+ *
+ * <p>When a region is lost or removed, the partition <b>seals</b> it, and takes nothing more from
+ * it. The other regions may then have different parts of its last changes. So the partition
+ * <b>relays</b> them: it goes through its rows, and puts the sealed region's latest versions into
+ * its own outbox.
  *
  * @param relayed the stored key up to which the relay has come, which has no bytes at first; empty
- *     if no relay is under way
+ * if no relay is under way
  * @param keepsUndecided whether the partition is prepared for the loss of a region: it keeps
- *     replaced versions of other regions until they have decided about them
+ * replaced versions of other regions until these have decided whether they are lost writes
  */
 public record Departures(
     SortedMap<Origin, Departure> byOrigin, Optional<Bytes> relayed, boolean keepsUndecided) {
@@ -30,7 +35,10 @@ public record Departures(
     byOrigin = Collections.unmodifiableSortedMap(new TreeMap<>(byOrigin));
   }
 
-  /** Whether the region was declared lost, so that some of its verdicts may never arrive. */
+  /**
+   * Whether the region was declared lost, so that some of its decisions about conflicts may never
+   * arrive.
+   */
   public boolean wasLost(Origin origin) {
     Departure known = byOrigin.get(origin);
     return known != null && known.wasLost();
@@ -61,7 +69,10 @@ public record Departures(
     return known != null && known.stage().compareTo(stage) >= 0;
   }
 
-  /** Numbers the relays, since each seal begins a new one. */
+  /**
+   * The number of sealed regions. It identifies the present relay, because each seal begins a new
+   * one.
+   */
   public int seals() {
     return (int) byOrigin.values().stream().filter(Departure::isSealed).count();
   }

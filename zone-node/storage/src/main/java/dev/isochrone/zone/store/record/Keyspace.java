@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A kind of stored record, in a column family of its own. Verification, state transfer, splits and
- * merges know the content of a store only through {@link Keyspaces#ALL}. A new kind extends {@link
- * RecordKeyspace}.
+ * A kind of stored record, such as rows or sessions, in a column family of its own. Verification,
+ * state transfer, splits and merges know the content of a store only through {@link Keyspaces#ALL}.
+ * A new kind extends {@link RecordKeyspace}.
  */
 public interface Keyspace {
   ColumnFamily family();
@@ -24,7 +24,7 @@ public interface Keyspace {
     return Digest.ZERO;
   }
 
-  /** Whether a partition that takes these rows needs the entry. */
+  /** Whether a partition that takes these rows in a split or merge needs the entry. */
   boolean goesWith(KvEntry entry, Predicate<StoredKey> rows) throws FormatException;
 
   /**

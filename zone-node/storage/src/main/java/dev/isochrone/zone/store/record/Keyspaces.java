@@ -93,7 +93,10 @@ public final class Keyspaces {
       OutboxCodec.read(entry);
     }
 
-    /** A partition makes its own copies for peers that lack rows. */
+    /**
+     * Leaves out the rows that were added as a copy for a peer that lacks rows: the partition that
+     * takes the slots makes its own copy.
+     */
     @Override
     public boolean goesWith(KvEntry entry, Predicate<StoredKey> rows) throws FormatException {
       OutboxRecord record = OutboxCodec.read(entry);
@@ -113,7 +116,7 @@ public final class Keyspaces {
       SessionCodec.read(entry);
     }
 
-    /** A session does not say which rows it wrote. */
+    /** A session does not say which rows it wrote, so every session goes with any rows. */
     @Override
     public boolean goesWith(KvEntry entry, Predicate<StoredKey> rows) {
       return true;

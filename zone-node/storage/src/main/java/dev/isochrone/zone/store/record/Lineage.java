@@ -9,17 +9,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How the links number the outbox, and whether the partition has lost changes that a peer has.
+ * A partition's record of whether it has lost changes that it had already sent to other regions,
+ * and of how it numbers its outbox after such a loss.
  *
- * <p>A peer knows a change by its <b>position</b>, which is its outbox sequence plus {@code
- * offset}. After a loss the lost positions must not name new changes, because peers would mistake
- * them for those that they have. So when an operator accepts the loss, all changes of the outbox
- * get new positions, above any that a peer can know.
+ * <p>A partition can start from older disks. Suppose that its outbox now ends at change 80, but
+ * us-east has applied it up to 100. That is a {@code Loss}. If the partition went on with 81,
+ * us-east would mistake 20 new changes for those that it has, and ignore them.
+ *
+ * <p>So a peer knows a change by its <b>position</b>, which is its outbox sequence plus {@code
+ * offset}. When the loss is accepted, the offset rises, and all changes of the outbox get new
+ * positions above any that a peer can know. No stored change is rewritten for that.
+ *
+ * <p>Only a peer can tell that disks are older. So after a start, the log notes the times that it
+ * has skipped as a {@code Gap}, and is <b>unverified</b> until its peers have been compared with
+ * it. If a peer's frontier lies in a gap, the partition once closed that time, and has lost the
+ * entry.
  *
  * @param offset 0 until a loss is accepted
  * @param renumbered the sequences after this one got new positions when the last loss was accepted
- * @param oldest peers at this position or above it, up to {@code offset + renumbered}, lack no
- *     change up to {@code renumbered} that can still be sent, and continue after it
+ * @param oldest the lowest position from before that renumbering at which a peer can simply go on.
+ * A peer between it and {@code offset + renumbered} lacks no change up to {@code renumbered} that
+ * can still be sent, and continues after that sequence
  * @param loss the loss that has not ended yet
  * @param unverified the gaps at starts of the log that some peer has not been compared with
  */
@@ -29,12 +39,18 @@ public record Lineage(
   public static final Lineage INTACT = new Lineage(0, 0, 0, Optional.empty(), List.of());
 
   /**
-   * More than the number of changes that a partition can have lost. A peer that can't be reached
-   * may know more of them than the one that reported the loss.
+   * The distance by which positions jump, unrelated to the record {@code Gap}. It is more than the
+   * number of changes that a partition can have lost, because a peer that can't be reached may know
+   * more of them than the one that reported the loss.
    */
   private static final long GAP = 1L << 32;
 
-  /** The last time that older disks had closed, and the first one that their log closed again. */
+  /**
+   * A period in which the log has closed no time, without its two ends.
+   *
+   * @param after the last time that the disks, which may be older ones, had closed
+   * @param before the first time that the log closed after its start from them
+   */
   public record Skipped(HlcTimestamp after, HlcTimestamp before) {
     public static final Skipped UNKNOWN = new Skipped(HlcTimestamp.MIN, HlcTimestamp.MIN);
 
@@ -49,9 +65,10 @@ public record Lineage(
   }
 
   /**
-   * Times that no entry has closed.
+   * The times that the log has skipped at a start, which no entry has closed.
    *
-   * @param complete at its begin, the partition had the versions of all regions up to this time
+   * @param complete when the gap began, the partition had the versions of all regions up to this
+   * time
    */
   public record Gap(Skipped skipped, HlcTimestamp complete) {
     /** Encodes gaps for logs and stores. */
@@ -67,13 +84,14 @@ public record Lineage(
   }
 
   /**
-   * A peer has applied changes that the partition does not have.
+   * A peer has applied changes of this partition that the partition itself no longer has.
    *
    * @param position the peer's position
    * @param since the partition still has the versions of all regions up to this time; MIN if
-   *     unknown
-   * @param isTooOld whether other regions may have forgotten deletions that it lacks
-   * @param skipped the time for which its log is lost
+   * unknown
+   * @param isTooOld whether the disks are so old that other regions may have forgotten deletions
+   * which the partition lacks. The recovery then waits for an operator
+   * @param skipped the period for which its log is lost
    */
   public record Loss(
       Origin peer, long position, HlcTimestamp since, boolean isTooOld, Skipped skipped) {
@@ -102,7 +120,10 @@ public record Lineage(
     }
   }
 
-  /** Returns a copy with these gaps, unless a loss has explained them. */
+  /**
+   * Returns a copy with these gaps. It has no effect during a loss, which has shown already that
+   * the disks are older.
+   */
   public Lineage withUnverified(List<Gap> gaps) {
     return loss.isPresent() ? this : new Lineage(offset, renumbered, oldest, loss, gaps);
   }
@@ -135,8 +156,9 @@ public record Lineage(
   }
 
   /**
-   * Accepts the loss at this position; without effect if there is no such loss. Of one that is too
-   * old it accepts only the age.
+   * Accepts the loss at this position, which ends it and renumbers the outbox; without effect if
+   * there is no such loss. If the loss {@linkplain Loss#isTooOld is too old}, this only clears that
+   * flag, and the loss stays until the rows are restored.
    *
    * @param last the last sequence of the outbox
    * @param trimmed all changes up to this sequence are deleted
@@ -161,8 +183,8 @@ public record Lineage(
   }
 
   /**
-   * Continues after a peer lost changes that are trimmed: peers at any position get what is left.
-   * Without effect while this partition has a loss of its own.
+   * Renumbers the outbox because a peer has lost changes that are trimmed here already. Peers at
+   * any position then get what is left. Without effect while this partition has a loss of its own.
    */
   public Lineage withLossOfPeer(long last, long trimmed) {
     return loss.isPresent()

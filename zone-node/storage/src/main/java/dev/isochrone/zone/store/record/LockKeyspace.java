@@ -12,9 +12,17 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The prepares, intents, promises and verdicts of transactions. A partition gives no slots away
- * while it has a prepare. The one that takes them copies all intents and promises, and in a merge
- * also the verdicts.
+ * The records that a partition stores for transactions that commit in two phases:
+ *
+ * <ul>
+ * <li>a <b>prepare</b> has a transaction's writes to this partition, and locks their rows;
+ * <li>an <b>intent</b> has its writes to another region, in case this region becomes the heir;
+ * <li>a <b>promise</b> says that the partition leaves an outcome in doubt to the controllers;
+ * <li>a <b>verdict</b> says that the transaction has committed, and at which time.
+ * </ul>
+ *
+ * <p>A partition gives no slots away while it has a prepare. The partition that takes slots copies
+ * all intents and promises, and in a merge also the verdicts.
  *
  * <pre>
  * key   transaction, u16 part (plus 32768 for an intent; 65534 for the promise; 65535 for the verdict)
@@ -23,8 +31,8 @@ import java.util.function.Predicate;
  */
 public final class LockKeyspace extends RecordKeyspace {
   /**
-   * The numbers of a transaction's records are those of its prepares from 0, then those of its
-   * intents, {@link #PROMISE}, and this.
+   * The number of a transaction's verdict, the highest of its records. Its prepares are numbered
+   * from 0, and its intents from {@code FIRST_INTENT}; then comes {@link #PROMISE}.
    */
   public static final int VERDICT = 0xFFFF;
 

@@ -109,6 +109,8 @@ record MapStore<K extends Comparable<K>, V>(
     out.u64(cursor.layoutVersion()).u32(cursor.partitions()).u64(cursor.settled());
     boolean hasResolved = cursor.frontier().isAfter(cursor.resolved());
     boolean hasUnverified = hasResolved || !cursor.isVerified();
+    // The remaining fields are optional, and known by their order. So each is also written if a
+    // later one is.
     if (cursor.heardFreeze() > 0 || hasUnverified) { // Version 0.1.0 can't read these.
       cursor.freezes().awaited().write(out.u32(cursor.heardFreeze()));
       cursor.freezes().received().write(out);

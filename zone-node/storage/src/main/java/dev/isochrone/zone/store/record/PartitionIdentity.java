@@ -46,7 +46,8 @@ public record PartitionIdentity(OriginPartition self, long layoutVersion, List<S
   }
 
   /**
-   * Whether splits and merges can have made one identity from the other. They keep the first slot.
+   * Whether splits and merges can have made one identity from the other. They never change which
+   * slot is a partition's first, unless they leave it without slots.
    */
   public boolean isRelatedTo(PartitionIdentity other) {
     boolean hasSameFirst =

@@ -18,10 +18,12 @@ import java.util.TreeMap;
  * log position. Small, immutable and written with every flush.
  *
  * @param applied rows, outbox and metadata contain the effects of all entries up to this position
- *     and of none after it
+ * and of none after it
  * @param identity empty until the log's INIT command
  * @param time the timestamps of the log
  * @param outbox the first and last sequence of the outbox
+ * @param lineage whether the partition may have lost changes with older disks, and how peers number
+ * its outbox since then
  * @param digest a digest over rows and conflict records
  * @param sessionDigest a digest over sessions; 0 in metadata that was read from a store
  */

@@ -24,8 +24,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes partition metadata in a store. Each map entry has its own key, so a flush writes only
- * what changed. The checkpoint record is written every time.
+ * Encodes partition metadata in a store. Each map entry and each optional part has its own key, so
+ * a flush writes only what changed. The <b>checkpoint record</b> has the rest, with the log
+ * position, and is written every time. It is unrelated to the checkpoints of a store's files.
  */
 public final class PartitionMetadataCodec {
   private static final Bytes CHECKPOINT = Bytes.wrap(new byte[] {0});
@@ -48,7 +49,7 @@ public final class PartitionMetadataCodec {
     MapStore.RULES.changes(from.parts().rules(), to.parts().rules(), changes);
     MapStore.COUNTS.changes(from.parts().rowCounts(), to.parts().rowCounts(), changes);
     changes.add(metaPut(CHECKPOINT, checkpoint(to)));
-    // Absent as long as the partition is intact.
+    // The store has no lineage record as long as the partition has never lost changes.
     if (!lineage(to.lineage()).equals(lineage(from.lineage()))) {
       changes.add(metaPut(LINEAGE, lineage(to.lineage())));
     }

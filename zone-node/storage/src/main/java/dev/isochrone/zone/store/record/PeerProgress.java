@@ -7,10 +7,13 @@ import java.util.Optional;
 /**
  * What the outbox keeps for a peer region, and how far the peer has acknowledged it.
  *
+ * <p>A peer that is new, or has fallen too far behind, lacks changes that the outbox no longer has.
+ * It gets a <b>copy of all rows</b>: the partition adds each of its rows to the outbox, between the
+ * new changes.
+ *
  * @param acknowledged the peer has applied all changes up to this sequence
  * @param paused an operator paused replication to the peer; the outbox keeps its changes
- * @param copy the last copy of all rows for a peer that lacked changes, as long as the peer may
- *     lack a part of it
+ * @param copy the last copy of all rows for the peer, as long as the peer may lack a part of it
  */
 public record PeerProgress(State state, long acknowledged, boolean paused, Optional<Copy> copy) {
   /** Creates the progress of a peer that is not paused and gets no copy. */
@@ -18,12 +21,12 @@ public record PeerProgress(State state, long acknowledged, boolean paused, Optio
     this(state, acknowledged, /* paused= */ false, Optional.empty());
   }
 
-  /** Returns a copy with a new acknowledgement, which never decreases. */
+  /** Returns a progress with a new acknowledgement, which never decreases. */
   public PeerProgress acknowledged(long sequence) {
     return new PeerProgress(state, Math.max(acknowledged, sequence), paused, copy);
   }
 
-  /** Returns a copy that is paused or not. */
+  /** Returns a progress that is paused or not. */
   public PeerProgress paused(boolean isPaused) {
     return new PeerProgress(state, acknowledged, isPaused, copy);
   }
@@ -34,7 +37,7 @@ public record PeerProgress(State state, long acknowledged, boolean paused, Optio
         State.NEEDS_BOOTSTRAP, 0, /* paused= */ false, Optional.of(Copy.beginningAt(0)));
   }
 
-  /** A region that was sealed. */
+  /** A region that was lost or removed, for which the outbox keeps nothing. */
   public static PeerProgress ofRemovedRegion() {
     return new PeerProgress(State.REMOVED, 0);
   }
@@ -91,8 +94,9 @@ public record PeerProgress(State state, long acknowledged, boolean paused, Optio
   }
 
   /**
-   * Returns a progress without a copy whose changes are all trimmed. A peer that has acknowledged
-   * nothing since the copy began may not even have begun to receive it.
+   * Forgets the copy of all rows once the outbox has trimmed all of it. The copy stays if the peer
+   * has acknowledged nothing since it began, because that peer may not even have begun to receive
+   * it.
    */
   public PeerProgress trimmed(long outboxTrimmed) {
     return copy.isPresent()

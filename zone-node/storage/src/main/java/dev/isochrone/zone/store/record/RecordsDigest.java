@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The part of a partition's digest that is not in runs: that of its locks. With it, a checkpoint
- * notices a missing lock without reading the rows. A store has it from its first flush into runs
+ * The part of a partition's digest that is not in runs: that of the records in {@link
+ * LockKeyspace}. It is stored separately, so that the verification of a checkpoint notices a
+ * missing record of these without reading the rows. A store has it from its first flush into runs
  * on.
  */
 public final class RecordsDigest {

@@ -11,6 +11,11 @@ import java.util.Optional;
  * and a <b>taker</b> gets their rows from the giver's store. In a split the parent gives; in a
  * merge the child does.
  *
+ * <p>The states follow from the components {@code transfer} and {@code adopted}. The capital words
+ * are commands in the log. The giver stops serving the slots with GIVE, and removes their rows with
+ * RELEASE. The taker copies rows with SYNC while the giver may still serve them, copies the rest
+ * with ADOPT in a split or ABSORB in a merge, and serves from BEGIN or TAKE on.
+ *
  * <pre>
  *   state     transfer  adopted    entered by      left by
  *   settled   empty     empty
@@ -20,15 +25,16 @@ import java.util.Optional;
  * </pre>
  *
  * <p>Below format level 3 there is no SYNC, and the first ADOPT or ABSORB enters "taking". From
- * level 4 on, a split has no SYNC either: the parent's FORK creates the child in that state.
+ * level 4 on, a split has no SYNC either: the parent's FORK links its files into the child, and
+ * creates the child in the state "taking".
  *
  * @param partitions the number of the region's partition ids after the last split or merge; 0 if
- *     there was none
+ * there was none
  * @param since a time just after the last split or merge. A replica with this closed timestamp
- *     knows of that change
+ * knows of that change
  * @param transfer the slots that this partition has given away, while its store has their rows
  * @param adopted the position up to which this partition has copied a giver's store, or the token
- *     of its last SYNC
+ * of its last SYNC
  * @param merged the partitions that have merged into this partition
  */
 public record SplitProgress(
@@ -85,7 +91,10 @@ public record SplitProgress(
     return !adopted.isEmpty() && !isSyncing();
   }
 
-  /** The token of a SYNC. A leader counts its steps, so no other step has the same. */
+  /**
+   * The token that identifies one SYNC. A leader counts its steps, so no other step has the same
+   * term and number.
+   */
   public static Bytes token(long term, long step) {
     return new ByteWriter().u8(TOKEN).u64(term).u64(step).toBytes();
   }

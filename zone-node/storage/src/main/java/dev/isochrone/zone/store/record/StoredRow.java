@@ -55,7 +55,13 @@ public final class StoredRow {
     this.record = record;
   }
 
-  /** Points into a block, and keeps it in memory. The version is encoded as in a {@link RowKey}. */
+  /**
+   * Creates a row that points into a block of a run, and so keeps that block in memory.
+   *
+   * @param version the offset of the version, which is encoded as in a {@link RowKey}, with
+   * inverted bits. The record follows it
+   * @param to the end of the record
+   */
   public StoredRow(byte[] block, int version, int to) {
     this.array = block;
     this.homeEpoch = ~(int) U32.get(array, version);
@@ -69,8 +75,9 @@ public final class StoredRow {
   }
 
   /**
-   * The state of a row that was removed. Only memtables have it: it hides the version in the engine
-   * from readers, and the flush deletes that version.
+   * The state of a row that was removed from the store. Unlike a tombstone, it has no record, and
+   * is never stored: in a memtable it hides the version in the engine from readers, and the flush
+   * deletes that version.
    */
   public static StoredRow removed(Version version) {
     return new StoredRow(version, Bytes.EMPTY);

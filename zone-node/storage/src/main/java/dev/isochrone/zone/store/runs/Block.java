@@ -121,7 +121,10 @@ final class Block {
     return new KvEntry(key(position), value(position));
   }
 
-  /** The entry of a row, whose key loses the byte of its {@linkplain RunKeys kind}. */
+  /**
+   * Passes the row at a position to a reader. The key is copied without its first byte, the
+   * {@linkplain RunKeys kind}, which is in the shared prefix unless that is empty.
+   */
   <T> T row(int position, RowReader<T> reader) {
     int at = STRIDE * position;
     int shared = Math.max(0, prefix.length - 1);

@@ -10,22 +10,26 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a store's runs that are in memory, within one size limit. Sections come first,
- * because a get needs one of each run; data blocks take the rest. Thread-safe.
+ * Caches parts of a store's runs, within one size limit. There are two kinds. A <b>section</b> is
+ * the index and the Bloom filter of a group of data blocks. Sections come first, because a get
+ * needs one of each run; <b>data blocks</b>, which have the entries, take the rest. Thread-safe.
  */
 final class BlockCache {
   /** Estimated size of a part's objects and map entries, in addition to its bytes. */
   private static final int OVERHEAD_BYTES = 220;
 
   /**
-   * Caffeine learns of one in so many hits. It relinks an old object for each, which costs the
-   * collector more than the lookup.
+   * Only one in this many hits is reported to Caffeine. It relinks an old object for each reported
+   * hit, which costs the garbage collector more than the lookup.
    */
   private static final int HITS_PER_USE = 8;
 
   private record Place(long run, long offset) {}
 
-  /** A section that its run points to. A lookup here would cost more than the filter saves. */
+  /**
+   * The size of a cached section, and how to evict it. The run itself points to the section,
+   * because a lookup in this cache would cost more than the section's filter saves.
+   */
   private record Held(int bytes, Runnable release) {}
 
   private final Cache<Place, Block> blocks =
@@ -68,7 +72,7 @@ final class BlockCache {
     return blocks.policy().getIfPresentQuietly(new Place(run, handle.offset()));
   }
 
-  /** Long scans leave a quarter free. */
+  /** Whether a long scan may add blocks. Such scans leave a quarter of the cache free. */
   boolean hasRoomForScans() {
     return bytesOf(blocks) < limitOf(blocks).getMaximum() / 4 * 3;
   }

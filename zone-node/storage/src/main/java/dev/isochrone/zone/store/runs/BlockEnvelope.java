@@ -33,7 +33,10 @@ record BlockEnvelope(long run, Optional<DataKey> key) {
     return open(offset, block, byte[]::new);
   }
 
-  /** The same. {@code room} gives an array of at least some size for a compressed block. */
+  /**
+   * Like {@code open(long, ByteBuffer)}, but a compressed block is expanded into an array from
+   * {@code room}, which returns one of at least the requested size.
+   */
   ByteBuffer open(long offset, ByteBuffer block, IntFunction<byte[]> room) throws FormatException {
     int flag = Byte.toUnsignedInt(block.get(0));
     int end = block.limit() - Integer.BYTES;

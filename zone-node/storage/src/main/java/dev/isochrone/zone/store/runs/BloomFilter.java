@@ -45,7 +45,10 @@ final class BloomFilter {
     return (int) (((hash >>> Integer.SIZE) * words) >>> Integer.SIZE);
   }
 
-  /** A shift uses only the lowest six bits of its distance. */
+  /**
+   * The five bits of a key, each chosen by six bits of its hash. A shift of a {@code long} uses
+   * only the lowest six bits of its distance.
+   */
   private static long bitsOf(long hash) {
     return (1L << hash)
         | (1L << (hash >> 6))

@@ -20,8 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits lists of runs together with other records, and keeps the files of each list while it has
- * readers. One thread at a time writes; any thread reads, without a lock.
+ * Commits each new {@link RunList} to Xodus, in one transaction with other records. It also decides
+ * when the file of a run may be deleted: it counts the readers of each list, and keeps the files of
+ * a replaced list until its last reader has left. One thread at a time writes; any thread reads,
+ * without a lock.
  */
 final class Commits {
   private static final Logger LOG = LoggerFactory.getLogger(Commits.class);
@@ -94,6 +96,11 @@ final class Commits {
     }
   }
 
+  /**
+   * Takes a snapshot of the records, and pairs it with the list of the same commit. During a commit
+   * that can be the current or the next list, and the list that is stored in the snapshot tells
+   * which. It starts again if a commit has begun or ended meanwhile.
+   */
   KvSnapshot snapshot() {
     while (true) {
       Lists before = lists;

@@ -17,8 +17,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the runs of flushes and merges. Each method returns the list that names them, which the
- * caller commits.
+ * Writes the runs of flushes and merges. Each method returns the {@link RunList} that names them,
+ * which the caller commits.
+ *
+ * <p>The keys are divided into ranges, and each range has a <b>stack</b> of runs. A flush puts a
+ * run on top of each stack whose range it changes. A merge replaces the newest runs of a stack by
+ * one, or rewrites whole stacks and cuts the result into new ones.
  *
  * @param step called after each small piece of work
  */
@@ -29,7 +33,7 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
     private final Queue<KvEntry> ahead = new ArrayDeque<>();
     private @Nullable KvEntry head;
 
-    /** The last key for which {@link #hasBelow} was false. */
+    /** The last bound for which {@link #hasBelow} was false. It stays false for that bound. */
     private Bytes nearEnd = Bytes.EMPTY;
 
     Input(Iterator<KvEntry> entries) {
@@ -108,12 +112,14 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
   }
 
   /**
-   * Many entries beyond the last key of a large stack begin new stacks, so a sorted load needs no
-   * merges.
+   * Adds the input's entries below {@code end} to a stack, as one new run. But if the stack is
+   * large, and many entries lie beyond its last key, these begin new stacks. So a sorted load needs
+   * no merges.
    */
   private List<RunStack> extend(RunList list, RunStack stack, Input input, Bytes end)
       throws IOException {
-    // New stacks could outrun the scrub that ends a conversion.
+    // During a conversion all entries join the stack, because new stacks could outrun the scrub
+    // that ends the conversion.
     Bytes last =
         (list.isComplete() && stack.bytes() >= policy.sharedBytesMax(list)) ? stack.lastKey() : end;
     LongPredicate joins =
@@ -150,7 +156,11 @@ record ListEditor(RunFiles files, MergePolicy policy, Runnable step) {
     return stack.scan(Bytes.EMPTY, ScanDirection.ASCENDING);
   }
 
-  /** Writes the visible entries below a key as stacks of one run each. */
+  /**
+   * Writes the visible entries below a key as new stacks of one run each. A run ends when it has
+   * the size of a file, or earlier at the end of its first table if it is too large to share a
+   * stack.
+   */
   private List<RunStack> cut(RunList list, Input input, Bytes end) throws IOException {
     long fileBytes = policy.fileBytes(list);
     long sharedBytesMax = policy.sharedBytesMax(list);

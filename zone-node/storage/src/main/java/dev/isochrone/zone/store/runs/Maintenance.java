@@ -20,9 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does an engine's work that changes no content: merges, the {@link Scrub} and the {@link
- * Conversion}. So the store goes on if the disk refuses such work. Only the engine's writer may
- * call it, except for {@link #status}.
+ * Does an engine's work that changes no content, one step at a time between flushes:
+ *
+ * <ul>
+ * <li>merges, which free the space of replaced entries, of dropped tables, and of the slots that a
+ * split has given away;
+ * <li>the {@link Scrub}, which reads all runs once a day and compares their sum with the digest;
+ * <li>the {@link Conversion}, which moves the rows of an earlier release from Xodus into runs.
+ * </ul>
+ *
+ * <p>No content depends on this work, so the store goes on if the disk refuses it, and tries again
+ * later. Only the engine's writer may call this class, except for {@link #status}.
  */
 final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
@@ -78,18 +86,23 @@ final class Maintenance {
     }
   }
 
-  /** A flush removes slots from the committed list. */
+  /** Starts a running scrub anew, because a flush removes slots from the committed list. */
   void onSlotsDropped() {
     scrub = scrub.map(Scrub::restarted);
   }
 
-  /** Takes over when the next scrub is due, and returns what must be committed for that. */
+  /**
+   * Gives a split's child its parent's schedule of scrubs, and returns the change that stores it.
+   */
   List<KvChange> inherit(Maintenance parent) {
     scrub = parent.scrub.map(Scrub::restarted);
     return scrub.stream().<KvChange>map(Scrub::change).toList();
   }
 
-  /** Converts the rest at once. A split waits for conversions, but a replica can be away then. */
+  /**
+   * Converts the rest at once, for a split. A split waits for the conversions of the replicas, but
+   * this one may have been away then.
+   */
   void completeConversion() {
     ListEditor editor = new ListEditor(files, config.policy(), () -> {});
     try {
@@ -108,7 +121,7 @@ final class Maintenance {
     }
   }
 
-  /** What a flush must commit with its entries. */
+  /** The progress of a running scrub, which a flush must commit together with its entries. */
   List<KvChange> changes() {
     return isScrubbing() ? List.of(scrub.orElseThrow().change()) : List.of();
   }
@@ -199,7 +212,10 @@ final class Maintenance {
     return merge(next, editor);
   }
 
-  /** Frees the space of another partition's entries, so that its erasures and moves take effect. */
+  /**
+   * After a split, removes the other partition's entries from one stack. That frees their space,
+   * and ensures that rows which the other partition erases or moves away don't stay in these files.
+   */
   private boolean trim(ListEditor editor) throws IOException {
     RunList list = commits.list();
     int position = SharedRuns.nextToTrim(list);
@@ -219,6 +235,7 @@ final class Maintenance {
   }
 
   private boolean convert(ListEditor editor) throws IOException {
+    // Copy twice what flushes have added ahead of the conversion, so that it overtakes any load.
     long owed = 2 * addedBytes; // So the conversion overtakes any load.
     addedBytes = 0;
     if (!config.mayConvert().getAsBoolean() || !budget.tryConvert(this)) {
@@ -248,7 +265,9 @@ final class Maintenance {
   }
 
   /**
-   * In a commit of its own, because a snapshot that is taken during it may find no rows in Xodus.
+   * Deletes the former rows from Xodus after a conversion. That is a commit of its own, after the
+   * one that completes the list: a snapshot that is taken during it may find no rows in Xodus, and
+   * so must already read the runs.
    */
   private boolean emptyXodus() {
     boolean hasEntries = mayHaveFormerEntries && Conversion.hasEntries(records);
@@ -285,7 +304,10 @@ final class Maintenance {
     return isDue;
   }
 
-  /** Merges the stack first, so that replaced versions leave the files of an idle store too. */
+  /**
+   * Scrubs the next stack. It merges the stack first, so that replaced versions leave the files of
+   * an idle store too.
+   */
   private void scrubStack(ListEditor editor) throws IOException {
     Scrub before = scrub.orElseGet(() -> Scrub.endedAt(budget.millis()));
     List<RunStack> stacks = commits.list().stacks();
@@ -302,6 +324,10 @@ final class Maintenance {
     }
   }
 
+  /**
+   * Compares the sum of a whole pass with the digest. A match also completes a conversion. A
+   * mismatch is reported if the store is converted, and otherwise makes the conversion start again.
+   */
   private void endScrub(Scrub pass) throws IOException {
     RunList list = commits.list();
     Scrub ended = Scrub.endedAt(budget.millis());

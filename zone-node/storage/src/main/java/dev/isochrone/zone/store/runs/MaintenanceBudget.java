@@ -53,9 +53,9 @@ public final class MaintenanceBudget {
   }
 
   /**
-   * Reserves the space of a merge until {@link #release}; false if the disk lacks it. Beyond the
-   * spare space, merges take turns: the node keeps room there for one merge, and the rest is for
-   * flushes.
+   * Reserves the space of a merge until {@link #release}; false if the disk lacks it. A single
+   * merge may use all free space, but several together only the spare space: beyond that, the node
+   * keeps room for one merge, and the rest is for flushes.
    */
   synchronized boolean reserve(long bytes) {
     long room = reservedBytes == 0 ? freeBytes.getAsLong() : spareBytes();

@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Chooses the next merge.
+ * Chooses the next merge of a store's runs. The keys are divided into ranges, and each range has a
+ * <b>stack</b> of runs, in which newer entries replace older ones.
  *
- * <p>A <b>complete</b> merge frees the space of a stack's replaced entries. It is due by the
- * garbage of the whole store, and takes the stack with the largest share. So the stacks take turns,
- * also if all get the same writes. Between complete merges, runs of a similar size are merged, so
- * that a read has few to ask.
+ * <p>A <b>complete</b> merge rewrites whole stacks, and frees the space of their replaced entries,
+ * the <b>garbage</b>. It is due when the whole store has too much garbage, and takes the stack with
+ * the largest share of it. So the stacks take turns, also if all get the same writes. Between
+ * complete merges, the newest runs of a stack are merged if they have a similar size, so that a
+ * read has few runs to ask.
  *
  * @param fileBytesMin the size at which the runs of a small store are cut
  */
@@ -101,7 +103,10 @@ record MergePolicy(long fileBytesMin) {
     return Optional.of(new Complete(stacks.indexOf(worst), 1));
   }
 
-  /** Assumes that each newer entry replaces an old one, which may be larger than itself. */
+  /**
+   * Estimates the replaced bytes in a stack. It assumes that each newer entry replaces one in the
+   * oldest run, which may be larger than the newer one.
+   */
   private static long garbage(RunStack stack) {
     Run oldest = stack.oldest();
     long newerEntries = stack.runs().stream().mapToLong(Run::entries).sum() - oldest.entries();
@@ -110,6 +115,10 @@ record MergePolicy(long fileBytesMin) {
         oldest.bytes() * Math.min(newerEntries, oldest.entries()) / oldest.entries());
   }
 
+  /**
+   * Finds a stack whose newest runs include {@link #SIMILAR_RUNS} of the same tier, with only
+   * smaller ones between and above them.
+   */
   private Optional<Merge> ofSimilarRuns(RunList list) {
     for (int i = 0; i < list.stacks().size(); i++) {
       List<Run> runs = list.stacks().get(i).runs();

@@ -98,7 +98,10 @@ final class OutboxBlocks {
     }
   }
 
-  /** The number of a record's entries that have one of these keys. It expands no block. */
+  /**
+   * The number of a record's entries that have one of these keys. It expands no block, but counts
+   * the keys between the block's first sequence and its own key.
+   */
   private static int countAmong(List<Bytes> ascending, KvEntry record) {
     if (!isBlock(record)) {
       return Collections.binarySearch(ascending, record.key()) < 0 ? 0 : 1;
@@ -106,6 +109,8 @@ final class OutboxBlocks {
     int first =
         Collections.binarySearch(
             ascending, OutboxCodec.key(sequenceOf(record.key()) - sizeOf(record) + 1));
+    // A block's key has a further byte, so the search never finds it, and gives its insertion
+    // point.
     int end = -Collections.binarySearch(ascending, record.key()) - 1;
     return end - (first < 0 ? -first - 1 : first);
   }

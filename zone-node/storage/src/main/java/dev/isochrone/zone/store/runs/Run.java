@@ -25,22 +25,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable file of sorted entries. An empty value is a deletion. Thread-safe.
  *
- * <p>The file is a tree of three levels, whose inner entries have the last key below them. Only the
- * root stays in memory: one entry for about half a megabyte.
+ * <p>The file is a tree of three levels: the root, the index of each <b>section</b>, and the data
+ * blocks. An entry of the root or of an index has the last key below it, and points to its child. A
+ * get reads the section's Bloom filter first, and needs no data block if that rules the key out.
+ * Only the root stays in memory: one entry for about half a megabyte.
  *
  * <pre>
  *   file      section ... | root
  *   section   data block ... | index of these blocks | filter of their keys
  * </pre>
+ *
+ * <p>After a split, two partitions share the file, and each <b>hides</b> the other's slots. Such a
+ * run is called filtered, which is unrelated to the Bloom filter.
  */
 final class Run {
-  /** A longer scan takes only spare room in the cache, so that it does not evict what gets need. */
+  /**
+   * A scan caches this many blocks. Beyond them it takes only spare room in the cache, so that it
+   * does not evict what gets need.
+   */
   private static final int CACHED_BLOCKS_PER_SCAN = 8;
 
   /** Gets count as ascending if each block begins at most so far after the previous one. */
   private static final int STRIDE_BYTES_MAX = 16 << 10;
 
-  /** An overwrite reads a block for one row. New arrays for these would be most of its garbage. */
+  /**
+   * Reused arrays for a block as stored, and after decompression. An overwrite reads a block for
+   * one row, and new arrays for that would be most of its garbage.
+   */
   private static final ThreadLocal<byte[]> STORED =
       ThreadLocal.withInitial(() -> new byte[8 << 10]);
 
@@ -53,7 +64,7 @@ final class Run {
    * @param hidden the slots whose entries the file may have for another partition
    */
   record Description(long number, int keyId, long entries, BlockHandle root, SlotSet hidden) {
-    /** In the number of entries. */
+    /** A flag in the stored number of entries: the hidden slots follow. */
     private static final long HIDES = 1L << 62;
 
     Description(long number, int keyId, long entries, BlockHandle root) {
@@ -100,7 +111,7 @@ final class Run {
   /** Null until its first use, so that a damaged root fails only the reads of this run. */
   private volatile @Nullable Root loadedRoot;
 
-  // The last read past the cache, and its block if the reads ascend.
+  // The offset of the last block that dataPastCache has read, and that block if the reads ascend.
   private volatile long lastOffset = -STRIDE_BYTES_MAX - 1;
   private volatile @Nullable WeakReference<Kept> kept;
 
@@ -204,7 +215,7 @@ final class Run {
     return isFiltered() ? SharedRuns.scan(this, walk) : scanFile(walk);
   }
 
-  /** The same, with the hidden entries. */
+  /** Like {@code scan(Walk)}, but also returns the hidden entries. */
   <T> Iterator<T> scanFile(Walk<T> walk) {
     return new Scan<>(walk);
   }
@@ -334,7 +345,9 @@ final class Run {
   }
 
   /**
-   * Adds nothing to the cache. Overwrites in the order of their keys still read each block once.
+   * Reads a data block without adding it to the cache. If the reads ascend, it keeps the last
+   * block, so that overwrites in the order of their keys still read each block once. The result may
+   * be valid only until the thread's next read.
    */
   private Block dataPastCache(BlockHandle handle) {
     WeakReference<Kept> reference = kept;
@@ -381,6 +394,7 @@ final class Run {
 
   /** Walks the tree depth first. */
   private final class Scan<T> implements Iterator<T> {
+    /** The level of the data blocks. The root has level 0, and the indexes of sections level 1. */
     private static final int DATA = 2;
 
     /** The most blocks that an ascending scan takes from the file at once. */

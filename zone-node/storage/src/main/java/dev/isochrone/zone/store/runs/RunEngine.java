@@ -35,8 +35,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * An engine with rows and conflict records in runs, and all other records in a second engine. A row
- * has one version: a batch that puts another one must delete the former.
+ * The engine of a replica on disk. It keeps rows and conflict records in runs, which are immutable
+ * sorted files. All other records, and the {@link RunList} that names the runs, are in a second
+ * engine, {@code records}, which is Xodus.
+ *
+ * <p>A write first puts its rows into new runs ({@link ListEditor}). One transaction of Xodus then
+ * commits the new list with the other records ({@link Commits}), which makes the write atomic.
+ * Between writes, {@link Maintenance} merges and checks runs. A store of an earlier release has its
+ * rows in Xodus until its {@link Conversion} is complete.
+ *
+ * <p>A row has one version: a batch that puts another one must delete the former.
  */
 final class RunEngine implements FileEngine {
   private final KvEngine records;
@@ -57,7 +65,8 @@ final class RunEngine implements FileEngine {
    * What the engines of a node have in common.
    *
    * @param mayConvert whether a store of an earlier release may get runs
-   * @param isIndex whether a table has its rows in few slots, and may go without tuple entries
+   * @param isIndex whether a table has its rows in few slots, and may go without the {@linkplain
+   * RunKeys tuple entries} that order rows by primary key
    * @param hasOutboxBlocks whether the format level allows {@link OutboxBlocks}
    */
   record Config(
@@ -130,7 +139,9 @@ final class RunEngine implements FileEngine {
       maintenance.completeConversion();
       maintenance.onSlotsDropped();
     }
-    // A cleared table proves that the cluster has the level of runs, even if this node lags.
+    // Write runs if the store has a list of them, or if it is empty and may have runs. Otherwise
+    // the rows go to Xodus. A cleared table proves that the cluster's format level allows runs,
+    // even if this node does not know that yet.
     if (!commits.list().equals(RunList.NONE) || !clearedTables.isEmpty()) {
       while (!empties && maintenance.mergeOverdue(step)) {}
       RunList list = empties ? RunList.EMPTY : SharedRuns.hide(commits.list(), batch.dropped());
@@ -170,6 +181,10 @@ final class RunEngine implements FileEngine {
     }
   }
 
+  /**
+   * Refuses further writes until the caller resets {@code refusesWrites}. The caller does so only
+   * on success, so a failure stops the engine.
+   */
   @GuardedBy("this") private void beginWrite() {
     if (refusesWrites) {
       throw new StoreException(Problem.CLOSED, "engine");
@@ -198,6 +213,7 @@ final class RunEngine implements FileEngine {
             ? rows
             : Iterables.filter(rows, row -> !clearedTables.contains(row.key().tableId()));
     Set<Integer> withoutTuples = new HashSet<>(list.withoutTuples());
+    // An index goes without tuple entries only if that is so from its first row on.
     IntPredicate needsTuples =
         table -> {
           if (!withoutTuples.contains(table)
@@ -218,6 +234,7 @@ final class RunEngine implements FileEngine {
     try {
       ListEditor editor = new ListEditor(files, policy, step);
       RunList next = editor.add(TableRemoval.apply(list, clearedTables, editor), entries);
+      // Until a conversion is complete, Xodus gets the rows too.
       KvBatch forXodus =
           next.isComplete()
               ? new KvBatch(batch.emptied(), others)

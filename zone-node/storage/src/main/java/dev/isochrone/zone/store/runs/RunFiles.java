@@ -34,7 +34,10 @@ final class RunFiles {
   private final Keyring keys;
   private final BlockCache cache = new BlockCache();
 
-  /** The files that may be read. A reader asks for another one only after its snapshot's close. */
+  /**
+   * The files that may be read. Only a reader whose snapshot or engine is closed asks for any other
+   * file.
+   */
   private final Set<Path> inUse = ConcurrentHashMap.newKeySet();
 
   private volatile Predicate<Path> arrangeRepair = file -> true;
@@ -156,7 +159,10 @@ final class RunFiles {
     return damage == null;
   }
 
-  /** Reports a damaged file, and returns the exception. */
+  /**
+   * Reports a damaged file, and returns the exception. If a repair is arranged, the store stops at
+   * its next write. Otherwise it goes on, and only the reads of the damaged block fail.
+   */
   synchronized StoreException damaged(Path file, StoreException found) {
     if (damage != null || arrangeRepair.test(file)) {
       damage = found;

@@ -23,7 +23,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates between the entries of an engine and those of runs.
+ * Translates between the entries of an engine and those of runs. Runs have three kinds of entries,
+ * which the first byte of the key tells apart.
  *
  * <pre>
  *   kind       key                           value
@@ -32,9 +33,14 @@ import org.jspecify.annotations.Nullable;
  *   conflict   11 | id                       as in the engine
  * </pre>
  *
- * <p>A row's key has no version, so an overwrite needs no deletion. Each row also has a tuple
- * entry, which orders a table by its primary key across slots. An overwrite does not change that
- * entry. An index has its rows in a few slots, so it can do without: a reader merges these slots.
+ * <p>A stored key consists of the table's id, the slot, and the <b>tuple</b>, which is the encoded
+ * primary key. In the engine's form the version follows it. In runs the version is part of the
+ * value, so an overwrite needs no deletion.
+ *
+ * <p>Row entries are ordered by slot. So each row also has a small <b>tuple entry</b>, which orders
+ * a table by its primary key across slots, and leads to the row entry. An overwrite does not change
+ * the tuple entry. An index has its rows in a few slots, so it can do without tuple entries: a
+ * reader merges these slots.
  */
 final class RunKeys {
   /** The families that runs keep, in the order of their keys. */
@@ -110,7 +116,7 @@ final class RunKeys {
   }
 
   /**
-   * The entries that apply changes, ascending. Lazy.
+   * Translates an engine's changes into the entries of a run, ascending. Lazy.
    *
    * @param changes of the {@link #FAMILIES}, ascending
    */
@@ -119,8 +125,9 @@ final class RunKeys {
   }
 
   /**
-   * The same for further rows, unless the changes have rows, too. It asks once whether a table
-   * needs tuple entries, before the table's first entry.
+   * Translates rows and further changes into the entries of a run, ascending. Only one of the two
+   * may have rows. It asks once whether a table needs tuple entries, before the table's first
+   * entry.
    */
   static Iterator<KvEntry> entriesOf(
       Iterable<RowUpdate> rows, List<KvChange> changes, IntPredicate needsTuples) {
@@ -158,6 +165,7 @@ final class RunKeys {
     protected @Nullable KvEntry computeNext() {
       while (rows.hasNext()) {
         RowUpdate row = rows.next();
+        // A row that was added and removed in the same memtable needs no entry.
         if (!row.value().isEmpty() || !row.before().isEmpty()) {
           addTuple(row);
           return new KvEntry(of(ColumnFamily.ROWS, row.key().bytes()), row.value());
@@ -183,6 +191,7 @@ final class RunKeys {
         table = key.tableId();
         hasTuples = needsTuples.test(table);
       }
+      // Only an insertion or a removal changes the tuple entry.
       if (hasTuples && (row.value().isEmpty() || row.before().isEmpty())) {
         tuples.add(
             ofTuple(key.withoutSlot()),

@@ -24,12 +24,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * All runs of a store at one commit, read as one sorted map.
+ * All runs of a store at one commit, read as one sorted map. The keys are divided into ranges, and
+ * each range has a {@link RunStack}, whose newest run with a key has its value.
  *
  * @param stacks ascending. The first one also has the keys before its own begin
- * @param unconverted present while Xodus still has all rows. The runs then have each change, but
- *     may lack the unchanged entries from this key on
- * @param cleared tables that readers skip, until neither Xodus nor a stack has their entries
+ * @param unconverted present while Xodus still has all rows, before the end of a {@link
+ * Conversion}. The runs then have each change, but may lack the unchanged entries from this key on
+ * @param cleared dropped tables that readers skip, until neither Xodus nor a stack has their
+ * entries
  * @param withoutTuples tables that have no {@linkplain RunKeys tuple entries}. None in a conversion
  */
 record RunList(
@@ -42,7 +44,10 @@ record RunList(
 
   static final RunList EMPTY = new RunList(List.of(), Optional.empty(), Set.of(), Set.of());
 
-  /** That of a store which earlier releases can read. It is not stored. */
+  /**
+   * The list of a store that has no runs yet, and which earlier releases can read. It is not
+   * stored.
+   */
   static final RunList NONE = new RunList(List.of(), Optional.of(Bytes.EMPTY), Set.of(), Set.of());
 
   private static final ChecksummedFormat FORMAT = new ChecksummedFormat("list of runs", 1);
@@ -74,6 +79,7 @@ record RunList(
     return scan(rows.lowerEndpoint(), rows.upperEndpoint(), ScanDirection.ASCENDING).hasNext();
   }
 
+  /** Whether the runs have all rows, so that reads use them instead of Xodus. */
   boolean isComplete() {
     return unconverted.isEmpty();
   }
@@ -129,7 +135,10 @@ record RunList(
         scan(Run.Walk.ofEntries(from, to, direction), KvEntry::key), this::isVisible);
   }
 
-  /** The same in any form, and with the entries that are not {@linkplain #isVisible visible}. */
+  /**
+   * Scans in the form that the walk's reader gives. It includes the entries that are not
+   * {@linkplain #isVisible visible}.
+   */
   <T> Iterator<T> scan(Run.Walk<T> walk, Function<T, Bytes> keyOf) {
     if (stacks.isEmpty() || walk.from().compareTo(walk.to()) >= 0) {
       return Collections.emptyIterator();
@@ -166,6 +175,8 @@ record RunList(
         cleared.forEach(out::u32);
         unconverted.ifPresent(out::bytes);
       }
+      // The format puts these tables after the key of a conversion. There is no conversion here, so
+      // an empty key fills the place, and decode ignores it.
       if (!withoutTuples.isEmpty()) { // They follow an empty key, which then means nothing.
         out.bytes(Bytes.EMPTY).varint(withoutTuples.size());
         withoutTuples.forEach(out::u32);

@@ -16,7 +16,11 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A list of runs, and the other records of the same commit. It hides the record of the list. */
+/**
+ * A snapshot of a {@link RunEngine}: a list of runs, and the records in Xodus of the same commit.
+ * It reads rows and conflict records from the runs once the store is converted, and all else from
+ * Xodus. It hides the record in which Xodus has the list.
+ */
 final class RunSnapshot implements KvSnapshot {
   private final KvSnapshot records;
   private final RunList list;
@@ -95,7 +99,11 @@ final class RunSnapshot implements KvSnapshot {
         .iterator();
   }
 
-  /** A bound can end within a version, which the keys of runs lack. This returns its row then. */
+  /**
+   * The key at which a scan of the runs must begin to find all engine keys from a bound on. An
+   * engine key ends with a version, which the keys of runs lack. So a bound that ends within a
+   * version lies above its row's key in the runs, and this returns that row's key.
+   */
   private Bytes rowAround(Bytes bound) {
     Bytes shortest = bound.slice(0, Math.max(1, bound.length() - RowKey.VERSION_BYTES));
     Iterator<KvEntry> below = list.scan(shortest, bound, ScanDirection.DESCENDING);

@@ -18,9 +18,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The progress of a pass that reads all runs, stack by stack, and adds up their digest. It holds no
- * snapshot. Instead, each flush corrects the sum for the keys that the pass has left behind, and
- * commits it. So a pass also continues after a restart.
+ * The progress of a <b>scrub</b>: a pass that reads all runs, stack by stack, and adds up the
+ * digests of their entries. At its end the sum must equal the partition's digest, or an entry was
+ * lost or changed.
+ *
+ * <p>The pass holds no snapshot. Instead, each flush corrects the sum for the changed keys that the
+ * pass has read already, and commits it. So a pass also continues after a restart.
  *
  * @param endedMillis Unix time at which the last successful pass ended
  * @param next the key at which the pass continues; empty between passes
@@ -67,7 +70,10 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
     return new Scrub(endedMillis, end, total);
   }
 
-  /** Follows an entry that a flush adds to a list. Costs a get if the pass has left it behind. */
+  /**
+   * Corrects the sum for an entry that a flush adds to a list, if the pass has read its key
+   * already. That costs a get of the replaced entry.
+   */
   Scrub follow(RunList list, KvEntry added, Set<Integer> withoutTuples, ContentDigest digest) {
     if (added.key().compareTo(next) >= 0) {
       return this;
@@ -80,7 +86,10 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
             .minus(contribution(replaced, withoutTuples, digest)));
   }
 
-  /** Follows the removal of tables from a list. If they are large, the pass begins again. */
+  /**
+   * Corrects the sum for tables that a flush removes from a list. If the pass has read much of
+   * them, it begins again instead.
+   */
   Scrub without(RunList list, Set<Integer> tables, ContentDigest digest) {
     Iterator<KvEntry> passed = TableRemoval.entriesBelow(list, tables, next);
     Digest rest = sum;
@@ -92,7 +101,11 @@ record Scrub(long endedMillis, Bytes next, Digest sum) {
     return passed.hasNext() ? restarted() : new Scrub(endedMillis, next, rest);
   }
 
-  /** A row also adds the hash of its key, which its tuple entry takes away again. */
+  /**
+   * What an entry adds to the sum. To check the tuple entries, which the partition's digest does
+   * not cover, a row also adds the hash of its key, and its tuple entry subtracts that hash. So a
+   * missing or surplus tuple entry makes the sum wrong.
+   */
   private static Digest contribution(
       KvEntry entry, Set<Integer> withoutTuples, ContentDigest digest) {
     Bytes key = entry.key();

@@ -14,8 +14,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the parent and the child of a split use the same files. Each run hides the slots of the
- * other partition, until maintenance has trimmed its stack.
+ * Lets the parent and the child of a split use the same files of runs, through hard links. At first
+ * each partition <b>filters</b> its runs: it hides the slots of the other partition. Later,
+ * maintenance <b>trims</b> each stack, which removes the hidden entries and ends the filter.
  *
  * <pre>
  *   hidden entries of a stack   trimming
@@ -82,7 +83,10 @@ final class SharedRuns {
     return list.runs().mapToLong(run -> run.isFiltered() ? run.bytes() / 2 : run.bytes()).sum();
   }
 
-  /** Scans a filtered run. Only among tuple entries does it have to read the hidden ones. */
+  /**
+   * Scans a run without its hidden entries. Rows and conflict records are ordered by slot, so it
+   * seeks past the hidden ones. Tuple entries are not, so it has to read them all.
+   */
   static <T> Iterator<T> scan(Run run, Run.Walk<T> walk) {
     record Place(Block block, int position) {}
     SlotSet hidden = run.description().hidden();

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Removes whole tables from a list of runs. It reads only a few of their entries, and writes
- * little, because operators drop tables when a disk is full.
+ * Removes dropped tables from a list of runs. It reads only a few of their entries, and writes
+ * little, because operators drop tables when a disk is full. What happens to a stack of runs
+ * depends on how much of it belongs to these tables:
  *
  * <pre>
  *   share of the tables in a stack   the stack

@@ -17,16 +17,17 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Keeps log entries while other replicas fetch and install the states of partitions with this log.
- * After the install they need the entries that follow it.
+ * Tracks the <b>states</b> that other replicas are fetching from the partitions of one Raft log. A
+ * state is the whole content of a partition's store at one log position. After installing it, the
+ * other replica needs the log entries that follow, so {@code limitPurge} keeps them.
  *
  * <p>Another replica fetches the states of all partitions, one after another, before it installs
- * them. Such a round keeps its entries until the last state was read, then for as long again plus a
- * minute, because writing states takes no longer than sending them.
+ * them. That is a <b>round</b>. A round keeps its entries until the last state was read, then for
+ * as long again plus a minute, because writing states takes no longer than sending them.
  *
- * <p>A state that was {@linkplain #send sent} counts as being read until no piece of the log's
- * states was read for two minutes. So an interrupted fetch continues with the same states, although
- * the partitions have changed. Thread-safe.
+ * <p>A state that was {@linkplain #send sent} stays open, and counts as being read, until no piece
+ * of the log's states was read for two minutes. So an interrupted fetch continues with the same
+ * states, although the partitions have changed. Thread-safe.
  */
 public final class ActiveExports {
   private static final long GRACE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -95,6 +96,7 @@ public final class ActiveExports {
     long now = ticker.nanos();
     rounds.removeIf(round -> round.isExpired(now));
     Round round = rounds.isEmpty() ? null : rounds.get(rounds.size() - 1);
+    // A round reads each partition once, so a second export of a partition begins a new round.
     if (round == null || round.partitions.contains(partition)) {
       round = new Round(now, state.position());
       rounds.add(round);

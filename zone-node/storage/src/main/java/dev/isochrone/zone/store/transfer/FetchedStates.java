@@ -73,7 +73,7 @@ public final class FetchedStates {
 
   /**
    * Returns the state that was being installed when the process ended. Deletes states that the last
-   * checkpoint already contains. Older positions than that don't suffice: a store may contain an
+   * checkpoint already contains. The checkpoint must decide, because a store may contain an
    * installed state that its log does not know of yet.
    *
    * @param checkpointed position of the store's last checkpoint

@@ -34,9 +34,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state that a replica fetches from another one. Each piece is kept as a file, so the next
- * attempt needs only what is missing, also after a restart and from another sender. The files are
- * not synced: a piece is known by the hash of what its file has.
+ * Receives the <b>state</b>, the whole content of a partition's store, that a replica fetches from
+ * another one. The state arrives in {@linkplain StatePieces pieces}. Each piece is kept as a file,
+ * so the next attempt needs only what is missing, also after a restart and from another sender. The
+ * files are not synced: a piece is identified by the hash of its file's content, so a damaged file
+ * matches no piece. In the end the pieces are joined into one verified file ({@link
+ * FetchedStates}).
  *
  * <p>One thread fetches, and uses the result. Any thread may call {@link #content} and {@link
  * #deleteIfAbandoned}.
@@ -120,7 +123,9 @@ public final class StateArrival {
       try {
         sender.send(List.copyOf(held.keySet()), attempt);
       } catch (IOException | RuntimeException e) {
-        // The sender has passed about as many of the former pieces, and wanted none of the others.
+        // Keep the pieces of this attempt, and the former ones beyond the point that it has
+        // reached. The sender has passed the former ones before that point, so those that it did
+        // not name are outdated. The number of pieces estimates the point.
         retain(Iterables.concat(attempt.pieces, Iterables.skip(former, attempt.pieces.size())));
         throw e;
       }
@@ -239,7 +244,11 @@ public final class StateArrival {
     }
   }
 
-  /** Frees a disk that is full or has damaged a piece, unless the replica is only being closed. */
+  /**
+   * Deletes all pieces after a failure, because the disk is full or has damaged one, and returns
+   * the exception to throw. If the thread is interrupted, the replica is only being closed, and the
+   * pieces stay.
+   */
   private IOException clearAfter(IOException failure) throws IOException {
     if (Thread.currentThread().isInterrupted()) {
       return failure;

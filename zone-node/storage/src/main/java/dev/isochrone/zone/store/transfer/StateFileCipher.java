@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** Encrypts the files of fetched states with the primary key. */
 record StateFileCipher(Keyring keys) {
-  /** The first byte of an encrypted file. That of a plain one is its format, 1. */
+  /** The first byte of an encrypted file. A plain file begins with its format number, 1. */
   private static final int ENCRYPTED = 0x80;
 
   private static final byte[] NO_DATA = {};

@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Replaces the content of an engine by a state stream. That takes several transactions. The first
- * one writes a marker and the last one deletes it. Content with the marker is invalid, and {@code
- * StoreLoader} deletes it.
+ * Replaces the content of an engine by a state stream, which has all entries of another replica's
+ * store. That takes several transactions. The first one writes a marker and the last one deletes
+ * it. Content with the marker is invalid, and {@code StoreLoader} deletes it.
  */
 public final class StateInstall {
   /** Size of one transaction: large enough to write fast, small compared to the heap. */

@@ -17,11 +17,14 @@ import java.util.Queue;
 import java.util.zip.CRC32C;
 
 /**
- * Cuts the state stream of a snapshot into pieces. The keys decide where a piece ends, not its
- * offset, so two states have the same pieces wherever they have the same entries (content-defined
- * chunking). Not thread-safe.
+ * Encodes a snapshot of a store as the <b>state stream</b> that another replica installs, and cuts
+ * that stream into pieces. The keys decide where a piece ends, not its offset, so two states have
+ * the same pieces wherever they have the same entries (content-defined chunking). A fetch that
+ * starts again with a newer state therefore needs only the pieces that have changed. Not
+ * thread-safe.
  *
- * <p>The stream ascends by store and key. Its first byte and its end are pieces of their own.
+ * <p>The stream ascends by store, which here means column family, and key. Its first byte and its
+ * end are pieces of their own.
  *
  * <pre>
  * u8 format | n times (u8 store, bytes key, bytes value) | u8 0 | u64 n | crc
@@ -125,7 +128,10 @@ final class StatePieces {
         entries.hasNext() ? Optional.of(entries.next().key()) : Optional.empty());
   }
 
-  /** True with a probability in proportion to the entry's size. */
+  /**
+   * Whether a piece ends after this entry. The hash of the key decides, with a probability in
+   * proportion to the entry's size, so pieces have about the mean size.
+   */
   private static boolean endsPiece(KvEntry entry) {
     int hash = Hashing.murmur3_32_fixed().hashBytes(entry.key().shared()).asInt();
     return Math.floorMod(hash, PIECE_BYTES_MEAN) < entry.key().length() + entry.value().length();

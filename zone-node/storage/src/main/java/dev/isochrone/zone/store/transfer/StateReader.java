@@ -75,6 +75,7 @@ final class StateReader {
     }
   }
 
+  /** Reads a length, as a varint of at most four bytes, and then that many bytes. */
   private Bytes bytes(int max) throws IOException {
     long length = 0;
     int b;

@@ -7,10 +7,14 @@ import jetbrains.exodus.env.EnvironmentImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One environment's view of the cleaner thread that all environments share. It hides the running
- * job of another environment, which Xodus 2.0.1 would cancel when this one closes. A cancelled
- * count never runs again, and the cleaner then takes unused files as used and keeps them. A
- * cancelled run can end the cleaner's periodic search for work.
+ * Works around a fault of Xodus 2.0.1. All environments share one thread for the cleaner, Xodus'
+ * garbage collector. When an environment closes, Xodus cancels the job that is running on that
+ * thread, even if it belongs to another environment. This class is one environment's view of the
+ * thread, and hides the jobs of the others.
+ *
+ * <p>Such a cancellation would do lasting harm. A cancelled count of the space in use never runs
+ * again, and the cleaner then takes unused files as used and keeps them. A cancelled run of the
+ * cleaner can end its periodic search for work.
  */
 final class CleanerJobs extends DelegatingJobProcessor<JobProcessorAdapter> {
   private final String location;

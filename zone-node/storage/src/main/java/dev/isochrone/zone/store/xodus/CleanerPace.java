@@ -6,12 +6,14 @@ import jetbrains.exodus.env.EnvironmentImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each run of Xodus' cleaner a {@link Pace}, unless it is far behind. Xodus has no setting
- * for that, but it reports each page that it reads from a file, on the reading thread and outside
- * of its locks.
+ * Slows down each run of the cleaner, Xodus' garbage collector, with a {@link Pace}, unless the
+ * cleaner is far behind. Xodus has no setting for that. But it reports each page that it reads from
+ * a file, on the reading thread and outside of its locks, so the cleaner rests in that callback.
  */
 final class CleanerPace {
-  /** Xodus starts no further file after 5 s of a run. */
+  /**
+   * The longest total time for which a run rests. Xodus starts no further file after 5 s of a run.
+   */
   private static final Duration DELAY_MAX = Duration.ofSeconds(3);
 
   private record Run(Thread thread, Pace pace) {}

@@ -16,16 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records how much of each of an environment's files is in use, so that the next start knows it.
- * Xodus's cleaner needs these numbers. Xodus itself stores them rarely, and discards them if a file
- * was added since; it then reads the complete environment to count again.
+ * Tracks how much of each of a Xodus environment's files is in use, and stores that in a small text
+ * file, the <b>record</b>, for the next start. The cleaner, Xodus' garbage collector, needs these
+ * numbers. Xodus itself stores them rarely, and discards them if a file was added since. It must
+ * then <b>count</b> them, by reading the complete environment.
  *
  * <p>The record is not synced: it matters only if the files survive, as after a process crash. It
  * may be a few files behind. The cleaner takes files that are missing from the record as unused,
  * and cleans them first. It still copies their live data.
  *
- * <p>Xodus 2.0.1 goes on counting about an eighth of the deleted bytes. So a store is counted again
- * each time it has shrunk by half, which reads less than was deleted.
+ * <p>Xodus 2.0.1 goes on taking about an eighth of the deleted bytes as used. So a store is counted
+ * again each time it has shrunk by half, which reads less than was deleted.
  */
 final class SpaceUsage {
   static final String FILE = "usage";
@@ -134,8 +135,9 @@ final class SpaceUsage {
   }
 
   /**
-   * The bytes in use. A file that Xodus has not counted yet is taken as fully used. A count names
-   * only the files with live data.
+   * The bytes in use. A file that Xodus has not counted yet is taken as fully used. But after a
+   * repeated count such a file is taken as empty, because a count names only the files with live
+   * data.
    */
   long bytes() {
     Log log = environment.getLog();
@@ -153,7 +155,10 @@ final class SpaceUsage {
     return Math.max(0, isCounting ? Math.min(used, bytesBeforeCount) : used);
   }
 
-  /** A count takes the part of the last file that is not written yet as free, and for good. */
+  /**
+   * The free bytes of a file. A count takes the unwritten rest of the last file as free, and Xodus
+   * never corrects that when it writes there. So this subtracts that rest.
+   */
   private long freeBytes(long file) {
     long free = environment.getGC().getFileFreeBytes(file);
     long end = file + environment.getLog().getFileLengthBound();

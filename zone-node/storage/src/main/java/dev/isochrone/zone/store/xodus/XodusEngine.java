@@ -271,8 +271,9 @@ public final class XodusEngine implements FileEngine {
   }
 
   /**
-   * A value that takes a step whenever Xodus asks for its length, which its commit does. The
-   * commit's lock blocks the cleaner, but not readers.
+   * A value that runs the pacing step whenever Xodus asks for its length. Xodus does so during its
+   * commit, which this trick therefore slows down too. The commit's lock blocks the cleaner, but
+   * not readers.
    */
   private static final class PacedValue extends ArrayByteIterable {
     private final Runnable step;
